@@ -8,7 +8,7 @@ public final class AccessCommands {
 
     @Command(
             name = "user",
-            description = "Add, list and delete password users.",
+            description = "Add, list and delete users who log in with a password.",
             subcommands = {
                 UserAddCommand.class,
                 UserListCommand.class,

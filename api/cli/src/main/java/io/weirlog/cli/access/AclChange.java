@@ -19,7 +19,8 @@ final class AclChange {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Skip the confirmation, even if you lose the right to change access rules.")
+            description = "Do not ask for confirmation, even if the change takes away your own right to change access"
+                    + " rules.")
     private boolean yes;
 
     void make(Streams streams, Access access, List<AccessRule> remove, List<AccessRule> add) throws CommandFailed {

@@ -16,7 +16,8 @@ final class AclListCommand extends ClientCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "USER",
-            description = "Only this user's rules; * (quoted) for the rules for all users. Default: all rules.")
+            description = "Only this user's rules. A quoted * selects the rules that apply to all users. Default: all"
+                    + " rules.")
     private Optional<String> principal = Optional.empty();
 
     @Option(names = "--role", paramLabel = "ROLE", description = "Only this role's rules, in place of USER.")

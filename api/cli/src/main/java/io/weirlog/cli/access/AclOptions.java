@@ -35,7 +35,8 @@ public final class AclOptions {
             paramLabel = "ROLE",
             description = {
                 "A role, in place of USER.",
-                "For `acl explain`, the option names a role that the user's token claims, and may be repeated."
+                "In `acl explain`, the option instead names a role that the user's OpenID token lists, and"
+                        + " may be repeated."
             })
     private List<String> roles = List.of();
 
@@ -43,8 +44,8 @@ public final class AclOptions {
             names = "--read",
             paramLabel = "TOPIC",
             description = {
-                "Read a topic. 'orders-*' matches a prefix, '*' all topics.",
-                "Each operation option may be repeated."
+                "Read a topic. 'orders-*' matches all topics that start with 'orders-', and '*' matches all topics.",
+                "You may repeat each option that names an operation."
             })
     private List<String> read = List.of();
 
@@ -75,7 +76,7 @@ public final class AclOptions {
             names = "--host",
             paramLabel = "ADDRESS",
             defaultValue = AccessRule.ANY,
-            description = "Only from this address, or from a network such as 10.0.0.0/8.")
+            description = "Only for clients that connect from this address, or from a network such as 10.0.0.0/8.")
     private String host = AccessRule.ANY;
 
     /// Returns the user's name, or an empty string if the options name only roles.

@@ -14,7 +14,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "remove", description = "Remove access rules. Use the options with which they were added.")
+@Command(name = "remove", description = "Remove access rules. Give the same options as when you added the rules.")
 final class AclRemoveCommand extends ClientCommand {
     @Mixin
     private final AclOptions options = new AclOptions();

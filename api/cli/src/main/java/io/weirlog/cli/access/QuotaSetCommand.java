@@ -43,7 +43,8 @@ final class QuotaSetCommand extends ClientCommand {
     @Option(
             names = "--partitions",
             paramLabel = "N",
-            description = "Partitions created per minute; with --topics, the total number of partitions.")
+            description = "How many partitions may be created per minute. With --topics, the option instead limits"
+                    + " the total number of partitions.")
     private Optional<Double> partitions = Optional.empty();
 
     @Option(names = "--connections", paramLabel = "N", description = "Connections of a user at each broker.")
@@ -52,13 +53,15 @@ final class QuotaSetCommand extends ClientCommand {
     @Option(
             names = "--stored",
             paramLabel = "BYTES",
-            description = "With --topics: bytes stored on all replicas, such as 50GB.")
+            description = "With --topics: how many bytes all replicas of the topics may store together,"
+                    + " such as 50GB.")
     private Optional<String> stored = Optional.empty();
 
     @Option(
             names = "--schemas",
             paramLabel = "BYTES",
-            description = "With --topics: bytes that the subjects with that prefix take in the schema registry.")
+            description = "With --topics: how many bytes the schema registry may store for the subjects whose names"
+                    + " start with the same prefix.")
     private Optional<String> schemas = Optional.empty();
 
     @Override

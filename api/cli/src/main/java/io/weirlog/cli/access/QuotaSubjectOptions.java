@@ -29,7 +29,8 @@ final class QuotaSubjectOptions {
     @Option(
             names = "--topics",
             paramLabel = "PREFIX*",
-            description = "The topics with a prefix, such as 'shop-*', whoever creates or writes them.")
+            description = "The topics whose names start with a prefix, such as 'shop-*'. The quota applies no matter"
+                    + " who creates the topics or writes to them.")
     private Optional<String> topics = Optional.empty();
 
     /// Returns the user who owns the topics' quota.

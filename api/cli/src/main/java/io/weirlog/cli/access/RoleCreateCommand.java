@@ -11,7 +11,8 @@ import picocli.CommandLine.Parameters;
         name = "create",
         description = {
             "Create a role. Give it rules with `acl add --role`.",
-            "Users get it by `role grant`, or if their OpenID token claims its name."
+            "A user has the role if you grant it with `role grant`, or if the user's OpenID token lists"
+                    + " the role's name."
         })
 final class RoleCreateCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "ROLE", description = "The role's name.")

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "describe", description = "Show the users who were granted a role, and its access rules.")
+@Command(name = "describe", description = "Show a role's access rules, and the users who were granted the role.")
 final class RoleDescribeCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "ROLE", description = "The role's name.")
     private String role = "";

@@ -9,7 +9,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "grant", description = "Give a role to a user. The user needs no password.")
+@Command(name = "grant", description = "Give a role to a user. This also works for a user who has no password.")
 final class RoleGrantCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "ROLE", description = "The role's name.")
     private String role = "";

@@ -12,7 +12,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "revoke",
-        description = "Revoke a role from a user. If the user's OpenID token claims the role, the user still has it.")
+        description = "Revoke a role from a user. If the user's OpenID token lists the role, the user still has the"
+                + " role.")
 final class RoleRevokeCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "ROLE", description = "The role's name.")
     private String role = "";

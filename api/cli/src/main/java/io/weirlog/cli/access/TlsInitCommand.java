@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
         name = "init",
         description = {
             "Create a certificate authority (CA) and certificates for nodes and clients, as PEM files.",
-            "An existing CA in the directory is reused. Its key is stored unencrypted: keep the directory private,"
-                    + " and use another CA in production."
+            "An existing CA in the directory is reused. The CA's private key is stored unencrypted, so"
+                    + " keep the directory private, and use another CA in production."
         })
 final class TlsInitCommand extends BaseCommand {
     @Parameters(
@@ -34,14 +34,15 @@ final class TlsInitCommand extends BaseCommand {
             names = "--node",
             paramLabel = "HOST,...",
             description = {
-                "All host names and addresses of one node. Its files are named after the first.",
-                "localhost, 127.0.0.1 and ::1 are added. May be repeated; default localhost."
+                "All host names and addresses of one node. The node's files are named after the first entry.",
+                "The command adds localhost, 127.0.0.1 and ::1 to the list. May be repeated; default localhost."
             })
     private List<String> nodes = List.of("localhost");
 
     private static final String USUAL_CLIENT = "client";
 
-    @Option(names = "--client", paramLabel = "NAME", description = "A client. May be repeated; default client.")
+    @Option(names = "--client", paramLabel = "NAME", description = "The name of a client that gets a certificate. May"
+            + " be repeated; default 'client'.")
     private List<String> clients = List.of();
 
     @Option(

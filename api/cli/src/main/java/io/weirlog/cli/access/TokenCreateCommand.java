@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
         name = "create",
         description = {
             "Create and print a token with which a program logs in as a user.",
-            "It is shown only once: the cluster stores only its hash."
+            "The token is shown only once, because the cluster stores only its hash."
         })
 final class TokenCreateCommand extends ClientCommand {
     @Parameters(
@@ -22,8 +22,8 @@ final class TokenCreateCommand extends ClientCommand {
             paramLabel = "USER",
             description = {
                 "The user as whom the token logs in. That user needs no password.",
-                "Default: the user of --login. You need no permission to create such a token for yourself, and it is"
-                        + " revoked when your password changes."
+                "If you omit USER, the token is for the user that --login names. You need no permission to"
+                        + " create a token in that way. Such a token is revoked when your password changes."
             })
     private Optional<String> user = Optional.empty();
 
@@ -34,7 +34,8 @@ final class TokenCreateCommand extends ClientCommand {
             description = "The token's lifetime, such as 12h; default 90d.")
     private Duration lifetime = Duration.ZERO; // Replaced by picocli.
 
-    @Option(names = "--description", paramLabel = "TEXT", defaultValue = "", description = "What it is for.")
+    @Option(names = "--description", paramLabel = "TEXT", defaultValue = "", description = "A note that says what the"
+            + " token is for.")
     private String description = "";
 
     @Override

@@ -22,21 +22,24 @@ import picocli.CommandLine.Parameters;
         name = "fill-secret",
         description = {
             "Put a random token into a Kubernetes secret that has none.",
-            "The Helm chart runs this in a pod, for the metrics token. It needs the rights to get and patch the secret."
+            "The Helm chart runs this command in a pod to create the metrics token. The command needs the"
+                    + " Kubernetes rights to get and patch the secret."
         })
 final class TokenFillSecretCommand extends BaseCommand {
     private static final int TOKEN_BYTES = 32;
     private static final int ATTEMPTS_MAX = 5;
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    @Parameters(index = "0", paramLabel = "SECRET", description = "An existing secret. Its key 'token' is filled.")
+    @Parameters(index = "0", paramLabel = "SECRET", description = "An existing secret. The command stores the token"
+            + " under the secret's key 'token'.")
     private String name = "";
 
     @Parameters(
             index = "1..*",
             arity = "1..*",
             paramLabel = "NAMESPACE",
-            description = "The secret's namespace. The secrets of that name in further namespaces get the same token.")
+            description = "The secret's namespace. If you give further namespaces, the secret with the same name in"
+                    + " each of them gets the same token.")
     private List<String> namespaces = List.of();
 
     @Mixin

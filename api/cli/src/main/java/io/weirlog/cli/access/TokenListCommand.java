@@ -16,7 +16,7 @@ final class TokenListCommand extends ClientCommand {
             .column("EXPIRES", "expires_at", TokenListing::expiresAt, TokenListCommand::expiry)
             .column("DESCRIPTION", "description", TokenListing::description);
 
-    @Option(names = "--own", description = "List only your own tokens, which needs no permission.")
+    @Option(names = "--own", description = "List only your own tokens. You need no permission for that.")
     private boolean own;
 
     @Override

@@ -12,7 +12,7 @@ final class TokenRevokeCommand extends ClientCommand {
     @Parameters(paramLabel = "ID", description = "The token's id, as `token list` shows it.")
     private String id = "";
 
-    @Option(names = "--own", description = "Revoke one of your own tokens, which needs no permission.")
+    @Option(names = "--own", description = "Revoke one of your own tokens. You need no permission for that.")
     private boolean own;
 
     @Override

@@ -21,7 +21,8 @@ final class UserListCommand extends ClientCommand {
             .textOnly("SET", one -> one.setAt().map(Instant::toString).orElse("unknown"))
             .jsonIfPresent("set_at", PasswordListing::setAt);
 
-    @Option(names = "--ages", description = "Show when the password of each mechanism was set.")
+    @Option(names = "--ages", description = "Show when each user's password was set, separately for each login"
+            + " mechanism.")
     private boolean ages;
 
     @Override

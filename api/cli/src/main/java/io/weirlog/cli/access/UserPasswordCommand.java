@@ -23,7 +23,8 @@ final class UserPasswordCommand extends ClientCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "NAME",
-            description = "The user's name. Default: the user of --login, which needs no permission.")
+            description = "The user's name. The default is the user that --login names. You need no permission to"
+                    + " change your own password.")
     private Optional<String> name = Optional.empty();
 
     @Override

@@ -14,9 +14,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "adopt",
         description = {
-            "Take over the backup of a former cluster that is gone. This cluster then deletes the backup's objects,"
-                    + " except those that it uses.",
-            "The former cluster can no longer upload, and its backup stays restorable for archive.keep.ms."
+            "Take over the backup of a former cluster that is gone. This cluster then deletes the"
+                    + " backup's objects, except the objects that this cluster uses itself.",
+            "The former cluster can no longer upload to the backup. You can still restore from the backup"
+                    + " for the time that archive.keep.ms specifies."
         })
 final class ArchiveAdoptCommand extends ClientCommand {
     @Parameters(paramLabel = "BACKUP", description = "A backup's name, or its cluster's id.")
@@ -25,8 +26,8 @@ final class ArchiveAdoptCommand extends ClientCommand {
     @Option(
             names = "--force",
             description =
-                    "Adopt the backup even if its cluster seems to be running, a third cluster has restored from it,"
-                            + " or this cluster's restore is unfinished.")
+                    "Adopt the backup even if the former cluster seems to be running, a third cluster has"
+                            + " restored from the backup, or this cluster has not finished its restore.")
     private boolean force;
 
     @Mixin

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
         name = "checkpoints",
         description = {
             "List the times to which a backup can be restored.",
-            "With --archive it reads the store, and needs no cluster."
+            "With --archive, the command reads the store directly and needs no cluster."
         })
 final class ArchiveCheckpointsCommand extends ClientCommand {
     private static final Columns<BackupCheckpoint> COLUMNS = new Columns<BackupCheckpoint>()

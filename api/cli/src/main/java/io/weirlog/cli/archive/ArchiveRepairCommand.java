@@ -28,8 +28,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "repair",
         description = {
-            "Make the brokers compare a topic's archive with the store now, and upload what the store has lost.",
-            "Exits with 1 if records stay lost, or a broker could not check its replicas."
+            "Make the brokers check now that the store has a topic's archived records, and upload again"
+                    + " what the store has lost.",
+            "Exits with 1 if some lost records could not be repaired, or a broker could not check its replicas."
         })
 final class ArchiveRepairCommand extends ClientCommand {
     private static final Pattern RANGE = Pattern.compile("(\\d{1,18})-(\\d{1,18})");
@@ -45,13 +46,14 @@ final class ArchiveRepairCommand extends ClientCommand {
     @Option(
             names = "--offset",
             paramLabel = "N",
-            description = "Also read the partition's object with this offset, to find flipped bits; may be repeated.")
+            description = "Also read the archived object that contains this offset of the partition, to find damage"
+                    + " inside the object. May be repeated.")
     private TreeSet<Long> offsets = new TreeSet<>();
 
     @Option(
             names = "--give-up",
             paramLabel = "FIRST-LAST",
-            description = "Let consumers skip the unrepairable records in this offset range. Asks first.")
+            description = "Let consumers skip the unrepairable records in this offset range. Asks for confirmation.")
     private Optional<String> giveUp = Optional.empty();
 
     @Mixin

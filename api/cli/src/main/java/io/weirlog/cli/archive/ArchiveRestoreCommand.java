@@ -21,8 +21,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "restore",
         description = {
-            "Restore a deleted topic, a topic as it was earlier, or another cluster with its groups, queues and users.",
-            "Shows the plan, asks, and reports progress. Repeat the command to continue an interrupted restore."
+            "Restore a deleted topic, an earlier state of a topic, or another cluster with its groups,"
+                    + " queues and users.",
+            "Shows the plan, asks for confirmation, and reports progress. Repeat the command to continue"
+                    + " an interrupted restore."
         })
 final class ArchiveRestoreCommand extends RestoreCommand {
     @Parameters(
@@ -38,13 +40,15 @@ final class ArchiveRestoreCommand extends RestoreCommand {
             description = "Another cluster's id, or the name of its backup as `weirlog archive list` shows it.")
     private Optional<String> backup = Optional.empty();
 
-    @Option(names = "--as", paramLabel = "NAME", description = "Restore the topic under this name, without offsets.")
+    @Option(names = "--as", paramLabel = "NAME", description = "Restore the topic under this name. The offsets of"
+            + " groups and queues are then not restored.")
     private Optional<String> newName = Optional.empty();
 
     @Option(
             names = "--at",
             paramLabel = "TIME",
-            description = "Use the last checkpoint up to this time, such as 2026-01-31T12:00:00Z or -2h.")
+            description = "Use the last checkpoint that was written at or before this time, such as"
+                    + " 2026-01-31T12:00:00Z or -2h.")
     private Optional<Instant> at = Optional.empty();
 
     @Option(
@@ -60,13 +64,15 @@ final class ArchiveRestoreCommand extends RestoreCommand {
 
     @Option(
             names = "--skip-reading",
-            description = "Only check that the objects exist. That is faster, and misses damage inside them.")
+            description = "Only check that the objects exist. That is faster, but does not find damage inside an"
+                    + " object.")
     private boolean skipReading;
 
-    @Option(names = "--newer-heads", description = "With --from: include the uploads after the last checkpoint.")
+    @Option(names = "--newer-heads", description = "With --from: also restore the records that were uploaded after"
+            + " the last checkpoint.")
     private boolean newerHeads;
 
-    @Option(names = "--without-offsets", description = "Leave groups and queues out.")
+    @Option(names = "--without-offsets", description = "Do not restore the positions of groups and queues.")
     private boolean withoutOffsets;
 
     @Option(names = "--without-schemas", description = "With --from: leave the schema registry out.")

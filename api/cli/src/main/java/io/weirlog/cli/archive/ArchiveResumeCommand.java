@@ -21,9 +21,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "resume",
         description = {
-            "Upload to a new folder, after this cluster's folder was taken over. Either another cluster has adopted"
-                    + " the backup, or another lineage of this cluster's metadata has taken the folder.",
-            "The former folder stays restorable."
+            "Continue archiving in a new folder of the store, after this cluster's folder was taken over."
+                    + " That happens when another cluster adopts this cluster's backup, or when another"
+                    + " lineage of this cluster's metadata takes the folder.",
+            "You can still restore from the former folder."
         })
 final class ArchiveResumeCommand extends ClientCommand {
     /// The timeout is long, because the broker lists the objects of every archived partition.
@@ -31,8 +32,9 @@ final class ArchiveResumeCommand extends ClientCommand {
 
     @Option(
             names = "--newer-heads",
-            description = "Take over the records that the other metadata lineage has archived, and continue after"
-                    + " them. This opens a cluster recovery.")
+            description = "If another metadata lineage has taken the folder, take over the records that it has"
+                    + " archived, and let the partitions continue after those records. This starts a cluster"
+                    + " recovery.")
     private boolean newerHeads;
 
     @Option(names = "--dry-run", description = "Show the plan, and change nothing.")

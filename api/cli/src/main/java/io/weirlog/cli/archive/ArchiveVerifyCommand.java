@@ -51,23 +51,25 @@ final class ArchiveVerifyCommand extends ClientCommand {
     @Option(
             names = "--from",
             paramLabel = "BACKUP",
-            description = "A backup's name or its cluster's id, if the store has several.")
+            description = "The backup to read if the store has several. Give the backup's name or its cluster's id.")
     private String backup = "";
 
     @Option(
             names = "--at",
             paramLabel = "TIME",
-            description = "Use the last checkpoint up to this time, such as 2026-01-31T12:00:00Z or -2h.")
+            description = "Use the last checkpoint that was written at or before this time, such as"
+                    + " 2026-01-31T12:00:00Z or -2h.")
     private Optional<Instant> at = Optional.empty();
 
     @Option(
             names = "--skip-reading",
-            description = "Only compare with the store's listing, which misses damage inside an object.")
+            description = "Only compare the backup with the store's list of objects, without reading them. This does"
+                    + " not find damage inside an object.")
     private boolean skipReading;
 
     @Option(
             names = "--repair",
-            description = "Verify the backup of the running cluster, and make it upload lost records again.")
+            description = "Verify the backup of the running cluster, and make the cluster upload lost records again.")
     private boolean repair;
 
     @Mixin

@@ -45,8 +45,8 @@ final class BenchFlags {
     @Option(
             names = "--rate",
             paramLabel = "N",
-            description = "Records per second. Latency counts from each record's scheduled send time, even if earlier"
-                    + " records delayed it.")
+            description = "Records per second. A record's latency is measured from the time when it should have been"
+                    + " sent, even if earlier records delayed the sending.")
     private Optional<Integer> rate = Optional.empty();
 
     @Option(names = "--record-bytes", paramLabel = "N", description = "Size of each value; default 1024.")

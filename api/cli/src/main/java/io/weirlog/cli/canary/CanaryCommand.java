@@ -22,8 +22,9 @@ import picocli.CommandLine.Option;
         name = "canary",
         description = {
             "Check a cluster by writing records and reading them back.",
-            "The canary uses a topic and a group of its own. It reports losses, duplicates, order, availability and"
-                    + " latency. Without --for it runs until stopped, and serves metrics."
+            "The canary uses a topic and a group of its own. It reports losses, duplicates, order,"
+                    + " availability and latency. Without --for, it serves metrics and runs until you stop"
+                    + " it."
         })
 public final class CanaryCommand extends ClientCommand {
     private static final int METRICS_PORT_DEFAULT = 7170;
@@ -38,15 +39,15 @@ public final class CanaryCommand extends ClientCommand {
             names = "--for",
             paramLabel = "DURATION",
             description =
-                    "Run for this time, and then exit with 0. At the first failure, exit with 1 at once. A run that a"
-                            + " signal ends counts as failed.")
+                    "Run for this time, and then exit with 0. At the first failure, exit with 1 at once. If a"
+                            + " signal stops the run early, the run counts as failed.")
     private Optional<Duration> duration = Optional.empty();
 
     @Option(
             names = "--topic",
             paramLabel = "NAME",
-            description = "The name of the canary's topic and group. It must contain weirlog-canary, which is the"
-                    + " default.")
+            description = "The name of the canary's topic and group. The name must contain 'weirlog-canary'. The"
+                    + " default is 'weirlog-canary'.")
     private String topic = CanaryTopic.NAME;
 
     @Option(
@@ -74,7 +75,8 @@ public final class CanaryCommand extends ClientCommand {
     @Option(
             names = "--metrics-port",
             paramLabel = "PORT",
-            description = "The port for /metrics, or 0 for a free one; default 7170, and none with --for.")
+            description = "The port for /metrics, or 0 for any free port. The default is 7170. With --for, no metrics"
+                    + " are served unless you give this option.")
     private Optional<Integer> metricsPort = Optional.empty();
 
     @Override

@@ -27,7 +27,8 @@ final class ChangeOptions extends ConfigOptions {
     @Option(names = "--brokers", paramLabel = "ID", split = ",", description = "The brokers after the change.")
     private Set<Integer> brokers = new TreeSet<>();
 
-    @Option(names = "--controllers", paramLabel = "ID", split = ",", description = "The voters after the change.")
+    @Option(names = "--controllers", paramLabel = "ID", split = ",", description = "The voting controllers after the"
+            + " change.")
     private Set<Integer> voters = new TreeSet<>();
 
     @Option(
@@ -39,14 +40,15 @@ final class ChangeOptions extends ConfigOptions {
     @Option(
             names = "--restart",
             paramLabel = "ID,...",
-            description = "The nodes that restart one at a time, in that order. Repeat the option for nodes that are"
-                    + " only controllers.")
+            description = "The nodes that restart one at a time, in that order. If some nodes are only controllers,"
+                    + " give the option a second time to list them.")
     private List<String> restarts = new ArrayList<>();
 
     @Option(
             names = "--to-version",
             paramLabel = "VERSION",
-            description = "The version after the change; default: that of this command.")
+            description = "The version after the change; the default is the version of Weirlog that runs this"
+                    + " command.")
     private String version = BuildInfo.VERSION;
 
     /// Returns the new configuration, if the command line names one.

@@ -25,8 +25,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "check-change",
         description = {
-            "Check a change of nodes, version or configuration before any node stops.",
-            "Run it with the new version. It validates a configuration only with --config or -c."
+            "Check whether a planned change of nodes, version or configuration is safe, before any node stops.",
+            "Run the command from the version of Weirlog that you are changing to. It validates a"
+                    + " configuration only if you give --config or -c."
         },
         exitCodeList = {"0:accepted", "1:refused", "2:invalid usage", "3:no broker accepts a connection"})
 public final class CheckChangeCommand extends ClientCommand {
@@ -45,7 +46,8 @@ public final class CheckChangeCommand extends ClientCommand {
 
     @Option(
             names = "--cordon",
-            description = "If the change is safe, cordon the brokers that go, so that they stay empty.")
+            description = "If the change is safe, cordon the brokers that the change removes, so that they get no new"
+                    + " replicas.")
     private boolean cordon;
 
     @Option(

@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "drain",
-        description = "Move all partition leaders off a broker, for example before a stop, and wait for that.")
+        description = "Move all partition leaders off a broker, for example before you stop it, and wait until they"
+                + " have moved.")
 final class BrokerDrainCommand extends ClientCommand {
     private static final long LOOK_MILLIS = 200;
 

@@ -19,14 +19,16 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "evacuate",
         description = {
-            "Move all replicas off a broker before you remove it. Shows the plan, asks, and reports progress.",
-            "Run it again to resume. Run `broker cordon` first, or new topics may still be placed on the broker."
+            "Move all replicas off a broker before you remove it. Shows the plan, asks for confirmation,"
+                    + " and reports progress.",
+            "Run the command again to resume an interrupted evacuation. Run `broker cordon` first, or new"
+                    + " topics may still be placed on the broker."
         })
 final class BrokerEvacuateCommand extends ClientCommand {
     @Mixin
     private final ReassignOptions options = new ReassignOptions();
 
-    @Option(names = "--cancel", description = "Cancel the running reassignments away from this broker.")
+    @Option(names = "--cancel", description = "Cancel the running reassignments that move replicas off this broker.")
     private boolean cancel;
 
     @Option(names = "--status", description = "Show the running reassignments and their progress.")

@@ -25,7 +25,8 @@ final class ClusterHealthCommand extends ClientCommand {
     @Option(
             names = "--production",
             description =
-                    "Also run the production checklist, which connects to each advertised address; every check must pass.")
+                    "Also run the production checklist, which connects to each address that the brokers"
+                            + " advertise. The cluster then counts as healthy only if every check passes.")
     private boolean production;
 
     @Override

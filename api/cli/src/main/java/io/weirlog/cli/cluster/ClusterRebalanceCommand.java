@@ -24,9 +24,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "rebalance",
         description = {
-            "Even out replicas, leaders, bytes and traffic over the brokers and their disks. Shows the plan, asks, and"
-                    + " reports progress.",
-            "The cluster carries the plan out, so it continues when this command ends."
+            "Even out replicas, leaders, bytes and traffic over the brokers and their disks. Shows the"
+                    + " plan, asks for confirmation, and reports progress.",
+            "The cluster itself carries out the plan, so the rebalance continues after this command ends."
         })
 final class ClusterRebalanceCommand extends ClientCommand {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
@@ -50,13 +50,13 @@ final class ClusterRebalanceCommand extends ClientCommand {
     @Option(names = "--attach", description = "Watch the running rebalance to its end.")
     private boolean attach;
 
-    @Option(names = "--pause", description = "Start no further moves. Moves in flight finish.")
+    @Option(names = "--pause", description = "Start no further moves. Moves that have already begun will finish.")
     private boolean pause;
 
     @Option(names = "--resume", description = "Continue a paused rebalance.")
     private boolean resume;
 
-    @Option(names = "--cancel", description = "End the rebalance and cancel its moves in flight.")
+    @Option(names = "--cancel", description = "End the rebalance and cancel its running moves.")
     private boolean cancel;
 
     @Override

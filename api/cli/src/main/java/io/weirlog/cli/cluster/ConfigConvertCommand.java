@@ -13,8 +13,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "convert",
         description = {
-            "Print the weirlog.yaml for a Kafka broker's server.properties.",
-            "Comments name the keys that were not converted. The exit code is 1 if the result needs changes."
+            "Convert a Kafka broker's server.properties to a weirlog.yaml, and print the result.",
+            "Comments in the result name the keys that were not converted. The exit code is 1 if you need"
+                    + " to edit the result."
         })
 final class ConfigConvertCommand extends BaseCommand {
     private static final int FILE_BYTES_MAX = 1024 * 1024;

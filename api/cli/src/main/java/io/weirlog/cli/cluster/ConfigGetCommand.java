@@ -27,15 +27,16 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "get",
-        description = "Show the values that were set at run time. With KEY, show that key on all nodes. With only"
-                + " --node, show all keys of that node.")
+        description = "Show the values that were set at run time. With KEY, show that key on all nodes. With --node"
+                + " and no KEY, show all keys of that node.")
 final class ConfigGetCommand extends ClientCommand {
     private static final int CONCURRENT_MAX = 16;
 
     @Parameters(
             paramLabel = "KEY",
             arity = "0..1",
-            description = "A key, or its first words, such as logging or topic.defaults.")
+            description = "A configuration key, or the first parts of a key's name, such as logging or"
+                    + " topic.defaults.")
     private Optional<String> key = Optional.empty();
 
     @Mixin

@@ -29,7 +29,8 @@ final class ConfigSetCommand extends ClientCommand {
     @Parameters(
             paramLabel = "KEY=VALUE",
             arity = "1..*",
-            description = "Such as logging.level=debug. All are set, or none.")
+            description = "A key and its value, such as logging.level=debug. If you give several keys, either all of"
+                    + " them are set or none.")
     private List<String> pairs = List.of();
 
     @Mixin

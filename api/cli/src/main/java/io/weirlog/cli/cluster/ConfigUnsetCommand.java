@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
         name = "unset",
         description = "Remove values that were set at run time, so that the values they overrode apply again.")
 final class ConfigUnsetCommand extends ClientCommand {
-    @Parameters(paramLabel = "KEY", arity = "1..*", description = "Such as logging.level.")
+    @Parameters(paramLabel = "KEY", arity = "1..*", description = "A configuration key, such as logging.level.")
     private List<String> keys = List.of();
 
     @Mixin

@@ -7,7 +7,8 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "add", description = "Add a node to the controller quorum. It must be running and waiting to join.")
+@Command(name = "add", description = "Add a node to the controller quorum. The node must be running, and waiting to"
+        + " join the quorum.")
 final class ControllerAddCommand extends ClientCommand {
     @Parameters(paramLabel = "NODE_ID", description = "The node's node.id.")
     private int nodeId;
@@ -16,7 +17,8 @@ final class ControllerAddCommand extends ClientCommand {
             names = "--address",
             required = true,
             paramLabel = "HOST:PORT",
-            description = "The node's address for the other controllers: a stable host name, and its raft.port.")
+            description = "The address at which the other controllers reach the node: a stable host name, and the"
+                    + " node's raft.port.")
     private String address = "";
 
     @Override

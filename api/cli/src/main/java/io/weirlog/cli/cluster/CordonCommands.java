@@ -30,7 +30,8 @@ final class CordonCommands {
         }
     }
 
-    @Command(name = "cordon", description = "Keep new replicas off a broker. Its replicas and leaders stay.")
+    @Command(name = "cordon", description = "Keep new replicas off a broker. The broker keeps its existing replicas,"
+            + " and goes on leading its partitions.")
     static final class CordonBroker extends OfBroker {
         @Override
         String change(Disks disks, BrokerId broker) {
@@ -72,7 +73,8 @@ final class CordonCommands {
 
     @Command(
             name = "cordon",
-            description = "Keep new replicas off a disk. Its replicas stay, and a running evacuation stops.")
+            description = "Keep new replicas off a disk. The disk keeps its existing replicas. If the disk is being"
+                    + " evacuated, the evacuation stops.")
     static final class CordonDisk extends OfDisk {
         @Override
         String change(Disks disks, BrokerId broker, String name) {

@@ -20,8 +20,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "evacuate",
         description = {
-            "Cordon a disk and move its replicas to the broker's other disks. Shows the disks, asks, and reports"
-                    + " progress.",
+            "Cordon a disk and move its replicas to the broker's other disks. Shows the disks, asks for"
+                    + " confirmation, and reports progress.",
             "The evacuation continues if this command exits or the broker restarts; `disk cordon` or `disk uncordon`"
                     + " stops it."
         })

@@ -15,8 +15,8 @@ import picocli.CommandLine.Parameters;
         name = "give-up",
         description = {
             "Stop waiting for a data directory that is lost.",
-            "Run it on the broker's machine. After the broker's next start, the replicas that waited for the directory"
-                    + " begin again with empty logs."
+            "Run the command on the broker's machine. After the broker's next start, the replicas that"
+                    + " waited for the directory begin again with empty logs."
         })
 final class DiskGiveUpCommand extends OutputCommand {
     @Parameters(index = "0", paramLabel = "DIR", description = "The node's data.dir.")

@@ -18,13 +18,14 @@ final class DiskWait {
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    @Option(names = "--no-wait", description = "Start and exit.")
+    @Option(names = "--no-wait", description = "Start moving, and exit without waiting for the end.")
     private boolean noWait;
 
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
-            description = "How long to wait; the moves continue afterwards. Default: until they finish.")
+            description = "How long the command waits for the replicas to move. The moves continue even after this"
+                    + " time. By default it waits until they finish.")
     private Duration timeout = Duration.ofDays(365);
 
     @FunctionalInterface

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "explain",
-        description = "Diagnose problems: their causes, since when they exist, and what to do.",
+        description = "Diagnose problems: show what causes them, when they began, and what to do.",
         subcommands = {
             ExplainCommand.ClusterQuestion.class,
             ExplainCommand.TopicQuestion.class,
@@ -145,7 +145,8 @@ public final class ExplainCommand {
     @Command(
             name = "user",
             description =
-                    "Explain why an operation is denied to a user. Without an option, check the user's credentials.")
+                    "Explain why an operation is denied to a user. If you name no operation, the command checks"
+                            + " the user's credentials.")
     static final class UserQuestion extends Question {
         @Mixin
         private final AclOptions options = new AclOptions();

@@ -31,7 +31,8 @@ import picocli.CommandLine.Parameters;
             RecoveryCommand.End.class
         })
 public final class RecoveryCommand {
-    @Command(name = "status", description = "Show what was found, what is lost, and the next step.")
+    @Command(name = "status", description = "Show what the cluster recovery has found, what is lost, and what to do"
+            + " next.")
     static final class Status extends ClientCommand {
         @Override
         public Integer call() {
@@ -82,7 +83,7 @@ public final class RecoveryCommand {
     @Command(
             name = "choose",
             description = {
-                "Resume a partition that is in conflict, using one broker's log.",
+                "Resume a partition whose replicas have conflicting logs, by choosing one broker's log.",
                 "The other brokers keep their logs as *.stray directories."
             })
     static final class Choose extends ClientCommand {
@@ -91,7 +92,8 @@ public final class RecoveryCommand {
         @Parameters(paramLabel = "TOPIC-PARTITION", description = "The partition, such as orders-0.")
         private String name = "";
 
-        @Option(names = "--broker", required = true, paramLabel = "ID", description = "The broker whose log stays.")
+        @Option(names = "--broker", required = true, paramLabel = "ID", description = "The broker with whose log the"
+                + " partition continues.")
         private int broker;
 
         @Override
@@ -116,11 +118,13 @@ public final class RecoveryCommand {
     @Command(
             name = "choose-history",
             description = {
-                "Resume all partitions that are in conflict, using the logs of one metadata lineage.",
+                "Resume all partitions whose replicas have conflicting logs, by choosing the logs of one"
+                        + " metadata lineage.",
                 "The other brokers keep their logs as *.stray directories."
             })
     static final class ChooseHistory extends ClientCommand {
-        @Parameters(paramLabel = "HISTORY", description = "The metadata lineage whose logs stay: current or lost.")
+        @Parameters(paramLabel = "HISTORY", description = "The metadata lineage with whose logs the partitions"
+                + " continue: 'current' or 'lost'.")
         private Recoveries.History kept = Recoveries.History.CURRENT;
 
         @Override
@@ -150,12 +154,13 @@ public final class RecoveryCommand {
         }
     }
 
-    @Command(name = "end", description = "End the recovery. Retention and compaction delete records again.")
+    @Command(name = "end", description = "End the recovery. Afterwards, retention and compaction resume deleting"
+            + " records.")
     static final class End extends ClientCommand {
         @Option(
                 names = "--skip-resume",
-                description = "End without `archive resume`. Readers may then skip the records that the lost metadata"
-                        + " lineage has archived.")
+                description = "End the recovery even though you have not run `archive resume`. Readers may then skip"
+                        + " the records that the lost metadata lineage has archived.")
         private boolean skipResume;
 
         @Mixin

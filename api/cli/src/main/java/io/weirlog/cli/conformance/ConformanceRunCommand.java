@@ -48,7 +48,7 @@ final class ConformanceRunCommand extends OutputCommand {
             names = "--bootstrap-server",
             paramLabel = "HOST:PORT,...",
             description = {
-                "All brokers of a running cluster to use instead of a temporary one.",
+                "Use a running cluster instead of a temporary one. Give the addresses of all its brokers.",
                 "Scenarios that stop nodes are then skipped."
             })
     private Optional<String> addresses = Optional.empty();

@@ -22,7 +22,8 @@ import picocli.CommandLine.ExitCode;
         name = "list",
         description = {
             "List all groups with their lag. A dash means that the lag is unknown.",
-            "Exits with 1 if some coordinators are unreachable: their groups are then missing."
+            "If a broker that coordinates groups is unreachable, the list lacks its groups, and the"
+                    + " command exits with 1."
         })
 final class GroupListCommand extends ClientCommand {
     private static final int CALLS_MAX = 16;

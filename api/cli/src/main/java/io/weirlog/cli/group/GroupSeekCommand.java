@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "seek",
         description = {
-            "Reset the offsets of an empty group. Shows the old and new offsets, and asks.",
+            "Reset the offsets of a group that has no members. Shows the old and new offsets, and asks"
+                    + " for confirmation.",
             "Exits with 1 if this fails for any partition."
         })
 final class GroupSeekCommand extends ClientCommand {
@@ -61,13 +62,14 @@ final class GroupSeekCommand extends ClientCommand {
         @Option(
                 names = "--to",
                 paramLabel = "earliest|latest|OFFSET|TIME",
-                description = "The start or end of the partition, an offset, or the first record at or after a time.")
+                description = "The new position: the start or end of the partition, an offset, or a time. A time"
+                        + " selects the first record at or after that time.")
         private @Nullable StartAt position;
 
         @Option(
                 names = "--age",
                 paramLabel = "DURATION",
-                description = "The first record of this age or younger, such as 30m.")
+                description = "Move to the first record that is at most this old, such as 30m.")
         private @Nullable Duration age;
 
         @Option(

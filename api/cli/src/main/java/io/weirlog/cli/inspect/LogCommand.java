@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "log",
-        description = "Inspect the files of partitions that no node has open.",
+        description = "Inspect the files of partitions while no node is using those files.",
         subcommands = {LogDumpCommand.class, LogVerifyCommand.class, LogStatsCommand.class, LogExportCommand.class})
 public final class LogCommand {
     static final String DIRECTORY = "A partition's directory, or a directory that contains several.";

@@ -31,7 +31,7 @@ final class LogDumpCommand extends OutputCommand {
     @Parameters(paramLabel = "DIR", description = LogCommand.DIRECTORY)
     private Path directory = Path.of("");
 
-    @Option(names = "--records", description = "Print the records too: offset, time and sizes.")
+    @Option(names = "--records", description = "Also print the offset, time and sizes of each record.")
     private boolean records;
 
     @Override

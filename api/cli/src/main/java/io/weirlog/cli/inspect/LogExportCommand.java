@@ -60,13 +60,15 @@ final class LogExportCommand extends BaseCommand {
     @Option(
             names = "--from",
             paramLabel = "BACKUP",
-            description = "A backup's name or its cluster's id, if the archive has several.")
+            description = "The backup to read if the archive has several."
+                    + " Give the backup's name or its cluster's id.")
     private String backup = "";
 
     @Option(
             names = "--at",
             paramLabel = "TIME",
-            description = "Use the last checkpoint up to this time, such as 2026-01-31T12:00:00Z or -2h.")
+            description = "Use the last checkpoint that was written at or before this time, such as"
+                    + " 2026-01-31T12:00:00Z or -2h.")
     private Optional<Instant> at = Optional.empty();
 
     @Mixin

@@ -36,19 +36,22 @@ final class LogVerifyCommand extends OutputCommand {
 
     @Option(
             names = "--compacted",
-            description = "Allow gaps in offsets, as in compacted topics. Default: only if this replica was compacted.")
+            description = "Allow gaps in offsets, as in compacted topics. By default, gaps are allowed only in a"
+                    + " replica that has been compacted.")
     private boolean compacted;
 
     @Option(
             names = "--compare",
             paramLabel = "DIR2",
-            description = "Also compare byte by byte with the replicas in DIR2, over the offsets that both have.")
+            description = "Also compare the replicas in DIR byte by byte with those in DIR2. Only the offsets that"
+                    + " both replicas have are compared.")
     private @Nullable Path compare;
 
     @Option(
             names = "--up-to",
             paramLabel = "OFFSET",
-            description = "Compare only below this offset, such as the high watermark.")
+            description = "With --compare: compare only the records before this offset, which can be the high"
+                    + " watermark, for example.")
     private long upTo = Long.MAX_VALUE;
 
     @Override

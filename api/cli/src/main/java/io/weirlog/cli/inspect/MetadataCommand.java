@@ -4,7 +4,8 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "metadata",
-        description = "Inspect the metadata of a running or stopped controller, and repair a torn log.",
+        description = "Inspect the metadata of a running or stopped controller, and repair a partly written"
+                + " metadata log.",
         subcommands = {
             MetadataDumpCommand.class,
             MetadataHashCommand.class,
@@ -14,5 +15,6 @@ import picocli.CommandLine.Command;
             RepairCommands.SetMetadataAside.class
         })
 public final class MetadataCommand {
-    static final String DIRECTORY = "A controller's data directory. It is only read, so the node may be running.";
+    static final String DIRECTORY =
+            "A controller's data directory. The command only reads it, so you need not stop the node.";
 }

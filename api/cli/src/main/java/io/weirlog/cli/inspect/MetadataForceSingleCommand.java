@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "force-single",
         description = {
-            "Make one controller the only voter, after a majority of the controllers is permanently lost.",
+            "Make one controller the only voting controller, after a majority of the controllers is"
+                    + " permanently lost.",
             "Changes that only the other controllers had are lost. If those controllers return, they set their metadata"
                     + " aside."
         })

@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "hash",
         description = {
-            "Print the hash of the metadata at an entry of the log.",
+            "Print a hash of the metadata as they were at one entry of the metadata log.",
             "All controllers have the same hash at the same entry."
         })
 final class MetadataHashCommand extends OutputCommand {

@@ -14,9 +14,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "repair",
         description = {
-            "Cut a partly written end off the metadata log, in a cluster with only one controller. Keeps a copy.",
-            "Use it if the node does not start after a power loss. With several controllers, remove the node instead,"
-                    + " run `weirlog metadata set-aside`, and add it again."
+            "Cut a partly written end off the metadata log, in a cluster with only one controller. The"
+                    + " command keeps a copy of the original.",
+            "Use the command if the node does not start after a power loss. If the cluster has several"
+                    + " controllers, do this instead: remove the node from the quorum, run `weirlog metadata"
+                    + " set-aside`, and add the node again."
         })
 final class MetadataRepairCommand extends OutputCommand {
     @Parameters(paramLabel = "DIR", description = "The data directory of a stopped node.")

@@ -23,7 +23,8 @@ final class MetadataSource {
     @Option(
             names = "--at",
             paramLabel = "INDEX",
-            description = "Replay the log in DIR up to this entry; default: the last one known to be committed.")
+            description = "Replay the log in DIR up to this entry; the default is the last entry that is known to be"
+                    + " committed.")
     private Optional<Long> at = Optional.empty();
 
     @Mixin

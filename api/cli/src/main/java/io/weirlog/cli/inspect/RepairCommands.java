@@ -33,7 +33,8 @@ public final class RepairCommands {
 
     @Command(name = "set-aside", description = "Take files of a stopped node out of use, by renaming them.")
     public static final class SetFilesAside extends BaseCommand {
-        @Parameters(paramLabel = "PATH", description = "A data directory, its partitions, its journal, or one log.")
+        @Parameters(paramLabel = "PATH", description = "A whole data directory, its folder 'partitions', its journal,"
+                + " or the directory of one partition's log.")
         private Path path = Path.of("");
 
         @Override
@@ -48,7 +49,8 @@ public final class RepairCommands {
         @Parameters(index = "0", paramLabel = "FROM", description = "A data directory or a part of one.")
         private Path from = Path.of("");
 
-        @Parameters(index = "1", paramLabel = "TO", description = "A new name, or an empty directory.")
+        @Parameters(index = "1", paramLabel = "TO", description = "Where the copy goes: a path that does not exist"
+                + " yet, or an empty directory.")
         private Path to = Path.of("");
 
         @Override
@@ -59,7 +61,7 @@ public final class RepairCommands {
         }
     }
 
-    @Command(name = "delete-stray", description = "Delete files that were set aside. The node may run.")
+    @Command(name = "delete-stray", description = "Delete files that were set aside. You need not stop the node.")
     public static final class DeleteStray extends BaseCommand {
         @Parameters(paramLabel = "PATH", description = "A directory named *.stray or *.removed, or a part of one.")
         private Path path = Path.of("");
@@ -89,7 +91,8 @@ public final class RepairCommands {
         @Parameters(
                 index = "1",
                 paramLabel = "DIR",
-                description = "The data directory. If the lost part is start, give the directory of that log instead.")
+                description = "The data directory. With 'start', give the directory of the log that has lost its"
+                        + " start instead.")
         private Path directory = Path.of("");
 
         @Mixin

@@ -30,11 +30,11 @@ import picocli.CommandLine.Option;
         description = {
             "Move topics from a Kafka cluster, with their records, configs and group offsets. The records keep their"
                     + " offsets.",
-            "Copies and verifies the existing records; run it again to continue. Until you run it with --finish, your"
-                    + " clients keep using Kafka, and only this command can write to the copies. Exits with 1 if"
-                    + " anything was not moved.",
-            "With --from-registry it also moves a schema registry.",
-            "With --access it moves ACLs and quotas instead of topics."
+            "Each run copies and verifies the records that exist so far. Run the command again to"
+                    + " continue. Until you run it with --finish, your clients keep using Kafka, and only"
+                    + " this command can write to the copies. Exits with 1 if anything was not moved.",
+            "With --from-registry, the command also moves a schema registry.",
+            "With --access, it moves ACLs and quotas instead of topics."
         })
 public final class MigrateCommand extends ClientCommand {
     private static final String ADDRESSES = "bootstrap.servers";
@@ -60,14 +60,15 @@ public final class MigrateCommand extends ClientCommand {
     @Option(
             names = "--group",
             paramLabel = "PATTERN",
-            description = "With --finish: only groups whose whole name matches this; may be repeated.")
+            description = "With --finish: only groups whose whole name matches this regular expression; may be"
+                    + " repeated.")
     private List<Pattern> groups = List.of();
 
     @Option(
             names = "--skip-group",
             paramLabel = "PATTERN",
-            description = "Do not move groups whose whole name matches this, but still open their topics to producers;"
-                    + " may be repeated.")
+            description = "Do not move groups whose whole name matches this regular expression, but still open their"
+                    + " topics to producers; may be repeated.")
     private List<Pattern> skippedGroups = List.of();
 
     @Option(
@@ -79,14 +80,16 @@ public final class MigrateCommand extends ClientCommand {
     @Option(
             names = {"-r", "--replication-factor"},
             paramLabel = "N",
-            description = "Replicas of each partition; default 3, or the number of brokers if lower.")
+            description = "The number of replicas of each partition. The default is 3, or the number of brokers if"
+                    + " there are fewer than 3.")
     private Optional<Integer> replicationFactor = Optional.empty();
 
     @Option(
             names = {"-c", "--config"},
             paramLabel = "KEY=VALUE",
             description =
-                    "A config for the copies, such as durability=page-cache. Later runs keep it; may be repeated.")
+                    "A config for the copied topics, such as durability=page-cache. Later runs keep the config."
+                            + " May be repeated.")
     private Map<String, String> configs = new TreeMap<>();
 
     @Option(
@@ -97,19 +100,21 @@ public final class MigrateCommand extends ClientCommand {
     @Option(
             names = "--finish",
             description =
-                    "The final run, after all clients have stopped using the topics in Kafka. Copies group offsets"
-                            + " and opens the topics to producers.")
+                    "Make this the final run, which copies the group offsets and opens the topics in Weirlog to"
+                            + " producers. Give the option after all clients have stopped using the topics in"
+                            + " Kafka.")
     private boolean finish;
 
     @Option(names = "--no-compare", description = "Do not read the copies back to compare them with the originals.")
     private boolean noCompare;
 
-    @Option(names = "--access", description = "Move the ACLs and quotas, and no topics. It never widens a right.")
+    @Option(names = "--access", description = "Move the ACLs and quotas, and no topics. The command never gives"
+            + " anyone more rights than they have in Kafka.")
     private boolean access;
 
     @Option(
             names = "--anonymous",
-            description = "With --access: also move ACLs that allow User:* or User:ANONYMOUS something. In Weirlog,"
+            description = "With --access: also move ACLs that grant a right to User:* or User:ANONYMOUS. In Weirlog,"
                     + " such ACLs also admit gRPC and HTTP clients that do not log in.")
     private boolean anonymous;
 

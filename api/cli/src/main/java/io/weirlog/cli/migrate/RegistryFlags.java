@@ -30,35 +30,39 @@ final class RegistryFlags {
     @Option(
             names = "--from-registry",
             paramLabel = "URL",
-            description = "Move this schema registry with its ids, before the records. Without --from, move only the"
-                    + " registry.")
+            description = "Move the schemas of this registry before the records are moved. The schemas keep their"
+                    + " ids. Without --from, move only the registry.")
     private Optional<String> url = Optional.empty();
 
     @Option(
             names = "--registry-login-file",
             paramLabel = "FILE",
-            description = "A file with USER:PASSWORD for that registry; default: the value of " + LOGIN_VARIABLE + ".")
+            description = "A file with USER:PASSWORD for the registry in --from-registry;"
+                    + " default: the value of " + LOGIN_VARIABLE + ".")
     private Optional<Path> loginFile = Optional.empty();
 
     @Option(
             names = "--registry-token-file",
             paramLabel = "FILE",
-            description = "A file with a bearer token for that registry; default: the value of " + TOKEN_VARIABLE + ".")
+            description = "A file with a bearer token for the registry in --from-registry;"
+                    + " default: the value of " + TOKEN_VARIABLE + ".")
     private Optional<Path> tokenFile = Optional.empty();
 
     @Option(
             names = "--registry-ca",
             paramLabel = "FILE",
-            description = "Verify that registry with these CA certificates (PEM); default: those of Java.")
+            description = "Verify the registry in --from-registry with these CA certificates (PEM); default: the"
+                    + " certificates that Java trusts.")
     private Optional<Path> authorities = Optional.empty();
 
     @Option(
             names = "--registry-certificate",
             paramLabel = "FILE",
-            description = "The client certificate (PEM) for" + " that registry.")
+            description = "The client certificate (PEM) for the registry in --from-registry.")
     private Optional<Path> certificate = Optional.empty();
 
-    @Option(names = "--registry-key", paramLabel = "FILE", description = "The private key of that certificate (PEM).")
+    @Option(names = "--registry-key", paramLabel = "FILE", description = "The private key (PEM) for"
+            + " --registry-certificate.")
     private Optional<Path> key = Optional.empty();
 
     RegistryFlags(Map<String, String> environment) {

@@ -62,8 +62,9 @@ public final class DevCommand extends NodeCommand {
             paramLabel = "PORT",
             arity = "0..1",
             fallbackValue = "9092",
-            description = "Also serve Kafka clients, on this port; default 9092, 0 for any free one. Further nodes take"
-                    + " the next free ports. Topics that these clients request are created automatically.")
+            description = "Also serve Kafka clients, on this port; default 9092, 0 for any free one. With several"
+                    + " nodes, the other nodes take the next free ports. If a Kafka client requests a missing"
+                    + " topic, the topic is created automatically.")
     private Optional<String> kafka = Optional.empty();
 
     @Option(
@@ -71,8 +72,8 @@ public final class DevCommand extends NodeCommand {
             paramLabel = "PORT",
             arity = "0..1",
             fallbackValue = "8081",
-            description = "Also serve a schema registry, on this port; default 8081, 0 for any free one. Further nodes"
-                    + " take the next free ports.")
+            description = "Also serve a schema registry, on this port; default 8081, 0 for any free one. With several"
+                    + " nodes, the other nodes take the next free ports.")
     private Optional<String> schemas = Optional.empty();
 
     @Option(
@@ -80,8 +81,9 @@ public final class DevCommand extends NodeCommand {
             paramLabel = "URL",
             arity = "0..1",
             fallbackValue = "",
-            description = "Archive topics that have remote.storage.enable=true in this directory or bucket, every five"
-                    + " seconds; default weirlog-archive beside the data directory.")
+            description = "Use this directory or bucket as the archive. Topics that have remote.storage.enable=true"
+                    + " are archived every five seconds. The default is the directory weirlog-archive beside"
+                    + " the data directory.")
     private Optional<String> archive = Optional.empty();
 
     private Optional<DevFolders> folders = Optional.empty();

@@ -28,9 +28,9 @@ public final class PodCommands {
     @Command(
             name = "hold",
             description = {
-                "Answer probes in place of a node, for as long as a file exists. The probes report alive, but not"
-                        + " ready.",
-                "The data directories stay free for repairs."
+                "Answer probes in place of a node, for as long as a file exists. The command tells the probes"
+                        + " that the node is alive, but not ready.",
+                "The data directories are not in use, so you can repair them meanwhile."
             })
     static final class Hold extends BaseCommand {
         private static final int WAIT_MILLIS = 250;
@@ -81,7 +81,8 @@ public final class PodCommands {
         @Parameters(paramLabel = "MACHINE", description = "The machine's name in Kubernetes.")
         private String machine = "";
 
-        @Option(names = "--label", paramLabel = "KEY", description = "The label; default topology.kubernetes.io/zone.")
+        @Option(names = "--label", paramLabel = "KEY", description = "The machine's label that contains the zone;"
+                + " default topology.kubernetes.io/zone.")
         private String label = "topology.kubernetes.io/zone";
 
         @Mixin

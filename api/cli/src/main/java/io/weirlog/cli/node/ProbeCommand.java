@@ -35,16 +35,16 @@ public final class ProbeCommand extends BaseCommand {
     @Option(
             names = "--http-port",
             paramLabel = "PORT",
-            description = "The node's http.port, on 127.0.0.1; default: from its configuration, or 7180.")
+            description = "The node's http.port, which the command contacts on 127.0.0.1. The default is the port in"
+                    + " the node's configuration, or else 7180.")
     private @Nullable Integer port;
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "${env:WEIRLOG_CONFIG}",
-            description = "The node's configuration; default WEIRLOG_CONFIG, or weirlog.yaml here or in /etc/weirlog."
-                    + " Variables"
-                    + " such as WEIRLOG_HTTP_PORT override it.")
+            description = "The node's configuration; default WEIRLOG_CONFIG, or else weirlog.yaml in the current"
+                    + " directory or in /etc/weirlog. Variables such as WEIRLOG_HTTP_PORT override the file.")
     private Optional<Path> file = Optional.empty();
 
     @Option(names = "--alive", description = "Check only that the node is alive; it may still be starting.")

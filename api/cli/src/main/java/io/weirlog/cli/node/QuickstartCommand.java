@@ -23,7 +23,8 @@ public final class QuickstartCommand extends BaseCommand {
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "The file whose lines are written; - is standard input. Default: a text about Weirlog.")
+            description = "The file whose lines become the records, or - for standard input. Default: a text about"
+                    + " Weirlog.")
     private Optional<Path> file = Optional.empty();
 
     @Option(

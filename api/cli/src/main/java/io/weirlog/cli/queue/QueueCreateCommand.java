@@ -10,7 +10,8 @@ import picocli.CommandLine.Mixin;
         name = "create",
         description = {
             "Create a queue.",
-            "Without --topic its jobs are in the topic of the same name, which is created if it is missing."
+            "Without --topic, the queue takes its jobs from the topic with the same name as the queue."
+                    + " The command creates that topic if it is missing."
         })
 final class QueueCreateCommand extends NamedQueueCommand {
     @Mixin

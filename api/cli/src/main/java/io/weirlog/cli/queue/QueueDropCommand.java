@@ -9,7 +9,8 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "drop", description = "Remove one unfinished job, which then counts as gone. Asks first.")
+@Command(name = "drop", description = "Remove one unfinished job from a queue. The queue counts the job as 'gone',"
+        + " not as done or dead. Asks for confirmation.")
 final class QueueDropCommand extends NamedQueueCommand {
     @Mixin
     private final Confirmation confirmation = new Confirmation();

@@ -22,13 +22,14 @@ final class QueueFlags {
     @Option(
             names = "--from",
             paramLabel = "earliest|latest|TIME",
-            description = "Where the queue begins in a topic that is added; default earliest.")
+            description = "Where the queue begins to read a topic that you add to it; default earliest.")
     private Optional<StartAt> start = Optional.empty();
 
     @Option(
             names = "--lease",
             paramLabel = "DURATION",
-            description = "How long a job stays with a silent worker; default 30s.")
+            description = "How long a worker keeps a job after the queue has last heard from that worker; default"
+                    + " 30s.")
     private Optional<Duration> lease = Optional.empty();
 
     @Option(
@@ -42,14 +43,16 @@ final class QueueFlags {
             names = "--max-crashes",
             paramLabel = "N",
             description =
-                    "A job is dead after this many expired leases in a row. Give at least 2, or 0 for no limit. The"
-                            + " default is 5, or no limit if you give --max-attempts.")
+                    "A job is dead after its lease (see --lease) has expired this many times in a row. Give at"
+                            + " least 2, or 0 for no limit. The default is 5, or no limit if you give"
+                            + " --max-attempts.")
     private Optional<Integer> maxCrashes = Optional.empty();
 
     @Option(
             names = "--backoff",
             paramLabel = "DURATION",
-            description = "The wait after the first failure, which doubles with each further one; default 1s.")
+            description = "How long a job waits for a retry after its first failure; default 1s. The wait doubles"
+                    + " with each further failure.")
     private Optional<Duration> backoff = Optional.empty();
 
     @Option(
@@ -62,21 +65,22 @@ final class QueueFlags {
     @Option(
             names = "--max-open-jobs",
             paramLabel = "N",
-            description = "The most jobs that are begun and unfinished; default 100000.")
+            description = "How many jobs may be begun but unfinished at the same time; default 100000.")
     private Optional<Integer> maxOpenJobs = Optional.empty();
 
     @Option(
             names = "--order-by-key",
             negatable = true,
-            description = "Do jobs with the same key one after another, in their order; default no.")
+            description = "Hand out jobs that have the same key one at a time, in their order; default no.")
     private Optional<Boolean> orderByKey = Optional.empty();
 
     @Option(
             names = "--dead-topic",
             paramLabel = "NAME",
             description =
-                    "The topic for dead jobs, created if missing; default: the queue's name with .dead. With '' dead"
-                            + " jobs are only counted.")
+                    "The topic that receives dead jobs. It is created if it is missing. The default is the"
+                            + " queue's name followed by '.dead'. If you give an empty name (''), dead jobs are"
+                            + " only counted.")
     private Optional<String> deadTopic = Optional.empty();
 
     Map<String, Integer> topics() {

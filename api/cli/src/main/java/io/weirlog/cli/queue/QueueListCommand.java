@@ -8,7 +8,8 @@ import picocli.CommandLine.ExitCode;
         name = "list",
         description = {
             "List all queues.",
-            "Exits with 1 if some coordinators are unreachable: their queues are then missing."
+            "If a broker that coordinates queues is unreachable, the list lacks its queues, and the"
+                    + " command exits with 1."
         })
 final class QueueListCommand extends ClientCommand {
     @Override

@@ -4,7 +4,7 @@ import io.weirlog.cli.support.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 
-@Command(name = "pause", description = "Stop handing out jobs. Running jobs finish, and new ones can be put.")
+@Command(name = "pause", description = "Stop handing out jobs. Running jobs finish, and you can still add new jobs.")
 final class QueuePauseCommand extends NamedQueueCommand {
     @Override
     public Integer call() {

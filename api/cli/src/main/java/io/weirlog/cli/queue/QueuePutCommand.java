@@ -31,7 +31,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "put", description = "Add jobs to a queue: the arguments, or else the lines of standard input.")
+@Command(name = "put", description = "Add jobs to a queue. Each JOB argument is one job. Without such arguments, the"
+        + " command reads the jobs from standard input.")
 final class QueuePutCommand extends NamedQueueCommand {
     private static final int REQUEST_BYTES_TARGET = 256 * 1024;
     private static final int REQUEST_JOBS_MAX = 2_000;
@@ -39,14 +40,14 @@ final class QueuePutCommand extends NamedQueueCommand {
     @Mixin
     private final RecordFlags flags = new RecordFlags();
 
-    @Parameters(index = "1..*", paramLabel = "JOB", description = "A job, in the format of --format.")
+    @Parameters(index = "1..*", paramLabel = "JOB", description = "A job, in the format that --format selects.")
     private List<String> jobs = List.of();
 
     @Option(
             names = "--topic",
             paramLabel = "NAME",
-            description = "The topic of the queue that gets the jobs; default: the only one, or the one with the"
-                    + " queue's name.")
+            description = "Which of the queue's topics gets the jobs. The default is the queue's only topic or, if it"
+                    + " has several, the topic with the same name as the queue.")
     private Optional<String> topic = Optional.empty();
 
     @Option(names = "--delay", paramLabel = "DURATION", description = "Hold the jobs back for this time, such as 10m.")

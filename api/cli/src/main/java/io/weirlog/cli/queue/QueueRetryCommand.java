@@ -9,7 +9,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 
-@Command(name = "retry", description = "Make the jobs that wait for a retry ready now.")
+@Command(name = "retry", description = "End the wait of jobs that are waiting for a retry, so that workers can get"
+        + " them now.")
 final class QueueRetryCommand extends NamedQueueCommand {
     @Option(
             names = "--job",

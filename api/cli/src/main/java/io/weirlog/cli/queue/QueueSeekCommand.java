@@ -19,8 +19,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "seek",
         description = {
-            "Skip jobs, or do them again. Shows the old and new offsets, and asks.",
-            "All records from the new offsets on become ready. Unfinished jobs before them are dropped."
+            "Move a queue to other offsets, to skip jobs or to do them again. Shows the old and new"
+                    + " offsets, and asks for confirmation.",
+            "All records from the new offsets on become jobs that are ready for workers. Unfinished jobs"
+                    + " before the new offsets are dropped."
         })
 final class QueueSeekCommand extends NamedQueueCommand {
     private static final Columns<Move> COLUMNS = new Columns<Move>()
@@ -35,7 +37,8 @@ final class QueueSeekCommand extends NamedQueueCommand {
             names = "--to",
             required = true,
             paramLabel = "earliest|latest|OFFSET|TIME",
-            description = "The start or end of the partition, an offset, or the first record at or after a time.")
+            description = "The new position: the start or end of the partition, an offset, or a time. A time selects"
+                    + " the first record at or after that time.")
     private StartAt position = StartAt.earliest();
 
     @Option(names = "--topic", paramLabel = "NAME", description = "Only this topic. Default: all topics of the queue.")

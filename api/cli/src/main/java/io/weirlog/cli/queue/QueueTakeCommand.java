@@ -11,7 +11,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "take",
-        description = {"Print jobs, and settle them once they are printed.", "Exits with 1 if no job came."})
+        description = {"Take jobs from a queue, print them, and then report them as done, unless --settle names"
+                + " another result.", "Exits with 1 if no job came."})
 final class QueueTakeCommand extends NamedQueueCommand {
     private static final String REASON = "weirlog queue take";
 
@@ -34,7 +35,8 @@ final class QueueTakeCommand extends NamedQueueCommand {
     @Option(
             names = "--settle",
             paramLabel = "done|release|retry|bury",
-            description = "How to settle the jobs; default done. With release they stay in the queue.")
+            description = "The result to report for the printed jobs; default done. With release, the jobs stay in"
+                    + " the queue.")
     private Outcome outcome = Outcome.DONE;
 
     @Override

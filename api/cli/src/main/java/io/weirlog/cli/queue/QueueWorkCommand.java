@@ -24,10 +24,11 @@ import picocli.CommandLine.Parameters;
         customSynopsis = "weirlog queue work [OPTIONS] NAME -- COMMAND...",
         description = {
             "Run a command for each job, with the job's value on its standard input.",
-            "If the command exits with 0, the job is done. With 65 the job is buried, which makes it dead at once."
-                    + " With any other exit code it is retried.",
+            "If the command exits with 0, the job is done. If it exits with 65, the job is buried, which"
+                    + " means that the job is dead at once. With any other exit code, the job is retried.",
             "The command gets WEIRLOG_JOB_QUEUE, _TOPIC, _PARTITION, _OFFSET, _ATTEMPT and _KEY in its environment.",
-            "After a signal the running commands may finish, and no more are started."
+            "When the worker gets a signal to stop, it starts no more commands, and gives the running"
+                    + " ones time to finish."
         })
 final class QueueWorkCommand extends BaseCommand {
     private static final long CHECK_MILLIS = 20;
@@ -47,7 +48,7 @@ final class QueueWorkCommand extends BaseCommand {
             index = "1..*",
             arity = "1..*",
             paramLabel = "COMMAND",
-            description = "A program and its arguments. For a line of the shell, use sh -c '...'.")
+            description = "A program and its arguments. To run a shell command line, use sh -c '...'.")
     private List<String> command = List.of();
 
     @Option(
@@ -65,7 +66,7 @@ final class QueueWorkCommand extends BaseCommand {
     @Option(
             names = {"-n", "--max-jobs"},
             paramLabel = "N",
-            description = "Exit after this many commands.")
+            description = "Exit after running the command this many times.")
     private long maxJobs = Long.MAX_VALUE;
 
     @Option(
@@ -78,7 +79,8 @@ final class QueueWorkCommand extends BaseCommand {
             names = "--grace",
             paramLabel = "DURATION",
             description =
-                    "How long commands may run after a signal. Then they are killed and their jobs released; default 20s.")
+                    "How long running commands may continue after the worker gets a signal to stop; default 20s."
+                            + " After this time, the worker kills them and returns their jobs to the queue.")
     private Duration grace = Duration.ofSeconds(20);
 
     @Override

@@ -89,13 +89,15 @@ public final class ConsumeCommand extends ClientCommand {
             paramLabel = "key,value",
             split = ",",
             hideParamSyntax = true,
-            description = "Print keys, values or both as JSON, decoded with the schemas that they name. If one cannot"
-                    + " be decoded, it is printed as --format says, with a note.")
+            description = "Print keys, values or both as JSON. Each is decoded with the schema that its record refers"
+                    + " to. If a key or value cannot be decoded, the command prints it as --format specifies,"
+                    + " and adds a note.")
     private List<RecordPart> decoded = List.of();
 
     @Option(
             names = "--full",
-            description = "With --decode: also print Protobuf's zero values, and Kafka Connect's decimals as digits.")
+            description = "With --decode: also print Protobuf fields that have their zero value, and print Kafka"
+                    + " Connect's decimals as digits.")
     private boolean full;
 
     @Option(
@@ -108,14 +110,15 @@ public final class ConsumeCommand extends ClientCommand {
     @Option(
             names = "--rack",
             paramLabel = "RACK",
-            description = "The client's rack: read from an in-sync follower with this broker.rack, if there is one.")
+            description = "The client's rack. If an in-sync follower's broker has this value as its broker.rack, the"
+                    + " command reads from that follower.")
     private String rack = "";
 
     @Option(
             names = "--isolation",
             paramLabel = "LEVEL",
-            description = "read_committed skips aborted transactions and stops at the first open one; default"
-                    + " read_uncommitted, all records.")
+            description = "With read_committed, the command skips aborted transactions, and does not read past the"
+                    + " first open transaction. The default is read_uncommitted, which prints all records.")
     private Isolation isolation = Isolation.READ_UNCOMMITTED;
 
     /// Tracks the printed records, so that a group can commit them.

@@ -36,13 +36,13 @@ final class EncodeFlags {
     @Option(
             names = "--key-message",
             paramLabel = "NAME",
-            description = "The Protobuf message of keys; default: the schema's first.")
+            description = "The Protobuf message type of the keys. The default is the first message in the schema.")
     private Optional<String> keyMessage = Optional.empty();
 
     @Option(
             names = "--value-message",
             paramLabel = "NAME",
-            description = "The Protobuf message of values; default: the schema's first.")
+            description = "The Protobuf message type of the values. The default is the first message in the schema.")
     private Optional<String> valueMessage = Optional.empty();
 
     @Option(

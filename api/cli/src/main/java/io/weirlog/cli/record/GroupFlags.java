@@ -13,8 +13,9 @@ final class GroupFlags {
             names = {"-g", "--group"},
             paramLabel = "GROUP",
             description =
-                    "Consume as a member of this group, from its committed offsets, and commit the printed records."
-                            + " --from applies where the group has no offset.")
+                    "Consume as a member of this group. The command starts at the group's committed offsets, and"
+                            + " commits the offsets of the records that it has printed. In a partition without a"
+                            + " committed offset, --from decides where to start.")
     private Optional<String> group = Optional.empty();
 
     @Option(
@@ -26,21 +27,22 @@ final class GroupFlags {
     @Option(
             names = "--instance-id",
             paramLabel = "ID",
-            description = "With --group: the id of a static member, which keeps its partitions over a restart.")
+            description = "With --group: join as a static member with this id. A static member keeps its partitions"
+                    + " when it restarts.")
     private String instanceId = "";
 
     @Option(
             names = "--assignor",
             paramLabel = "sticky|uniform|range",
-            description = "With --group: the preferred assignor; the group uses the one that most members prefer;"
-                    + " default sticky.")
+            description = "With --group: the method that this member prefers for dividing the partitions among the"
+                    + " members; default sticky. The group uses the method that most members prefer.")
     private Optional<Assignor> assignor = Optional.empty();
 
     @Option(
             names = "--reset-to",
             paramLabel = "earliest|latest|TIME",
-            description = "With --group: where to continue if the group's offset is no longer in the log; default:"
-                    + " as --from.")
+            description = "With --group: where to continue if the group's offset is no longer in the log. The default"
+                    + " is the value of --from.")
     private Optional<StartAt> resetTo = Optional.empty();
 
     @Option(names = "--no-commit", description = "With --group: do not commit offsets.")

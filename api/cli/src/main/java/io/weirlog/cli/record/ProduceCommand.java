@@ -41,18 +41,19 @@ public final class ProduceCommand extends ClientCommand {
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "The input file; default -, standard input.")
+            description = "The input file. The default is -, which means standard input.")
     private String file = "-";
 
     @Option(
             names = "--partition",
             paramLabel = "N",
-            description = "Write only to this partition; default: by key, or any.")
+            description = "Write only to this partition. By default, a record's key decides its partition, and a"
+                    + " record without a key may go to any partition.")
     private Optional<Integer> partition = Optional.empty();
 
     @Option(
             names = "--print-acks",
-            description = "Print line, partition and offset of each acknowledged record at once.")
+            description = "As soon as a record is acknowledged, print its line number, partition and offset.")
     private boolean printAcks;
 
     /// Whether a signal is ending the process.

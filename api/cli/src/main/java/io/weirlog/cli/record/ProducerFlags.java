@@ -37,8 +37,8 @@ public final class ProducerFlags {
             negatable = true,
             defaultValue = "true",
             fallbackValue = "true",
-            description = "Retry records that may already be written, and let brokers discard the duplicates;"
-                    + " default true.")
+            description = "Send a record again even if it may already have been written, and let the brokers discard"
+                    + " duplicates; default true.")
     private boolean idempotent = true;
 
     public ProducerOptions options() {

@@ -46,7 +46,7 @@ public final class RecordFlags {
                 description = "The separator between key and value in a line; default: no keys.")
         private Optional<String> separator = Optional.empty();
 
-        @Option(names = "--key", paramLabel = "KEY", description = "The key of all records.")
+        @Option(names = "--key", paramLabel = "KEY", description = "Give every record this key.")
         private Optional<String> key = Optional.empty();
     }
 
@@ -56,12 +56,12 @@ public final class RecordFlags {
             defaultValue = "text",
             description = {
                 "The input format: text, hex, json, csv, spreadsheet or table; default text.",
-                "text, hex: each line is a value, or a key and a value with --key-separator.",
+                "text, hex: each line is a value. With --key-separator, each line is a key and a value.",
                 "json: each line is an object as `consume -o json` prints it.",
                 "csv: rows below a header such as key,value.",
                 "spreadsheet: csv as `consume --format spreadsheet` prints it.",
                 "table: CSV with any columns; each row becomes a JSON object.",
-                "The topic, partition and offset in JSON and CSV are ignored."
+                "If JSON or CSV input names a topic, partition or offset, these are ignored by default."
             })
     private Form form = Form.TEXT;
 
@@ -72,12 +72,13 @@ public final class RecordFlags {
             names = {"-H", "--header"},
             paramLabel = "NAME=VALUE",
             converter = HeaderConverter.class,
-            description = "A header of all records; may be repeated.")
+            description = "Add this header to every record; may be repeated.")
     private List<RecordHeader> headers = List.of();
 
     @Option(
             names = "--keep-partitions",
-            description = "With --format json or csv: write each record to the partition that it names.")
+            description = "With --format json or csv: write each record to the partition that the input"
+                    + " names for it.")
     private boolean keepPartitions;
 
     @Option(
@@ -103,7 +104,8 @@ public final class RecordFlags {
             description = "The line of CSV that names the columns; the lines above it are skipped.")
     private Optional<Integer> headerLine = Optional.empty();
 
-    @Option(names = "--strict", description = "Fail on doubtful input, instead of only printing a note about it.")
+    @Option(names = "--strict", description = "Fail if the input is readable but may not mean what you intended."
+            + " Without this option, the command only prints a note.")
     private boolean strict;
 
     /// Returns why these options do not fit together.

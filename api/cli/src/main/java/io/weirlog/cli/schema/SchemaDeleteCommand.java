@@ -14,7 +14,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "delete", description = "Soft-delete a subject or one version. Its records stay readable. Asks first.")
+@Command(name = "delete", description = "Soft-delete a subject or one of its versions. Records that were written with"
+        + " the deleted versions stay readable. Asks for confirmation.")
 final class SchemaDeleteCommand extends ClientCommand {
     @Mixin
     private final Confirmation confirmation = new Confirmation();
@@ -32,7 +33,8 @@ final class SchemaDeleteCommand extends ClientCommand {
 
     @Option(
             names = "--permanent",
-            description = "Remove versions that are soft-deleted already. Their records can become unreadable.")
+            description = "Remove versions that are soft-deleted already. Records that were written with those"
+                    + " versions can become unreadable.")
     private boolean permanent;
 
     @Override

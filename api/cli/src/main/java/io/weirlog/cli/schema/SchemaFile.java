@@ -66,7 +66,8 @@ final class SchemaFile {
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description = "avro, protobuf or json (JSON Schema); default: by the extension .avsc, .proto or .json.")
+            description = "avro, protobuf or json (JSON Schema); by default, the file's extension (.avsc, .proto or"
+                    + " .json) decides.")
     private Optional<Format> format = Optional.empty();
 
     @Option(

@@ -17,7 +17,8 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "register", description = "Add a schema to a subject as its next version, unless the subject has it.")
+@Command(name = "register", description = "Add a schema to a subject as its next version, unless the subject already"
+        + " has that schema.")
 final class SchemaRegisterCommand extends ClientCommand {
     @Mixin
     private final SchemaFile file = new SchemaFile();
@@ -31,8 +32,8 @@ final class SchemaRegisterCommand extends ClientCommand {
     @Option(
             names = "--imports",
             paramLabel = "FOLDER",
-            description = "First register the files of this folder that the schema uses, directly or not, and"
-                    + " reference them; may be repeated.")
+            description = "A folder with files that the schema uses, directly or indirectly. The command registers"
+                    + " those files first, and makes the schema refer to them. May be repeated.")
     private List<Path> folders = List.of();
 
     @Override

@@ -21,8 +21,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "risks",
         description = {
-            "List the versions whose records may be misread or not decoded. Exits with 1 if there are any.",
-            "Such a version has nested Protobuf messages that clients number differently, or cannot be parsed."
+            "List the schema versions whose records clients may misread or fail to decode. Exits with 1"
+                    + " if there are any.",
+            "A version is listed if its schema cannot be parsed, or if it has nested Protobuf messages"
+                    + " that different clients number differently."
         })
 final class SchemaRisksCommand extends ClientCommand {
     private static final int NAMES_SHOWN_MAX = 3;

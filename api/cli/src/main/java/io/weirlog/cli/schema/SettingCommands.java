@@ -115,7 +115,7 @@ final class SettingCommands {
                 description = "The new mode: ${COMPLETION-CANDIDATES}. The value inherit removes the setting.")
         private Optional<Mode> mode = Optional.empty();
 
-        @Option(names = "--force", description = "Allow the mode import even if versions exist already.")
+        @Option(names = "--force", description = "Switch to the mode 'import' even if schema versions exist already.")
         private boolean force;
 
         @Override

@@ -23,9 +23,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "init",
         description = {
-            "Write a private bundle for each node of a cluster, with TLS, logins and the safe defaults.",
-            "The output folder stores all arguments for later runs. Run the command again to add nodes, change keys or"
-                    + " renew the certificates. It never replaces a key or a token, and contacts no node."
+            "Write a bundle for each node of a cluster: a private file that sets the node up with TLS,"
+                    + " logins and the safe defaults.",
+            "The output folder stores all arguments for later runs. Run the command again to add nodes,"
+                    + " change configuration keys or renew the certificates. The command never replaces a"
+                    + " private key or a token. It contacts no node."
         })
 public final class ClusterInitCommand extends BaseCommand {
     /// Base64 and the node's own files must still fit into a bundle.
@@ -33,11 +35,11 @@ public final class ClusterInitCommand extends BaseCommand {
 
     @Parameters(
             paramLabel = "NAME=RACK",
-            description = "A node: the host name at which clients and nodes reach it, and its rack or zone. Further"
-                    + " names for its certificate may follow NAME after commas.")
+            description = "A node: the host name at which clients and nodes reach it, and its rack or zone. To put"
+                    + " further names into the node's certificate, append them to NAME, separated by commas.")
     private List<String> nodes = List.of();
 
-    @Option(names = "--out", paramLabel = "DIR", description = "The cluster's folder; default cluster.")
+    @Option(names = "--out", paramLabel = "DIR", description = "The output folder; default 'cluster'.")
     private Path path = Path.of("cluster");
 
     @Option(
@@ -61,23 +63,25 @@ public final class ClusterInitCommand extends BaseCommand {
     @Option(
             names = {"-c", "--set"},
             paramLabel = "KEY=VALUE",
-            description = "Set a key on all nodes; an empty value removes it again. May be repeated.")
+            description = "Set a configuration key on all nodes. An empty value removes the key again. May be"
+                    + " repeated.")
     private Map<String, String> settings = new TreeMap<>();
 
     @Option(
             names = "--file",
             paramLabel = "KEY=FILE",
             description =
-                    "Copy a file into all bundles, for a key such as archive.s3.credentials.file. May be repeated.")
+                    "Copy a file into all bundles, for a configuration key that names a file, such as"
+                            + " archive.s3.credentials.file. May be repeated.")
     private Map<String, Path> files = new TreeMap<>();
 
     @Option(
             names = "--remove",
             paramLabel = "NAME",
-            description = "Forget a node, and delete its key. May be repeated.")
+            description = "Forget a node, and delete its private key. May be repeated.")
     private List<String> removed = List.of();
 
-    @Option(names = "--renew", description = "Give all nodes new certificates for their existing keys.")
+    @Option(names = "--renew", description = "Give all nodes new certificates for their existing private keys.")
     private boolean renew;
 
     @Option(names = "--days", description = "For how many days new certificates are valid; default 365.")

@@ -27,8 +27,9 @@ import picocli.CommandLine.Parameters;
         name = "unpack",
         description = {
             "Write a node's weirlog.yaml, certificates and tokens from its bundle.",
-            "A bundle of another node or cluster is refused before anything is written. The tarball's install runs"
-                    + " this command; run it yourself in a container."
+            "A bundle of another node or cluster is refused before anything is written. The tarball's"
+                    + " install script runs this command for you. If the node runs in a container, run the"
+                    + " command yourself."
         })
 public final class ClusterUnpackCommand extends BaseCommand {
     @Parameters(paramLabel = "BUNDLE", description = "A bundle that cluster init has written, or - for standard input.")
@@ -41,11 +42,12 @@ public final class ClusterUnpackCommand extends BaseCommand {
             names = "--data-dir",
             paramLabel = "DIR",
             defaultValue = "${env:WEIRLOG_DATA_DIR}",
-            description = "The data directory, unless the bundle names one; default WEIRLOG_DATA_DIR, or data beside"
-                    + " the files.")
+            description = "The data directory, unless the bundle names one. The default is WEIRLOG_DATA_DIR, or else"
+                    + " the directory 'data' beside the unpacked files.")
     private Optional<Path> dataDir = Optional.empty();
 
-    @Option(names = "--owner", paramLabel = "USER", description = "The user who gets the secrets and runs the node.")
+    @Option(names = "--owner", paramLabel = "USER", description = "The system user who runs the node. This user"
+            + " becomes the owner of the secret files.")
     private Optional<String> owner = Optional.empty();
 
     @Option(
@@ -55,7 +57,8 @@ public final class ClusterUnpackCommand extends BaseCommand {
                             + " this machine. That can happen behind NAT.")
     private boolean anyHost;
 
-    @Option(names = "--dry-run", description = "Only check the bundle. Prints nothing if it fits.")
+    @Option(names = "--dry-run", description = "Only check the bundle. Prints nothing if the bundle would be"
+            + " accepted.")
     private boolean dryRun;
 
     @Override

@@ -30,7 +30,8 @@ public final class BootstrapOption {
             })
     private String addresses = "";
 
-    @Option(names = "--bootstrap-only", description = "Connect only to these brokers, which forward the requests.")
+    @Option(names = "--bootstrap-only", description = "Connect only to the brokers in --bootstrap-server. They"
+            + " forward requests to the other brokers.")
     private boolean bootstrapOnly;
 
     @Option(

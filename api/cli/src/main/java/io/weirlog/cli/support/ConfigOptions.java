@@ -24,7 +24,8 @@ public abstract class ConfigOptions {
     @Option(
             names = {"-c", "--set"},
             paramLabel = "KEY=VALUE",
-            description = "Set a configuration key; overrides WEIRLOG_... variables and the file. May be repeated.")
+            description = "Set a configuration key. The value overrides WEIRLOG_... variables and the configuration"
+                    + " file. May be repeated.")
     private List<String> settings = new ArrayList<>();
 
     /// Collects the sources of the configuration.

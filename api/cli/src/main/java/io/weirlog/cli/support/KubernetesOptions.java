@@ -24,7 +24,8 @@ public final class KubernetesOptions {
     @Option(
             names = "--service-account",
             paramLabel = "FOLDER",
-            description = "The directory with the files token and ca.crt; default: that of the pod.")
+            description = "The directory that contains the files 'token' and 'ca.crt'. The default is the directory"
+                    + " of the pod's service account.")
     private Path account = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
     /// @param names the names that will become parts of URLs

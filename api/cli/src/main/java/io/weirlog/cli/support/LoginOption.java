@@ -25,7 +25,7 @@ public final class LoginOption {
             names = "--login-password-file",
             paramLabel = "FILE",
             description = {
-                "A file whose first line is that password.",
+                "A file whose first line is the password for --login.",
                 "Default: WEIRLOG_PASSWORD_FILE, or a prompt on the terminal."
             })
     private Optional<Path> passwordFile = Optional.empty();
@@ -39,7 +39,8 @@ public final class LoginOption {
     @Option(
             names = "--token",
             paramLabel = "TOKEN",
-            description = "The token itself, which other users may see in the process list; default WEIRLOG_TOKEN.")
+            description = "Log in with this token; default WEIRLOG_TOKEN. Other users of the machine may see the"
+                    + " option's value in the process list.")
     private Optional<String> token = Optional.empty();
 
     /// The credentials are cached because a password may come from a prompt or a pipe, which can be read only once.

@@ -19,7 +19,8 @@ public final class ReassignOptions {
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
-            description = "How long to wait; the reassignments continue afterwards. Default: until they finish.")
+            description = "How long the command waits for the reassignments. They continue even after this time. By"
+                    + " default it waits until they finish.")
     private Duration timeout = Duration.ofDays(365);
 
     public Confirmation confirmation() {

@@ -24,13 +24,15 @@ final class TopicCreateCommand extends ClientCommand {
     @Option(
             names = {"-p", "--partitions"},
             paramLabel = "N",
-            description = "The number of partitions; default 1, or num.partitions of the node.")
+            description = "The number of partitions. The default is the node's num.partitions, which is 1 unless you"
+                    + " have changed it.")
     private Optional<Integer> partitions = Optional.empty();
 
     @Option(
             names = {"-r", "--replication-factor"},
             paramLabel = "N",
-            description = "Replicas of each partition; default 3, or the number of brokers if lower.")
+            description = "The number of replicas of each partition. The default is 3, or the number of brokers if"
+                    + " there are fewer than 3.")
     private Optional<Integer> replicationFactor = Optional.empty();
 
     @Option(

@@ -17,8 +17,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description = {
-            "Delete a topic with all its records. Asks first, except in scripts.",
-            "`weirlog trash restore` undoes the deletion while the trash keeps the records."
+            "Delete a topic with all its records. Asks for confirmation, except in scripts.",
+            "`weirlog trash restore` can undo the deletion for as long as the records are in the trash."
         })
 final class TopicDeleteCommand extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "The name of the topic.")

@@ -30,8 +30,8 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "delete-records",
         description = {
-            "Delete a topic's oldest records. Shows the affected offsets, and asks.",
-            "`weirlog trash restore` brings them back while the trash keeps them.",
+            "Delete a topic's oldest records. Shows the affected offsets, and asks for confirmation.",
+            "`weirlog trash restore` can bring the records back for as long as they are in the trash.",
             "Exits with 1 if this fails for any partition."
         })
 final class TopicDeleteRecordsCommand extends ClientCommand {
@@ -53,15 +53,15 @@ final class TopicDeleteRecordsCommand extends ClientCommand {
             required = true,
             paramLabel = "OFFSET|high-watermark",
             description = {
-                "The first offset to keep. high-watermark deletes all records that are readable when the command"
-                        + " starts."
+                "The first offset to keep. The value high-watermark deletes all records that are readable"
+                        + " when the command starts."
             })
     private DeleteBefore before = new DeleteBefore(OptionalLong.empty());
 
     @Option(
             names = "--erase",
-            description = "Also erase the records before that offset from the trash and from all other files. This"
-                    + " cannot be undone.")
+            description = "Also erase all records before the --before offset from the trash and from all other files."
+                    + " This cannot be undone.")
     private boolean erase;
 
     /// @param offset the first offset to keep, or empty for the high watermark

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "elect-leaders",
         description = {
-            "Elect each partition's preferred leader, which is its first replica.",
+            "Make each partition's first replica, called its preferred leader, the leader.",
             "Exits with 1 if this fails for any partition."
         })
 final class TopicElectLeadersCommand extends ClientCommand {

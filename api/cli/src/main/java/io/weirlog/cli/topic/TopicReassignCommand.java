@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "reassign",
         description = {
-            "Move a topic's partitions to other brokers. Shows the plan, asks, and reports progress.",
+            "Move a topic's partitions to other brokers. Shows the plan, asks for confirmation, and"
+                    + " reports progress.",
             "The reassignments continue if this command exits; --attach watches them again."
         })
 final class TopicReassignCommand extends ClientCommand {
@@ -39,14 +40,16 @@ final class TopicReassignCommand extends ClientCommand {
                 names = "--brokers",
                 split = ",",
                 paramLabel = "ID,...",
-                description = "The brokers to spread the topic over: evenly, across racks, and with the least copying.")
+                description = "Spread the topic over these brokers. The plan distributes the replicas evenly and"
+                        + " across racks, and copies as little as possible.")
         private List<Integer> brokers = new ArrayList<>();
 
         @Option(
                 names = "--target",
                 paramLabel = "PARTITION=ID:ID...",
                 description = {
-                    "The brokers of one partition, the preferred leader first, such as 0=1:2:4;",
+                    "A partition and the brokers that are to store it, such as 0=1:2:4. The first broker is the"
+                            + " preferred leader. The option",
                     "may be repeated."
                 })
         private Map<Integer, String> targets = new TreeMap<>();

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "skip-lost",
         description = {
-            "Skip damaged records of which no replica has a good copy. Asks first.",
+            "Skip damaged records of which no replica has a good copy. Asks for confirmation.",
             "`weirlog explain` shows the offsets of such records. Exits with 1 if there is nothing to skip."
         })
 final class TopicSkipLostCommand extends BaseCommand {

@@ -17,8 +17,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "abort",
         description = {
-            "Abort a producer's open transaction. Asks first.",
-            "Its records stay invisible to read_committed consumers.",
+            "Abort a producer's open transaction. Asks for confirmation.",
+            "The transaction's records stay invisible to read_committed consumers.",
             "With --producer-id, abort a transaction that an unclean election has left open in one partition."
         })
 final class TransactionAbortCommand extends ClientCommand {

@@ -4,7 +4,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "transaction",
-        description = "List, describe and abort transactions, and delete their ids.",
+        description = "List, describe and abort transactions, and delete transactional ids.",
         subcommands = {
             TransactionListCommand.class,
             TransactionDescribeCommand.class,

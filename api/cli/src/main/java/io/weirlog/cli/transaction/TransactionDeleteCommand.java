@@ -20,8 +20,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description = {
-            "Delete an unused transactional id. Asks first.",
-            "A producer that still uses it must be restarted. An id with a transaction in progress is not deleted."
+            "Delete an unused transactional id. Asks for confirmation.",
+            "A producer that still uses the id must be restarted. An id with a transaction in progress is"
+                    + " not deleted."
         })
 final class TransactionDeleteCommand extends ClientCommand {
     @Mixin

@@ -7,8 +7,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "describe",
-        description = "Show a producer's transaction, the partitions that it has written to, and what ended its last"
-                + " transaction.")
+        description = "Show a producer's current transaction with the partitions written to, and what ended the"
+                + " producer's last transaction.")
 final class TransactionDescribeCommand extends ClientCommand {
     @Parameters(paramLabel = "ID", description = "The transactional id.")
     private String id = "";

@@ -9,7 +9,8 @@ import picocli.CommandLine.Option;
         name = "list",
         description = {
             "List transactional ids and their states.",
-            "Exits with 1 if some coordinators are unreachable: their ids are then missing."
+            "If a broker that coordinates transactions is unreachable, the list lacks its transactional"
+                    + " ids, and the command exits with 1."
         })
 final class TransactionListCommand extends ClientCommand {
     @Option(names = "--unfinished", description = "Only transactions that are open, committing or aborting.")

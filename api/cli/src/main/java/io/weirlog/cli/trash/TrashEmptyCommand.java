@@ -21,17 +21,19 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "empty",
         description = {
-            "Erase deleted topics and records from all disks. This cannot be undone. Shows the entries, and asks.",
+            "Erase deleted topics and records from all disks. This cannot be undone. Shows the entries,"
+                    + " and asks for confirmation.",
             "A broker that is away erases its copies when it returns."
         })
 final class TrashEmptyCommand extends ClientCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "TOPIC",
-            description = "A topic's name, which means all its entries, or an entry's id.")
+            description = "A topic's name, or the id of an entry in the trash. A name selects all entries of the"
+                    + " topic.")
     private Optional<String> topic = Optional.empty();
 
-    @Option(names = "--all", description = "Erase the entries of all topics that you may delete.")
+    @Option(names = "--all", description = "Erase the trash entries of all topics that you have the right to delete.")
     private boolean all;
 
     @Option(names = "--dry-run", description = "Only show the entries.")

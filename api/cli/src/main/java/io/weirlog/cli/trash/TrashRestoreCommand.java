@@ -27,10 +27,12 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         description = {
             "Restore a deleted topic, or the deleted records of a topic, with the positions of groups and queues.",
-            "Shows the plan, asks, and reports progress. Repeat the command to continue an interrupted restore."
+            "Shows the plan, asks for confirmation, and reports progress. Repeat the command to continue"
+                    + " an interrupted restore."
         })
 final class TrashRestoreCommand extends RestoreCommand {
-    @Parameters(paramLabel = "TOPIC", description = "A topic's name, which means its newest entry, or an entry's id.")
+    @Parameters(paramLabel = "TOPIC", description = "A topic's name, or the id of an entry in the trash. A name"
+            + " selects the topic's newest entry.")
     private String topic = "";
 
     @Option(
@@ -47,16 +49,18 @@ final class TrashRestoreCommand extends RestoreCommand {
 
     @Option(
             names = "--accept-loss",
-            description = "Give up records that left the trash early, are damaged, or are only on an absent broker;"
-                    + " restore the rest.")
+            description = "Restore what is left even if some records left the trash early, are damaged, or are only"
+                    + " on an absent broker. The restored topic lacks those records.")
     private boolean acceptLoss;
 
-    @Option(names = "--without-offsets", description = "Leave groups and queues out.")
+    @Option(names = "--without-offsets", description = "Do not restore the positions of groups and queues.")
     private boolean withoutOffsets;
 
     @Option(
             names = "--keep-source-configs",
-            description = "If a change of configs deleted the records of an existing topic, do not undo that change.")
+            description = "Leave the configs of the original topic as they are. Without this option, if a change of"
+                    + " configs deleted the records and the topic still exists, the restore undoes that"
+                    + " change.")
     private boolean keepSourceConfigs;
 
     @Override
