@@ -88,7 +88,7 @@ class BackupDrillsTest extends DrillBase {
         var objects = new LinkedHashSet<Path>();
         for (int offset = 0; offset < 2; offset++) {
             topics.write(INVOICES, offset, offset + 1);
-            succeed("archive flush");
+            await(() -> operator.improvise("archive flush").code() == 0);
             recordsBelow(store().toFile()).forEach(objects::add);
         }
 
@@ -116,7 +116,7 @@ class BackupDrillsTest extends DrillBase {
         operator.awaitStep("archive repair", objects.getLast().getFileName().toString());
         operator.step("archive repair");
 
-        operator.step("archive flush");
+        operator.awaitStep("archive flush", "flushed all");
         operator.awaitStep("archive status", "ok; 1 given up");
         topics.assertHolds(INVOICES, Isolation.READ_COMMITTED, List.of("0", "2", "uncommitted"));
         operator.assertAllRan();
@@ -269,11 +269,6 @@ class BackupDrillsTest extends DrillBase {
         assertContains(operator.step("archive restore", "2027-01-02T17:07:06.664Z", time), "restored 1 topic");
         assertContinues("recovered", records);
         assertRecovered();
-    }
-
-    private void succeed(String line) {
-        var result = operator.improvise(line);
-        assertEquals(0, result.code(), result::toString);
     }
 
     /// `Files.walk` would fail at a checkpoint that the broker has just deleted.

@@ -1,6 +1,7 @@
 package io.weirlog.cli.drill;
 
 import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -139,6 +140,12 @@ abstract class DrillBase {
                                 .filter(line -> line.contains("/steady-"))
                                 .count()
                         == problem.count();
+    }
+
+    /// Runs a command that is not from the page.
+    void succeed(String line) {
+        var result = operator.improvise(line);
+        assertEquals(0, result.code(), result::toString);
     }
 
     Path dataDir(int node) {

@@ -135,11 +135,6 @@ class ReaderDrillsTest extends DrillBase {
         operator.assertAllRan();
     }
 
-    private void succeed(String line) {
-        var result = operator.improvise(line);
-        assertEquals(0, result.code(), result::toString);
-    }
-
     private void write(int partition, String... values) {
         for (var value : values) {
             write(ProducerRecord.of(ORDERS, value).toPartition(partition).at(earlier));
