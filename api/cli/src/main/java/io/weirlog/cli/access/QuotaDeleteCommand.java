@@ -15,8 +15,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "delete", description = "Delete all limits of a user, of a client, or of the topics whose names start"
-        + " with a prefix.")
+@Command(
+        name = "delete",
+        description =
+                "Delete all limits of a user, of a client, or of the topics whose names start" + " with a prefix.")
 final class QuotaDeleteCommand extends ClientCommand {
     @Mixin
     private final QuotaSubjectOptions subject = new QuotaSubjectOptions();

@@ -16,8 +16,9 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 
-@Command(name = "list", description = "List all quotas, and show how many connections, partitions and stored bytes"
-        + " are in use.")
+@Command(
+        name = "list",
+        description = "List all quotas, and show how many connections, partitions and stored bytes" + " are in use.")
 final class QuotaListCommand extends ClientCommand {
     /// @param subject the subject as text
     /// @param fields the subject as JSON fields

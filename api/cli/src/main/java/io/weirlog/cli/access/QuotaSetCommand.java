@@ -53,8 +53,8 @@ final class QuotaSetCommand extends ClientCommand {
     @Option(
             names = "--stored",
             paramLabel = "BYTES",
-            description = "With --topics: how many bytes all replicas of the topics may store together,"
-                    + " such as 50GB.")
+            description =
+                    "With --topics: how many bytes all replicas of the topics may store together," + " such as 50GB.")
     private Optional<String> stored = Optional.empty();
 
     @Option(

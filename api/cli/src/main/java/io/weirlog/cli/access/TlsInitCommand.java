@@ -41,8 +41,10 @@ final class TlsInitCommand extends BaseCommand {
 
     private static final String USUAL_CLIENT = "client";
 
-    @Option(names = "--client", paramLabel = "NAME", description = "The name of a client that gets a certificate. May"
-            + " be repeated; default 'client'.")
+    @Option(
+            names = "--client",
+            paramLabel = "NAME",
+            description = "The name of a client that gets a certificate. May" + " be repeated; default 'client'.")
     private List<String> clients = List.of();
 
     @Option(

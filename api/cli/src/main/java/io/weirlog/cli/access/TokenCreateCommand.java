@@ -34,8 +34,11 @@ final class TokenCreateCommand extends ClientCommand {
             description = "The token's lifetime, such as 12h; default 90d.")
     private Duration lifetime = Duration.ZERO; // Replaced by picocli.
 
-    @Option(names = "--description", paramLabel = "TEXT", defaultValue = "", description = "A note that says what the"
-            + " token is for.")
+    @Option(
+            names = "--description",
+            paramLabel = "TEXT",
+            defaultValue = "",
+            description = "A note that says what the" + " token is for.")
     private String description = "";
 
     @Override

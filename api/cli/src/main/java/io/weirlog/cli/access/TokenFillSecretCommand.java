@@ -30,8 +30,10 @@ final class TokenFillSecretCommand extends BaseCommand {
     private static final int ATTEMPTS_MAX = 5;
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    @Parameters(index = "0", paramLabel = "SECRET", description = "An existing secret. The command stores the token"
-            + " under the secret's key 'token'.")
+    @Parameters(
+            index = "0",
+            paramLabel = "SECRET",
+            description = "An existing secret. The command stores the token" + " under the secret's key 'token'.")
     private String name = "";
 
     @Parameters(

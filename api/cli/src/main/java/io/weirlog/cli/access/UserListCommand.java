@@ -21,8 +21,9 @@ final class UserListCommand extends ClientCommand {
             .textOnly("SET", one -> one.setAt().map(Instant::toString).orElse("unknown"))
             .jsonIfPresent("set_at", PasswordListing::setAt);
 
-    @Option(names = "--ages", description = "Show when each user's password was set, separately for each login"
-            + " mechanism.")
+    @Option(
+            names = "--ages",
+            description = "Show when each user's password was set, separately for each login" + " mechanism.")
     private boolean ages;
 
     @Override

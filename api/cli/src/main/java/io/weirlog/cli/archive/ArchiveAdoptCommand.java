@@ -25,9 +25,8 @@ final class ArchiveAdoptCommand extends ClientCommand {
 
     @Option(
             names = "--force",
-            description =
-                    "Adopt the backup even if the former cluster seems to be running, a third cluster has"
-                            + " restored from the backup, or this cluster has not finished its restore.")
+            description = "Adopt the backup even if the former cluster seems to be running, a third cluster has"
+                    + " restored from the backup, or this cluster has not finished its restore.")
     private boolean force;
 
     @Mixin

@@ -11,8 +11,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "flush", description = "Upload all records that are waiting to be archived, and write a checkpoint to"
-        + " which the backup can be restored.")
+@Command(
+        name = "flush",
+        description = "Upload all records that are waiting to be archived, and write a checkpoint to"
+                + " which the backup can be restored.")
 final class ArchiveFlushCommand extends ClientCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 

@@ -40,8 +40,11 @@ final class ArchiveRestoreCommand extends RestoreCommand {
             description = "Another cluster's id, or the name of its backup as `weirlog archive list` shows it.")
     private Optional<String> backup = Optional.empty();
 
-    @Option(names = "--as", paramLabel = "NAME", description = "Restore the topic under this name. The offsets of"
-            + " groups and queues are then not restored.")
+    @Option(
+            names = "--as",
+            paramLabel = "NAME",
+            description =
+                    "Restore the topic under this name. The offsets of" + " groups and queues are then not restored.")
     private Optional<String> newName = Optional.empty();
 
     @Option(
@@ -68,8 +71,9 @@ final class ArchiveRestoreCommand extends RestoreCommand {
                     + " object.")
     private boolean skipReading;
 
-    @Option(names = "--newer-heads", description = "With --from: also restore the records that were uploaded after"
-            + " the last checkpoint.")
+    @Option(
+            names = "--newer-heads",
+            description = "With --from: also restore the records that were uploaded after" + " the last checkpoint.")
     private boolean newerHeads;
 
     @Option(names = "--without-offsets", description = "Do not restore the positions of groups and queues.")

@@ -24,10 +24,9 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "failover",
-        description =
-                "Write to all partitions at a fixed rate, 1000 records per second by default, and report"
-                        + " pauses in acknowledgements. While the command runs, stop, kill or isolate brokers"
-                        + " yourself to cause a failover.")
+        description = "Write to all partitions at a fixed rate, 1000 records per second by default, and report"
+                + " pauses in acknowledgements. While the command runs, stop, kill or isolate brokers"
+                + " yourself to cause a failover.")
 final class BenchFailoverCommand extends ClientCommand {
     private static final int RATE_DEFAULT = 1_000;
     private static final int RECORD_BYTES_DEFAULT = 100;

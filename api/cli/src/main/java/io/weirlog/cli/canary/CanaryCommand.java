@@ -38,9 +38,8 @@ public final class CanaryCommand extends ClientCommand {
     @Option(
             names = "--for",
             paramLabel = "DURATION",
-            description =
-                    "Run for this time, and then exit with 0. At the first failure, exit with 1 at once. If a"
-                            + " signal stops the run early, the run counts as failed.")
+            description = "Run for this time, and then exit with 0. At the first failure, exit with 1 at once. If a"
+                    + " signal stops the run early, the run counts as failed.")
     private Optional<Duration> duration = Optional.empty();
 
     @Option(

@@ -27,8 +27,11 @@ final class ChangeOptions extends ConfigOptions {
     @Option(names = "--brokers", paramLabel = "ID", split = ",", description = "The brokers after the change.")
     private Set<Integer> brokers = new TreeSet<>();
 
-    @Option(names = "--controllers", paramLabel = "ID", split = ",", description = "The voting controllers after the"
-            + " change.")
+    @Option(
+            names = "--controllers",
+            paramLabel = "ID",
+            split = ",",
+            description = "The voting controllers after the" + " change.")
     private Set<Integer> voters = new TreeSet<>();
 
     @Option(
@@ -47,8 +50,8 @@ final class ChangeOptions extends ConfigOptions {
     @Option(
             names = "--to-version",
             paramLabel = "VERSION",
-            description = "The version after the change; the default is the version of Weirlog that runs this"
-                    + " command.")
+            description =
+                    "The version after the change; the default is the version of Weirlog that runs this" + " command.")
     private String version = BuildInfo.VERSION;
 
     /// Returns the new configuration, if the command line names one.

@@ -10,8 +10,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "unregister",
-        description = "Remove a broker from the cluster permanently. First run `broker evacuate` and stop the"
-                + " broker.")
+        description =
+                "Remove a broker from the cluster permanently. First run `broker evacuate` and stop the" + " broker.")
 final class BrokerUnregisterCommand extends ClientCommand {
     @Parameters(paramLabel = "ID", description = "The broker's node.id.")
     private int id;

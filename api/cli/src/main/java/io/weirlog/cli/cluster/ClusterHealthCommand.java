@@ -24,9 +24,8 @@ import picocli.CommandLine.Option;
 final class ClusterHealthCommand extends ClientCommand {
     @Option(
             names = "--production",
-            description =
-                    "Also run the production checklist, which connects to each address that the brokers"
-                            + " advertise. The cluster then counts as healthy only if every check passes.")
+            description = "Also run the production checklist, which connects to each address that the brokers"
+                    + " advertise. The cluster then counts as healthy only if every check passes.")
     private boolean production;
 
     @Override

@@ -35,8 +35,8 @@ final class ConfigGetCommand extends ClientCommand {
     @Parameters(
             paramLabel = "KEY",
             arity = "0..1",
-            description = "A configuration key, or the first parts of a key's name, such as logging or"
-                    + " topic.defaults.")
+            description =
+                    "A configuration key, or the first parts of a key's name, such as logging or" + " topic.defaults.")
     private Optional<String> key = Optional.empty();
 
     @Mixin

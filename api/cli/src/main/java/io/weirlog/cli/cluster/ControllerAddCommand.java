@@ -7,8 +7,10 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "add", description = "Add a node to the controller quorum. The node must be running, and waiting to"
-        + " join the quorum.")
+@Command(
+        name = "add",
+        description =
+                "Add a node to the controller quorum. The node must be running, and waiting to" + " join the quorum.")
 final class ControllerAddCommand extends ClientCommand {
     @Parameters(paramLabel = "NODE_ID", description = "The node's node.id.")
     private int nodeId;

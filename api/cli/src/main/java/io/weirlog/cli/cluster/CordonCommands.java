@@ -30,8 +30,10 @@ final class CordonCommands {
         }
     }
 
-    @Command(name = "cordon", description = "Keep new replicas off a broker. The broker keeps its existing replicas,"
-            + " and goes on leading its partitions.")
+    @Command(
+            name = "cordon",
+            description = "Keep new replicas off a broker. The broker keeps its existing replicas,"
+                    + " and goes on leading its partitions.")
     static final class CordonBroker extends OfBroker {
         @Override
         String change(Disks disks, BrokerId broker) {

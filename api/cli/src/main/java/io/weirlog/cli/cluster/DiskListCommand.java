@@ -10,8 +10,10 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 
-@Command(name = "list", description = "List the data directories of the brokers in service, and the replicas that are"
-        + " moving between directories.")
+@Command(
+        name = "list",
+        description = "List the data directories of the brokers in service, and the replicas that are"
+                + " moving between directories.")
 final class DiskListCommand extends ClientCommand {
     @Override
     public Integer call() {

@@ -144,9 +144,8 @@ public final class ExplainCommand {
 
     @Command(
             name = "user",
-            description =
-                    "Explain why an operation is denied to a user. If you name no operation, the command checks"
-                            + " the user's credentials.")
+            description = "Explain why an operation is denied to a user. If you name no operation, the command checks"
+                    + " the user's credentials.")
     static final class UserQuestion extends Question {
         @Mixin
         private final AclOptions options = new AclOptions();

@@ -31,8 +31,9 @@ import picocli.CommandLine.Parameters;
             RecoveryCommand.End.class
         })
 public final class RecoveryCommand {
-    @Command(name = "status", description = "Show what the cluster recovery has found, what is lost, and what to do"
-            + " next.")
+    @Command(
+            name = "status",
+            description = "Show what the cluster recovery has found, what is lost, and what to do" + " next.")
     static final class Status extends ClientCommand {
         @Override
         public Integer call() {
@@ -92,8 +93,11 @@ public final class RecoveryCommand {
         @Parameters(paramLabel = "TOPIC-PARTITION", description = "The partition, such as orders-0.")
         private String name = "";
 
-        @Option(names = "--broker", required = true, paramLabel = "ID", description = "The broker with whose log the"
-                + " partition continues.")
+        @Option(
+                names = "--broker",
+                required = true,
+                paramLabel = "ID",
+                description = "The broker with whose log the" + " partition continues.")
         private int broker;
 
         @Override
@@ -123,8 +127,9 @@ public final class RecoveryCommand {
                 "The other brokers keep their logs as *.stray directories."
             })
     static final class ChooseHistory extends ClientCommand {
-        @Parameters(paramLabel = "HISTORY", description = "The metadata lineage with whose logs the partitions"
-                + " continue: 'current' or 'lost'.")
+        @Parameters(
+                paramLabel = "HISTORY",
+                description = "The metadata lineage with whose logs the partitions" + " continue: 'current' or 'lost'.")
         private Recoveries.History kept = Recoveries.History.CURRENT;
 
         @Override
@@ -154,8 +159,9 @@ public final class RecoveryCommand {
         }
     }
 
-    @Command(name = "end", description = "End the recovery. Afterwards, retention and compaction resume deleting"
-            + " records.")
+    @Command(
+            name = "end",
+            description = "End the recovery. Afterwards, retention and compaction resume deleting" + " records.")
     static final class End extends ClientCommand {
         @Option(
                 names = "--skip-resume",

@@ -9,8 +9,9 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "delete", description = "Delete a group that has no members, with its committed offsets. Asks for"
-        + " confirmation.")
+@Command(
+        name = "delete",
+        description = "Delete a group that has no members, with its committed offsets. Asks for" + " confirmation.")
 final class GroupDeleteCommand extends ClientCommand {
     @Mixin
     private final Confirmation confirmation = new Confirmation();

@@ -60,8 +60,8 @@ final class LogExportCommand extends BaseCommand {
     @Option(
             names = "--from",
             paramLabel = "BACKUP",
-            description = "The backup to read if the archive has several."
-                    + " Give the backup's name or its cluster's id.")
+            description =
+                    "The backup to read if the archive has several." + " Give the backup's name or its cluster's id.")
     private String backup = "";
 
     @Option(

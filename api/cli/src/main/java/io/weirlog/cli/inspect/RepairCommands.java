@@ -33,8 +33,10 @@ public final class RepairCommands {
 
     @Command(name = "set-aside", description = "Take files of a stopped node out of use, by renaming them.")
     public static final class SetFilesAside extends BaseCommand {
-        @Parameters(paramLabel = "PATH", description = "A whole data directory, its folder 'partitions', its journal,"
-                + " or the directory of one partition's log.")
+        @Parameters(
+                paramLabel = "PATH",
+                description = "A whole data directory, its folder 'partitions', its journal,"
+                        + " or the directory of one partition's log.")
         private Path path = Path.of("");
 
         @Override
@@ -49,8 +51,10 @@ public final class RepairCommands {
         @Parameters(index = "0", paramLabel = "FROM", description = "A data directory or a part of one.")
         private Path from = Path.of("");
 
-        @Parameters(index = "1", paramLabel = "TO", description = "Where the copy goes: a path that does not exist"
-                + " yet, or an empty directory.")
+        @Parameters(
+                index = "1",
+                paramLabel = "TO",
+                description = "Where the copy goes: a path that does not exist" + " yet, or an empty directory.")
         private Path to = Path.of("");
 
         @Override

@@ -87,9 +87,8 @@ public final class MigrateCommand extends ClientCommand {
     @Option(
             names = {"-c", "--config"},
             paramLabel = "KEY=VALUE",
-            description =
-                    "A config for the copied topics, such as durability=page-cache. Later runs keep the config."
-                            + " May be repeated.")
+            description = "A config for the copied topics, such as durability=page-cache. Later runs keep the config."
+                    + " May be repeated.")
     private Map<String, String> configs = new TreeMap<>();
 
     @Option(
@@ -99,17 +98,18 @@ public final class MigrateCommand extends ClientCommand {
 
     @Option(
             names = "--finish",
-            description =
-                    "Make this the final run, which copies the group offsets and opens the topics in Weirlog to"
-                            + " producers. Give the option after all clients have stopped using the topics in"
-                            + " Kafka.")
+            description = "Make this the final run, which copies the group offsets and opens the topics in Weirlog to"
+                    + " producers. Give the option after all clients have stopped using the topics in"
+                    + " Kafka.")
     private boolean finish;
 
     @Option(names = "--no-compare", description = "Do not read the copies back to compare them with the originals.")
     private boolean noCompare;
 
-    @Option(names = "--access", description = "Move the ACLs and quotas, and no topics. The command never gives"
-            + " anyone more rights than they have in Kafka.")
+    @Option(
+            names = "--access",
+            description = "Move the ACLs and quotas, and no topics. The command never gives"
+                    + " anyone more rights than they have in Kafka.")
     private boolean access;
 
     @Option(

@@ -37,15 +37,15 @@ final class RegistryFlags {
     @Option(
             names = "--registry-login-file",
             paramLabel = "FILE",
-            description = "A file with USER:PASSWORD for the registry in --from-registry;"
-                    + " default: the value of " + LOGIN_VARIABLE + ".")
+            description = "A file with USER:PASSWORD for the registry in --from-registry;" + " default: the value of "
+                    + LOGIN_VARIABLE + ".")
     private Optional<Path> loginFile = Optional.empty();
 
     @Option(
             names = "--registry-token-file",
             paramLabel = "FILE",
-            description = "A file with a bearer token for the registry in --from-registry;"
-                    + " default: the value of " + TOKEN_VARIABLE + ".")
+            description = "A file with a bearer token for the registry in --from-registry;" + " default: the value of "
+                    + TOKEN_VARIABLE + ".")
     private Optional<Path> tokenFile = Optional.empty();
 
     @Option(
@@ -61,8 +61,10 @@ final class RegistryFlags {
             description = "The client certificate (PEM) for the registry in --from-registry.")
     private Optional<Path> certificate = Optional.empty();
 
-    @Option(names = "--registry-key", paramLabel = "FILE", description = "The private key (PEM) for"
-            + " --registry-certificate.")
+    @Option(
+            names = "--registry-key",
+            paramLabel = "FILE",
+            description = "The private key (PEM) for" + " --registry-certificate.")
     private Optional<Path> key = Optional.empty();
 
     RegistryFlags(Map<String, String> environment) {

@@ -81,8 +81,10 @@ public final class PodCommands {
         @Parameters(paramLabel = "MACHINE", description = "The machine's name in Kubernetes.")
         private String machine = "";
 
-        @Option(names = "--label", paramLabel = "KEY", description = "The machine's label that contains the zone;"
-                + " default topology.kubernetes.io/zone.")
+        @Option(
+                names = "--label",
+                paramLabel = "KEY",
+                description = "The machine's label that contains the zone;" + " default topology.kubernetes.io/zone.")
         private String label = "topology.kubernetes.io/zone";
 
         @Mixin

@@ -8,8 +8,9 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "alter", description = "Change a queue's settings or topics. Settings that you do not specify stay"
-        + " unchanged.")
+@Command(
+        name = "alter",
+        description = "Change a queue's settings or topics. Settings that you do not specify stay" + " unchanged.")
 final class QueueAlterCommand extends NamedQueueCommand {
     @Mixin
     private final QueueFlags flags = new QueueFlags();

@@ -7,8 +7,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "delete", description = "Delete a queue and the state of its jobs. Its topics stay. Asks for"
-        + " confirmation.")
+@Command(
+        name = "delete",
+        description = "Delete a queue and the state of its jobs. Its topics stay. Asks for" + " confirmation.")
 final class QueueDeleteCommand extends NamedQueueCommand {
     @Mixin
     private final Confirmation confirmation = new Confirmation();

@@ -9,8 +9,10 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "drop", description = "Remove one unfinished job from a queue. The queue counts the job as 'gone',"
-        + " not as done or dead. Asks for confirmation.")
+@Command(
+        name = "drop",
+        description = "Remove one unfinished job from a queue. The queue counts the job as 'gone',"
+                + " not as done or dead. Asks for confirmation.")
 final class QueueDropCommand extends NamedQueueCommand {
     @Mixin
     private final Confirmation confirmation = new Confirmation();

@@ -28,8 +28,8 @@ final class QueueFlags {
     @Option(
             names = "--lease",
             paramLabel = "DURATION",
-            description = "How long a worker keeps a job after the queue has last heard from that worker; default"
-                    + " 30s.")
+            description =
+                    "How long a worker keeps a job after the queue has last heard from that worker; default" + " 30s.")
     private Optional<Duration> lease = Optional.empty();
 
     @Option(
@@ -42,10 +42,9 @@ final class QueueFlags {
     @Option(
             names = "--max-crashes",
             paramLabel = "N",
-            description =
-                    "A job is dead after its lease (see --lease) has expired this many times in a row. Give at"
-                            + " least 2, or 0 for no limit. The default is 5, or no limit if you give"
-                            + " --max-attempts.")
+            description = "A job is dead after its lease (see --lease) has expired this many times in a row. Give at"
+                    + " least 2, or 0 for no limit. The default is 5, or no limit if you give"
+                    + " --max-attempts.")
     private Optional<Integer> maxCrashes = Optional.empty();
 
     @Option(
@@ -77,10 +76,9 @@ final class QueueFlags {
     @Option(
             names = "--dead-topic",
             paramLabel = "NAME",
-            description =
-                    "The topic that receives dead jobs. It is created if it is missing. The default is the"
-                            + " queue's name followed by '.dead'. If you give an empty name (''), dead jobs are"
-                            + " only counted.")
+            description = "The topic that receives dead jobs. It is created if it is missing. The default is the"
+                    + " queue's name followed by '.dead'. If you give an empty name (''), dead jobs are"
+                    + " only counted.")
     private Optional<String> deadTopic = Optional.empty();
 
     Map<String, Integer> topics() {

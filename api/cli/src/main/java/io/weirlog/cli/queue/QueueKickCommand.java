@@ -19,9 +19,8 @@ final class QueueKickCommand extends NamedQueueCommand {
 
     @Option(
             names = "--redrive",
-            description =
-                    "Append the jobs to their original topics, so that Kafka's share consumers get them. All"
-                            + " other readers of those topics then get the records again too.")
+            description = "Append the jobs to their original topics, so that Kafka's share consumers get them. All"
+                    + " other readers of those topics then get the records again too.")
     private boolean redrive;
 
     @Override

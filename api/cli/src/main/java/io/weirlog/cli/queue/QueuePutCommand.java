@@ -31,8 +31,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "put", description = "Add jobs to a queue. Each JOB argument is one job. Without such arguments, the"
-        + " command reads the jobs from standard input.")
+@Command(
+        name = "put",
+        description = "Add jobs to a queue. Each JOB argument is one job. Without such arguments, the"
+                + " command reads the jobs from standard input.")
 final class QueuePutCommand extends NamedQueueCommand {
     private static final int REQUEST_BYTES_TARGET = 256 * 1024;
     private static final int REQUEST_JOBS_MAX = 2_000;

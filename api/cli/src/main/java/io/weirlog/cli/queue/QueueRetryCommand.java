@@ -9,8 +9,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 
-@Command(name = "retry", description = "End the wait of jobs that are waiting for a retry, so that workers can get"
-        + " them now.")
+@Command(
+        name = "retry",
+        description = "End the wait of jobs that are waiting for a retry, so that workers can get" + " them now.")
 final class QueueRetryCommand extends NamedQueueCommand {
     @Option(
             names = "--job",

@@ -11,8 +11,11 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "take",
-        description = {"Take jobs from a queue, print them, and then report them as done, unless --settle names"
-                + " another result.", "Exits with 1 if no job came."})
+        description = {
+            "Take jobs from a queue, print them, and then report them as done, unless --settle names"
+                    + " another result.",
+            "Exits with 1 if no job came."
+        })
 final class QueueTakeCommand extends NamedQueueCommand {
     private static final String REASON = "weirlog queue take";
 

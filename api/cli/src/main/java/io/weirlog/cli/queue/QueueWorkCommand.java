@@ -78,9 +78,8 @@ final class QueueWorkCommand extends BaseCommand {
     @Option(
             names = "--grace",
             paramLabel = "DURATION",
-            description =
-                    "How long running commands may continue after the worker gets a signal to stop; default 20s."
-                            + " After this time, the worker kills them and returns their jobs to the queue.")
+            description = "How long running commands may continue after the worker gets a signal to stop; default 20s."
+                    + " After this time, the worker kills them and returns their jobs to the queue.")
     private Duration grace = Duration.ofSeconds(20);
 
     @Override

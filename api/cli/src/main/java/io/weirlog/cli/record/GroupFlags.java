@@ -12,10 +12,9 @@ final class GroupFlags {
     @Option(
             names = {"-g", "--group"},
             paramLabel = "GROUP",
-            description =
-                    "Consume as a member of this group. The command starts at the group's committed offsets, and"
-                            + " commits the offsets of the records that it has printed. In a partition without a"
-                            + " committed offset, --from decides where to start.")
+            description = "Consume as a member of this group. The command starts at the group's committed offsets, and"
+                    + " commits the offsets of the records that it has printed. In a partition without a"
+                    + " committed offset, --from decides where to start.")
     private Optional<String> group = Optional.empty();
 
     @Option(

@@ -77,8 +77,8 @@ public final class RecordFlags {
 
     @Option(
             names = "--keep-partitions",
-            description = "With --format json or csv: write each record to the partition that the input"
-                    + " names for it.")
+            description =
+                    "With --format json or csv: write each record to the partition that the input" + " names for it.")
     private boolean keepPartitions;
 
     @Option(
@@ -104,8 +104,10 @@ public final class RecordFlags {
             description = "The line of CSV that names the columns; the lines above it are skipped.")
     private Optional<Integer> headerLine = Optional.empty();
 
-    @Option(names = "--strict", description = "Fail if the input is readable but may not mean what you intended."
-            + " Without this option, the command only prints a note.")
+    @Option(
+            names = "--strict",
+            description = "Fail if the input is readable but may not mean what you intended."
+                    + " Without this option, the command only prints a note.")
     private boolean strict;
 
     /// Returns why these options do not fit together.

@@ -14,8 +14,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "delete", description = "Soft-delete a subject or one of its versions. Records that were written with"
-        + " the deleted versions stay readable. Asks for confirmation.")
+@Command(
+        name = "delete",
+        description = "Soft-delete a subject or one of its versions. Records that were written with"
+                + " the deleted versions stay readable. Asks for confirmation.")
 final class SchemaDeleteCommand extends ClientCommand {
     @Mixin
     private final Confirmation confirmation = new Confirmation();

@@ -17,8 +17,9 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "register", description = "Add a schema to a subject as its next version, unless the subject already"
-        + " has that schema.")
+@Command(
+        name = "register",
+        description = "Add a schema to a subject as its next version, unless the subject already" + " has that schema.")
 final class SchemaRegisterCommand extends ClientCommand {
     @Mixin
     private final SchemaFile file = new SchemaFile();

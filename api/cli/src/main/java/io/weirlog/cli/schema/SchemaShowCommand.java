@@ -27,12 +27,18 @@ final class SchemaShowCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "SUBJECT", arity = "0..1", description = "The subject, such as orders-value.")
     private Optional<String> subject = Optional.empty();
 
-    @Parameters(index = "1", paramLabel = "VERSION", arity = "0..1", description = "A version number;"
-                    + " default latest.")
+    @Parameters(
+            index = "1",
+            paramLabel = "VERSION",
+            arity = "0..1",
+            description = "A version number;" + " default latest.")
     private Optional<String> version = Optional.empty();
 
-    @Option(names = "--id", paramLabel = "N", description = "Select the schema by its id, such as the id in an"
-            + " encoded record. Give this option instead of SUBJECT.")
+    @Option(
+            names = "--id",
+            paramLabel = "N",
+            description = "Select the schema by its id, such as the id in an"
+                    + " encoded record. Give this option instead of SUBJECT.")
     private Optional<Integer> id = Optional.empty();
 
     @Override

@@ -63,16 +63,15 @@ public final class ClusterInitCommand extends BaseCommand {
     @Option(
             names = {"-c", "--set"},
             paramLabel = "KEY=VALUE",
-            description = "Set a configuration key on all nodes. An empty value removes the key again. May be"
-                    + " repeated.")
+            description =
+                    "Set a configuration key on all nodes. An empty value removes the key again. May be" + " repeated.")
     private Map<String, String> settings = new TreeMap<>();
 
     @Option(
             names = "--file",
             paramLabel = "KEY=FILE",
-            description =
-                    "Copy a file into all bundles, for a configuration key that names a file, such as"
-                            + " archive.s3.credentials.file. May be repeated.")
+            description = "Copy a file into all bundles, for a configuration key that names a file, such as"
+                    + " archive.s3.credentials.file. May be repeated.")
     private Map<String, Path> files = new TreeMap<>();
 
     @Option(

@@ -46,8 +46,10 @@ public final class ClusterUnpackCommand extends BaseCommand {
                     + " the directory 'data' beside the unpacked files.")
     private Optional<Path> dataDir = Optional.empty();
 
-    @Option(names = "--owner", paramLabel = "USER", description = "The system user who runs the node. This user"
-            + " becomes the owner of the secret files.")
+    @Option(
+            names = "--owner",
+            paramLabel = "USER",
+            description = "The system user who runs the node. This user" + " becomes the owner of the secret files.")
     private Optional<String> owner = Optional.empty();
 
     @Option(
@@ -57,8 +59,9 @@ public final class ClusterUnpackCommand extends BaseCommand {
                             + " this machine. That can happen behind NAT.")
     private boolean anyHost;
 
-    @Option(names = "--dry-run", description = "Only check the bundle. Prints nothing if the bundle would be"
-            + " accepted.")
+    @Option(
+            names = "--dry-run",
+            description = "Only check the bundle. Prints nothing if the bundle would be" + " accepted.")
     private boolean dryRun;
 
     @Override

@@ -30,8 +30,10 @@ public final class BootstrapOption {
             })
     private String addresses = "";
 
-    @Option(names = "--bootstrap-only", description = "Connect only to the brokers in --bootstrap-server. They"
-            + " forward requests to the other brokers.")
+    @Option(
+            names = "--bootstrap-only",
+            description = "Connect only to the brokers in --bootstrap-server. They"
+                    + " forward requests to the other brokers.")
     private boolean bootstrapOnly;
 
     @Option(

@@ -10,8 +10,8 @@ import picocli.CommandLine.Option;
 public final class IfNotExists {
     @Option(
             names = "--if-not-exists",
-            description = "Succeed if the topic or queue exists already. Its settings are neither compared nor"
-                    + " changed.")
+            description =
+                    "Succeed if the topic or queue exists already. Its settings are neither compared nor" + " changed.")
     private boolean given;
 
     /// Returns the result of `creation`, or empty if it failed with `exists` and the option was given.

@@ -33,9 +33,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "alter",
-        description =
-                "Change a topic's configs or its number of replicas, or add partitions. If a change of"
-                        + " configs would delete records, the command asks for confirmation, except in scripts.")
+        description = "Change a topic's configs or its number of replicas, or add partitions. If a change of"
+                + " configs would delete records, the command asks for confirmation, except in scripts.")
 final class TopicAlterCommand extends ClientCommand {
     /// The configs that can delete records, for brokers that cannot tell.
     private static final Pattern DELETING_CONFIGS = Pattern.compile(
@@ -47,8 +46,10 @@ final class TopicAlterCommand extends ClientCommand {
     @Parameters(paramLabel = "NAME", arity = "0..1", description = "The name of the topic.")
     private String name = "";
 
-    @Option(names = "--all", description = "Add replicas to every topic that has fewer replicas than -r specifies."
-            + " Give this option instead of NAME.")
+    @Option(
+            names = "--all",
+            description = "Add replicas to every topic that has fewer replicas than -r specifies."
+                    + " Give this option instead of NAME.")
     private boolean all;
 
     @Option(

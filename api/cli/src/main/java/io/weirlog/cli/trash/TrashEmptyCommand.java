@@ -29,8 +29,8 @@ final class TrashEmptyCommand extends ClientCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "TOPIC",
-            description = "A topic's name, or the id of an entry in the trash. A name selects all entries of the"
-                    + " topic.")
+            description =
+                    "A topic's name, or the id of an entry in the trash. A name selects all entries of the" + " topic.")
     private Optional<String> topic = Optional.empty();
 
     @Option(names = "--all", description = "Erase the trash entries of all topics that you have the right to delete.")

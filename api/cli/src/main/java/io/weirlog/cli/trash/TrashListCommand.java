@@ -11,8 +11,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "list", description = "List the deleted topics and records that can be restored, and show when they"
-        + " leave the trash.")
+@Command(
+        name = "list",
+        description =
+                "List the deleted topics and records that can be restored, and show when they" + " leave the trash.")
 final class TrashListCommand extends ClientCommand {
     @Parameters(arity = "0..1", paramLabel = "TOPIC", description = "A topic's name or id; default: all.")
     private String topic = "";

@@ -31,8 +31,10 @@ import picocli.CommandLine.Parameters;
                     + " an interrupted restore."
         })
 final class TrashRestoreCommand extends RestoreCommand {
-    @Parameters(paramLabel = "TOPIC", description = "A topic's name, or the id of an entry in the trash. A name"
-            + " selects the topic's newest entry.")
+    @Parameters(
+            paramLabel = "TOPIC",
+            description =
+                    "A topic's name, or the id of an entry in the trash. A name" + " selects the topic's newest entry.")
     private String topic = "";
 
     @Option(
