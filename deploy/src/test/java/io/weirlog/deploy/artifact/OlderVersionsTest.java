@@ -88,10 +88,20 @@ class OlderVersionsTest {
 
     @Test
     void sentencesRowsAndHelpLinesCountSingly() {
+        var page = """
+                One [a](b.md). Two
+                lines.
+
+                | A. B |
+                | C |
+                ```text
+                  -a Is
+                     long.
+                  -b Is short.
+                ```
+                """;
         assertEquals(
-                List.of("One [a].", "Two lines.", "| A. B |", "| C |", "-a Is long.", "-b Is short."),
-                sentences("One [a](b.md). Two\nlines.\n\n| A. B |\n| C |\n"
-                        + "```text\n  -a Is\n     long.\n  -b Is short.\n```\n"));
+                List.of("One [a].", "Two lines.", "| A. B |", "| C |", "-a Is long.", "-b Is short."), sentences(page));
     }
 
     private static boolean namesLevelOrVersion(String sentence) {

@@ -5,6 +5,7 @@ import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.LossyProxy;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
@@ -86,6 +87,7 @@ class LinkDrillsTest extends DrillBase {
         cluster.with(2, NodeKeys.INTERNAL_HOST, OWN_HOST).with(2, NodeKeys.INTERNAL_ADVERTISED_HOST, PROXY_HOST);
         int port = cluster.config(2).network().internalPort();
         operator.showing(PROXY_HOST + ":" + port, "node-2:7172");
-        return new LossyProxy(new InetSocketAddress(PROXY_HOST, port), new InetSocketAddress(OWN_HOST, port));
+        var node = new InetSocketAddress(InetAddress.ofLiteral(OWN_HOST), port);
+        return new LossyProxy(new InetSocketAddress(PROXY_HOST, port), node);
     }
 }
