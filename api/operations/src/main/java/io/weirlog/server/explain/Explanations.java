@@ -173,9 +173,12 @@ public final class Explanations {
                 .orElse("Partition " + name + " no longer exists.");
     }
 
-    /// The last in-sync replica stays in that set while its broker is down, but it does not count here.
+    /// The last in-sync replica stays in that set while its broker is down, but it does not count here. Nor does a
+    /// replica that a move is adding, because the total leaves it out.
     private static long inSync(Snapshot snapshot, PartitionImage partition) {
-        return partition.inSyncReplicas().stream().filter(snapshot::isInService).count();
+        return partition.settledReplicas().stream()
+                .filter(replica -> partition.inSyncReplicas().contains(replica) && snapshot.isInService(replica))
+                .count();
     }
 
     private static String moving(PartitionImage partition) {

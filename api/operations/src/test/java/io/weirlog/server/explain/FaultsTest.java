@@ -12,6 +12,7 @@ import io.weirlog.internal.v1.ArchiveVitals;
 import io.weirlog.internal.v1.LinkVitals;
 import io.weirlog.internal.v1.RegistryVitals;
 import io.weirlog.internal.v1.TroubledLink;
+import io.weirlog.metadata.image.Reassignment;
 import io.weirlog.replication.core.ReplicaLag;
 import io.weirlog.replication.partition.ReplicaDamage;
 import io.weirlog.server.metrics.SlowestAppends;
@@ -64,6 +65,14 @@ class FaultsTest {
         var broker = Explanations.broker(scene.snapshot(), ONE, List.of(), 0, LATER);
         assertEquals(List.of(), broker.findings());
         assertSays("can be stopped now", broker.summary());
+    }
+
+    @Test
+    void aReplicaThatAMoveAddsIsNotCountedYet() {
+        scene.moves(new Reassignment(List.of(ONE, TWO), List.of(ONE, THREE)));
+        assertSays(
+                "; 2 of 2 replicas in sync;",
+                Explanations.partition(scene.snapshot(), ORDERS).summary());
     }
 
     @Test

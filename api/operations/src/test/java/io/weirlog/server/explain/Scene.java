@@ -14,6 +14,7 @@ import io.weirlog.metadata.image.Cordon;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.Reassignment;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.status.BrokerReport;
 import io.weirlog.server.status.BrokerReports;
@@ -95,6 +96,25 @@ final class Scene {
     Scene becomes(Optional<BrokerId> leader, BrokerId... inSync) {
         follow(new MetadataEvent.PartitionChanged(
                 ORDERS.topicId(), "orders", partition(leader, inSync), Optional.empty()));
+        return this;
+    }
+
+    /// The partition is in this move, and all three brokers are in sync.
+    Scene moves(Reassignment move) {
+        var still = partition(Optional.of(ONE), ONE, TWO, THREE);
+        var moving = new PartitionImage(
+                still.partition(),
+                still.replicas(),
+                still.inSyncReplicas(),
+                still.leader(),
+                still.leaderEpoch(),
+                still.partitionEpoch(),
+                List.of(),
+                Optional.of(move),
+                still.cleanSince(),
+                List.of(),
+                still.review());
+        follow(new MetadataEvent.PartitionChanged(ORDERS.topicId(), "orders", moving, Optional.empty()));
         return this;
     }
 
