@@ -8,6 +8,7 @@ import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreException;
 import io.weirlog.server.store.ClusterMarker;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -55,16 +56,19 @@ final class ArchiveCheckCommand extends OutputCommand {
     private static String markers(ObjectStore store) {
         var found = new TreeSet<String>();
         try {
-            store.forEachPage("", page -> {
-                for (var folder : page.folders()) {
-                    var name = folder.substring(0, folder.length() - 1);
-                    if (ObjectKeys.isValidFolder(folder)
-                            && name.matches(".+\\.[0-9a-f]{10}")
-                            && ClusterMarker.exists(store, name)) {
-                        found.add(name);
-                    }
+            // A shared bucket may have millions of objects, so only the first page is read.
+            var page = store.list("", Optional.empty());
+            for (var folder : page.folders()) {
+                var name = folder.substring(0, folder.length() - 1);
+                if (ObjectKeys.isValidFolder(folder)
+                        && name.matches(".+\\.[0-9a-f]{10}")
+                        && ClusterMarker.exists(store, name)) {
+                    found.add(name);
                 }
-            });
+            }
+            if (found.isEmpty() && page.next().isPresent()) {
+                return "the store has too many other objects to look for archive markers";
+            }
         } catch (IOException e) {
             return "cannot look for archive markers: " + e.getMessage();
         }
