@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.TestSource;
@@ -19,7 +20,7 @@ import org.junit.platform.launcher.TestIdentifier;
 
 /// Collects the result of one class, whose tests may run concurrently, and logs the time of each test.
 final class ResultListener implements TestExecutionListener {
-    private static final int NOTE_LENGTH_MAX = 400;
+    private static final int NOTE_LENGTH_MAX = 1000;
     /// A chain of causes may be a cycle.
     private static final int CAUSES_MAX = 20;
 
@@ -63,7 +64,7 @@ final class ResultListener implements TestExecutionListener {
                 var failure = result.getThrowable().orElseGet(AssertionError::new);
                 failure.printStackTrace(log);
                 failures.add(failure);
-                note("FAILED ", test, failure.toString());
+                note("FAILED ", test, withCauses(failure));
             }
         }
         if (test.isTest()) {
@@ -85,8 +86,7 @@ final class ResultListener implements TestExecutionListener {
     /// Recognises the timeouts of the JDK, JUnit, Kafka, gRPC and `Await`. An assertion counts only by its cause, never
     /// by its words.
     static boolean isTimeout(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                        .limit(CAUSES_MAX)
+        return causes(failure)
                         .filter(cause -> !(cause instanceof AssertionError))
                         .anyMatch(cause -> cause.getClass().getName().endsWith("TimeoutException")
                                 || String.valueOf(cause.getMessage()).startsWith("DEADLINE_EXCEEDED"))
@@ -94,6 +94,15 @@ final class ResultListener implements TestExecutionListener {
                         .filter(other -> other instanceof AssertionError
                                 || other.toString().contains("InvariantViolation"))
                         .allMatch(ResultListener::isTimeout);
+    }
+
+    /// A service of continuous integration may keep only the summary, so the note must explain the failure alone.
+    private static String withCauses(Throwable failure) {
+        return causes(failure).map(Throwable::toString).collect(Collectors.joining("; caused by "));
+    }
+
+    private static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(CAUSES_MAX);
     }
 
     private void note(String verdict, TestIdentifier test, String reason) {

@@ -92,7 +92,12 @@ class TestPoolTest {
 
     @Test
     void aSecondTimeoutFails() throws Exception {
-        assertEnds(1, Tier.QUICK, "timesOut", "0 passed, 1 failed");
+        assertEnds(
+                1,
+                Tier.QUICK,
+                "timesOut",
+                "not within 1 s; caused by java.util.concurrent.TimeoutException",
+                "0 passed, 1 failed");
         assertEquals(2, runs());
     }
 
