@@ -126,8 +126,11 @@ class RecoveryDrillsTest extends DrillBase {
         topics.create("lone", Map.of(), 2);
         topics.write("lone", 0, 3);
         topics.write(ORDERS, 0, 3);
+        // A broker that pauses leaves the in-sync replicas, and the page shows the ends of both complete logs.
+        awaitHealthy();
         var copy = copyOf(1);
         topics.write(ORDERS, 3, 6);
+        awaitHealthy();
         restoreController(copy, 2, 3);
         nodes.start(3);
         continueWithoutBroker2();
@@ -167,9 +170,9 @@ class RecoveryDrillsTest extends DrillBase {
 
     private void chooseBroker1() throws IOException {
         operator.awaitStep(STATUS, "2   lost          0     6");
-        assertContains(
-                operator.improvise(STATUS + " -o json").out(),
-                "\"lost_history\":true,\"log_start_offset\":0,\"log_end_offset\":6");
+        // Each status asks the brokers anew, and leaves out the offsets of one that answers late.
+        var lostLog = "\"lost_history\":true,\"log_start_offset\":0,\"log_end_offset\":6";
+        await(lostLog, () -> operator.improvise(STATUS + " -o json").out().contains(lostLog));
         assertAdvice("may contradict each other");
         assertRefused(END + " --yes", CHOOSE + " orders-0");
         assertRefused(CHOOSE + " orders --broker 1", "is not a partition");
@@ -197,6 +200,8 @@ class RecoveryDrillsTest extends DrillBase {
         topics.write(ORDERS, 3, 6);
         var second = copyOf(2);
         topics.write(ORDERS, 6, 9);
+        // The last copy must have all these records, even if broker 3 has left the in-sync replicas for a while.
+        awaitHealthy();
         var third = copyOf(3);
         topics.write(ORDERS, 9, 12);
         operator.run("log verify", "FOLDER/partitions", third.resolve("partitions"));
@@ -230,7 +235,8 @@ class RecoveryDrillsTest extends DrillBase {
 
     private void endRecovery() throws IOException {
         awaitLastStep();
-        operator.run(END);
+        // The status omits a partition that has a leader, but the end is refused until its logs are compared too.
+        operator.awaitSuccess(END);
     }
 
     private void awaitLastStep() throws IOException {
