@@ -2,14 +2,15 @@ package io.weirlog.cli.drill;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.weirlog.client.Isolation;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.Transaction;
+import io.weirlog.client.TransactionBlock;
 import io.weirlog.client.TransactionOptions;
+import io.weirlog.client.TransactionalProducer;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
@@ -19,11 +20,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -64,7 +63,7 @@ class BackupDrillsTest extends DrillBase {
                         .count()
                 == 2);
 
-        operator.step("trash list");
+        operator.awaitStep("trash list", "complete");
         operator.step("trash restore orders");
         operator.step("trash restore payments");
 
@@ -83,33 +82,35 @@ class BackupDrillsTest extends DrillBase {
     void theStoreVanishesLagsAndLosesAnObject() throws Exception {
         Files.createDirectory(store());
         beginIdle(archived(1));
-        await(() -> operator.improvise("archive flush").code() == 0);
+        flush();
         topics.create(INVOICES, Map.of("remote.storage.enable", "true"), 1);
         var objects = new LinkedHashSet<Path>();
         for (int offset = 0; offset < 2; offset++) {
             topics.write(INVOICES, offset, offset + 1);
-            await(() -> operator.improvise("archive flush").code() == 0);
-            recordsBelow(store().toFile()).forEach(objects::add);
+            flush();
+            filesBelow(store().toFile())
+                    .filter(file -> file.toString().endsWith(".records"))
+                    .forEach(objects::add);
         }
 
         var unmounted = moveAway(store());
         topics.write(INVOICES, 2, 3);
         operator.awaitStep("explain broker", "cannot use the archive's store");
-        operator.run("cluster health");
+        operator.awaitSuccess("cluster health");
         operator.awaitStep("archive status", "partition 0: the folder");
         Files.move(unmounted, store());
         var config = Files.writeString(folder.resolve("weirlog.yaml"), "archive.url: " + store());
         operator.step("archive check", "/etc/weirlog/weirlog.yaml", config);
-        await(() -> operator.improvise("archive flush").code() == 0);
+        flush();
 
-        try (var producer = topics.client().transactions("billing")) {
+        try (var producer = billing()) {
             producer.run(transaction -> {
                 writeUncommitted(transaction);
                 operator.awaitStep("explain topic", "A transaction is still open");
             });
         }
 
-        await(() -> operator.improvise("archive flush").code() == 0);
+        flush();
         succeed("topic alter invoices -c local.retention.bytes=0");
         await(() -> !Files.exists(log(1, INVOICES).resolve("00000000000000000000.log")));
         Files.delete(objects.getLast());
@@ -129,27 +130,29 @@ class BackupDrillsTest extends DrillBase {
     @Drill(of = "runbooks/deleted-records.md#a-deleted-topic-from-the-archive", withOutput = true)
     void aDeletedTopicReturnsFromACopyAndFromTheArchive() throws Exception {
         var records = beginWithInvoices();
-        try (var producer = topics.client().transactions("billing")) {
-            assertThrows(
-                    CancellationException.class,
-                    () -> producer.run(transaction -> {
-                        writeUncommitted(transaction);
-                        var copy = copyOf(2);
-                        topics.client().admin().deleteTopic(INVOICES);
+        whileTransactionIsOpen(_ -> {
+            // A replica that is out of sync may lack records.
+            awaitHealthy();
+            var copy = copyOf(2);
+            topics.client().admin().deleteTopic(INVOICES);
 
-                        operator.run("log export invoices", "copy", copy);
-                        operator.run("topic create");
-                        operator.run("produce");
+            operator.run("log export invoices", "copy", copy);
+            operator.run("topic create");
+            operator.run("produce");
 
-                        assertContains(operator.step("archive list"), INVOICES);
-                        var declined =
-                                operator.improvise("archive restore invoices").toString();
-                        assertContains(declined, "planned");
-                        assertContains(declined, "nothing was restored");
-                        assertContains(operator.step("archive restore"), "restored 1 topic");
-                        throw new CancellationException();
-                    }));
-        }
+            // Each command may reach another broker, which waits only a second for the newest metadata.
+            for (int id = 1; id <= 3; id++) {
+                var backups = nodes.node(id).client().backups();
+                await(
+                        "broker " + id + " knows of the deletion",
+                        () -> backups.list().getDeletedTopicsCount() == 1);
+            }
+            operator.awaitStep("archive list", INVOICES);
+            var declined = operator.improvise("archive restore invoices").toString();
+            assertContains(declined, "planned");
+            assertContains(declined, "nothing was restored");
+            assertContains(operator.step("archive restore"), "restored 1 topic");
+        });
 
         assertContinues("recovered", records);
         assertContinues(INVOICES, records);
@@ -168,19 +171,8 @@ class BackupDrillsTest extends DrillBase {
         var records = beginWithInvoices();
         var reminder = ProducerRecord.of(INVOICES, "reminder");
         topics.client().queues().put(List.of(reminder, reminder), Duration.ofDays(30));
-        await(() -> operator.improvise("archive flush").code() == 0);
-        var impatient = TransactionOptions.builder("billing")
-                .timeout(Duration.ofSeconds(5))
-                .build();
-        try (var producer = topics.client().transactions(impatient)) {
-            assertThrows(
-                    CancellationException.class,
-                    () -> producer.run(transaction -> {
-                        writeUncommitted(transaction);
-                        nodes.close();
-                        throw new CancellationException();
-                    }));
-        }
+        flush();
+        whileTransactionIsOpen(_ -> nodes.close());
         end();
         moveAway(dataDir(1));
 
@@ -192,7 +184,7 @@ class BackupDrillsTest extends DrillBase {
                         .toList());
         operator.step("archive verify", STORE, store());
         beginIdle(archived(1));
-        await(() -> operator.improvise("archive flush").code() == 0);
+        flush();
         // The list is ordered by the random names.
         operator.varying("this one|another");
         var backups = operator.awaitStep("archive list", "another");
@@ -203,7 +195,11 @@ class BackupDrillsTest extends DrillBase {
         operator.run("archive restore");
         operator.step("consume");
         // A discarded cluster of version 0.3.0 has left this mark.
-        Files.writeString(find(store(), "restored-by").getFirst().resolve("trial.5f1c09a2d7"), "trial.5f1c09a2d7");
+        var ownMark = filesBelow(store().toFile())
+                .filter(file -> file.toString().contains("/restored-by/"))
+                .findFirst()
+                .orElseThrow();
+        Files.writeString(ownMark.resolveSibling("trial.5f1c09a2d7"), "trial.5f1c09a2d7");
         assertContains(operator.run("archive list"), "trial.5f1c09a2d7");
         operator.step("archive release");
         await(() -> operator.improvise("archive adopt shop").err().contains("nothing was adopted"));
@@ -223,13 +219,12 @@ class BackupDrillsTest extends DrillBase {
         beginIdle(archived(3));
         topics.client().admin().createTopic(new NewTopic(INVOICES, 1, 3, Map.of("remote.storage.enable", "true")));
         write(ProducerRecord.of(INVOICES, "before the copy"));
+        flush();
         List.of(3, 2, 1).forEach(nodes::stop);
         var copies = List.of(copyOfStopped(1), copyOfStopped(2), copyOfStopped(3));
         nodes.start(1, 2, 3);
         write(ProducerRecord.of(INVOICES, "after the copy"));
-        await(() -> operator.improvise("log export invoices --archive " + store())
-                .err()
-                .contains("exported 2 records"));
+        flush();
         var records = records(INVOICES, 2);
         end();
         for (int node = 1; node <= 3; node++) {
@@ -241,7 +236,7 @@ class BackupDrillsTest extends DrillBase {
             await(line, () -> operator.improvise(line).toString().contains("--newer-heads"));
         }
 
-        operator.step("archive resume --newer-heads --dry-run");
+        operator.awaitStep("archive resume --newer-heads --dry-run", "yes");
         assertContains(operator.step("archive resume --newer-heads"), "took 1 of 1 newer head");
 
         assertContinues(INVOICES, records);
@@ -255,11 +250,16 @@ class BackupDrillsTest extends DrillBase {
     void deletedRecordsReturnBesideTheirTopic() throws Exception {
         var records = beginWithInvoices();
         topics.client().admin().deleteRecords(Map.of(new PartitionRef(INVOICES, 0), 2L));
-        operator.awaitStep("archive checkpoints", "a deletion of records in invoices");
-        var line = operator.improvise("archive checkpoints --archive " + store()).lines().stream()
-                .filter(one -> one.contains(INVOICES))
+        var reason = "a deletion of records in invoices";
+        var line = operator.awaitStep("archive checkpoints", reason)
+                .lines()
+                .filter(one -> one.contains(reason))
                 .findFirst()
                 .orElseThrow();
+        // The newest checkpoint supplies the reasons, and that of a second writer may lack this one.
+        await(() -> operator.improvise("archive checkpoints --archive " + store())
+                .out()
+                .contains(reason));
         var time = line.substring(0, line.indexOf(' '));
 
         assertContains(
@@ -272,11 +272,9 @@ class BackupDrillsTest extends DrillBase {
     }
 
     /// `Files.walk` would fail at a checkpoint that the broker has just deleted.
-    private static Stream<Path> recordsBelow(File file) {
+    private static Stream<Path> filesBelow(File file) {
         var children = file.listFiles();
-        return children == null
-                ? Stream.of(file.toPath()).filter(path -> path.toString().endsWith(".records"))
-                : Stream.of(children).flatMap(BackupDrillsTest::recordsBelow);
+        return children == null ? Stream.of(file.toPath()) : Stream.of(children).flatMap(BackupDrillsTest::filesBelow);
     }
 
     private Path store() {
@@ -300,18 +298,45 @@ class BackupDrillsTest extends DrillBase {
             write(ProducerRecord.of(INVOICES, "key " + i, "value " + i)
                     .toPartition(i % 2)
                     .withHeader("from", "shop".getBytes(StandardCharsets.UTF_8)));
+            // The pages show the size of four objects. Records that shared an upload would share one footer.
+            flush();
         }
-        // Without a time, an export also has the uploads after the last checkpoint.
-        await(() -> operator.improvise("log export invoices --archive " + store() + " --at " + Instant.now())
-                .err()
-                .contains("exported 4 records"));
         return records(INVOICES, 4);
+    }
+
+    private void flush() {
+        await("a flush succeeds", () -> operator.improvise("archive flush").code() == 0);
     }
 
     private void write(ProducerRecord record) {
         try (var producer = topics.client().producer()) {
             producer.send(record).join();
         }
+    }
+
+    /// The timeout outlasts the drill, because the archive would get the record and the marker of an abort.
+    private TransactionalProducer billing() {
+        return topics.client()
+                .transactions(TransactionOptions.builder("billing")
+                        .timeout(Duration.ofMinutes(5))
+                        .build());
+    }
+
+    /// Runs the steps after an uncommitted record, and then aborts its transaction.
+    private void whileTransactionIsOpen(TransactionBlock<IOException> steps) throws Exception {
+        try (var producer = billing()) {
+            producer.run(transaction -> {
+                writeUncommitted(transaction);
+                steps.run(transaction);
+                throw new Abort();
+            });
+        } catch (Abort _) {
+            // The steps have passed.
+        }
+    }
+
+    private static final class Abort extends RuntimeException {
+        private static final long serialVersionUID = 1;
     }
 
     private void writeUncommitted(Transaction transaction) {
