@@ -20,6 +20,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/// The client repeats a request whose answer is late, and the repetition finds nothing left to change. So the
+/// commands also read the status to tell what they have changed.
 @Command(
         name = "recovery",
         description = "Recover from metadata that went back to an older state.",
@@ -58,6 +60,7 @@ public final class RecoveryCommand {
         @Override
         public Integer call() throws CommandFailed, InterruptedException {
             try (var client = bootstrap.client()) {
+                var skippedBefore = client.recoveries().describe().brokers().skipped();
                 var brokers = client.recoveries().skipAbsentBrokers();
                 var skipped = new TreeSet<>(brokers.skipped());
                 // Retry, because a lost broker counts as in service until its session ends.
@@ -71,6 +74,10 @@ public final class RecoveryCommand {
                     brokers = client.recoveries().skipAbsentBrokers();
                     skipped.addAll(brokers.skipped());
                 }
+                // The answers also omit a broker that was fenced between a request and its commit.
+                client.recoveries().describe().brokers().skipped().stream()
+                        .filter(broker -> !skippedBefore.contains(broker))
+                        .forEach(skipped::add);
                 print(
                         () -> skipped.isEmpty()
                                 ? "no recovery waits for a broker"
@@ -108,7 +115,11 @@ public final class RecoveryCommand {
             }
             var partition = new PartitionRef(parts.group(1), Integer.parseInt(parts.group(2)));
             try (var client = bootstrap.client()) {
-                boolean changed = client.recoveries().choose(partition, Converters.brokerId(broker));
+                var chosen = Converters.brokerId(broker);
+                boolean hadConflict = client.recoveries().describe().stopped().stream()
+                        .filter(one -> one.reason() == RecoveryDescription.Reason.CONFLICT)
+                        .anyMatch(one -> one.partition().equals(partition));
+                boolean changed = client.recoveries().choose(partition, chosen) || hadConflict;
                 print(
                         () -> changed
                                 ? name + " resumes with the log of broker " + broker + "; the others are kept as strays"
@@ -188,7 +199,10 @@ public final class RecoveryCommand {
                         throw new CommandFailed("the recovery has changed meanwhile: see weirlog recovery status");
                     }
                 }
-                boolean changed = recovery.open() && client.recoveries().end(skipResume);
+                // A broker that knows this recovery and finds none open has seen its end.
+                boolean changed = recovery.open()
+                        && (client.recoveries().end(skipResume)
+                                || client.recoveries().describe().cause().equals(recovery.cause()));
                 print(
                         () -> changed ? "the recovery has ended" : "no recovery is open",
                         () -> Json.object("changed", new JsonPrimitive(changed)));

@@ -8,12 +8,16 @@ import com.google.protobuf.Timestamp;
 import io.weirlog.cli.Console;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.ChooseLogResponse;
+import io.weirlog.v1.ContinueRecoveryResponse;
 import io.weirlog.v1.DescribeRecoveryResponse;
 import io.weirlog.v1.EndRecoveryResponse;
 import io.weirlog.v1.RecoveryServiceGrpc;
 import io.weirlog.v1.StopReason;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -24,6 +28,10 @@ import org.junit.jupiter.api.Timeout;
 class RecoveryCommandTest {
     private final AtomicInteger ends = new AtomicInteger();
     private final List<String> choices = new CopyOnWriteArrayList<>();
+    private final Queue<ContinueRecoveryResponse> skips = new ConcurrentLinkedQueue<>();
+
+    /// A broker answers false if an earlier attempt, whose answer was lost, has made the change.
+    private volatile boolean changes = true;
 
     @Test
     void aConfirmationEndsOnlyTheRecoveryThatWasShown() throws IOException {
@@ -83,6 +91,59 @@ class RecoveryCommandTest {
         }
     }
 
+    @Test
+    void anEndIsReportedAlthoughItsAnswerWasLost() throws IOException {
+        changes = false;
+        var open = openedAt(1);
+        var ended = openedAt(1).setOpen(false);
+        assertPrints("the recovery has ended", run("recovery end --yes", open, open, ended));
+        assertPrints("no recovery is open", run("recovery end --yes", ended));
+    }
+
+    @Test
+    void aBrokerThatHasNotSeenTheRecoveryProvesNoEnd() throws IOException {
+        changes = false;
+        var behind = DescribeRecoveryResponse.newBuilder();
+        assertPrints("no recovery is open", run("recovery end --yes", openedAt(1), openedAt(1), behind));
+    }
+
+    @Test
+    void aChoiceIsReportedAlthoughItsAnswerWasLost() throws IOException {
+        changes = false;
+        var status = openedAt(1);
+        status.addStoppedPartitionsBuilder().setTopic("orders").setReason(StopReason.STOP_REASON_CONFLICT);
+        status.addStoppedPartitionsBuilder().setTopic("equal").setReason(StopReason.STOP_REASON_WAITING);
+        assertPrints(
+                "orders-0 resumes with the log of broker 1; the others are kept as strays",
+                run("recovery choose orders-0 --broker 1", status));
+        assertPrints("broker 1 already leads orders-1", run("recovery choose orders-1 --broker 1", status));
+        assertPrints("broker 1 already leads equal-0", run("recovery choose equal-0 --broker 1", status));
+    }
+
+    @Test
+    void aSkipIsReportedAlthoughItsAnswerWasLost() throws IOException {
+        var before = openedAt(1).addSkippedBrokerIds(1).addAwaitedBrokerIds(2);
+        var after = openedAt(1).addSkippedBrokerIds(1).addSkippedBrokerIds(2);
+        assertPrints("the recovery continues without broker 2", run("recovery continue", before, after));
+        assertPrints("no recovery waits for a broker", run("recovery continue", after, after));
+    }
+
+    @Test
+    void aBrokerThatIsFencedJustBeforeTheSkipIsNamed() throws IOException {
+        skips.add(ContinueRecoveryResponse.newBuilder()
+                .addSkippedBrokerIds(1)
+                .addAwaitedBrokerIds(2)
+                .build());
+        var before = openedAt(1).addAwaitedBrokerIds(1).addAwaitedBrokerIds(2);
+        var after = openedAt(1).addSkippedBrokerIds(1).addSkippedBrokerIds(2);
+        assertPrints("the recovery continues without brokers 1, 2", run("recovery continue", before, after));
+    }
+
+    private static void assertPrints(String line, Console result) {
+        assertEquals(List.of(line), result.lines(), result::toString);
+        assertEquals(0, result.code(), result::toString);
+    }
+
     private List<String> parametersOfNextStep(StopReason reason) throws IOException {
         var status = openedAt(1);
         status.addStoppedPartitionsBuilder().setTopic("--all").setReason(reason);
@@ -104,13 +165,16 @@ class RecoveryCommandTest {
         var next = new AtomicInteger();
         var service = new ServiceBuilder(RecoveryServiceGrpc.getServiceDescriptor())
                 .unary(RecoveryServiceGrpc.getDescribeRecoveryMethod(), _ -> statuses[next.getAndIncrement()].build())
+                .unary(
+                        RecoveryServiceGrpc.getContinueRecoveryMethod(),
+                        _ -> Objects.requireNonNullElse(skips.poll(), ContinueRecoveryResponse.getDefaultInstance()))
                 .unary(RecoveryServiceGrpc.getChooseLogMethod(), choice -> {
                     choices.add(choice.getTopic() + " " + choice.getBrokerId());
-                    return ChooseLogResponse.newBuilder().setChanged(true).build();
+                    return ChooseLogResponse.newBuilder().setChanged(changes).build();
                 })
                 .unary(RecoveryServiceGrpc.getEndRecoveryMethod(), _ -> {
                     ends.incrementAndGet();
-                    return EndRecoveryResponse.newBuilder().setChanged(true).build();
+                    return EndRecoveryResponse.newBuilder().setChanged(changes).build();
                 });
         return runAgainst(service::build, line);
     }

@@ -169,10 +169,6 @@ class ControllerDrillsTest extends DrillBase {
         operator.step("metadata force-single", DATA, dataDir(3));
         nodes.start(3);
         operator.awaitStep("recovery status", "Start brokers 1, 2.");
-        // The command also skips a broker whose session ends while it runs, but may not name that broker.
-        await(
-                "brokers 1 and 2 are fenced",
-                () -> operator.improvise("cluster health").out().contains("2 brokers are down: broker 1, broker 2"));
         operator.step("recovery continue");
         nodes.start(1, 2);
         await(() -> operator.improvise("recovery status").out().contains("weirlog recovery end"));
