@@ -46,7 +46,7 @@ class DirectoryDrillsTest extends DrillBase {
         awaitProblem("FAILED_DIRECTORIES");
         operator.showing(repaired, DISK_2).varying(REPLICA_COUNTS);
         operator.awaitStep("explain broker", DISK_2);
-        assertContains(operator.attempt("explain broker ID", "ID", 2).out(), failed.toString());
+        operator.awaitOutput("explain broker ID", failed.toString(), "ID", 2);
 
         nodes.with(2, NodeKeys.DATA_DIRS, disks.getLast().toString()).restart(2);
         operator.awaitOutput("cluster health", failed.toString());
@@ -201,7 +201,7 @@ class DirectoryDrillsTest extends DrillBase {
             awaitProblem("LATE_DIRECTORIES");
             await("broker 2 is out of sync", () -> inSyncReplicas().equals(List.of(new BrokerId(1))));
             operator.awaitStep("explain broker", "hangs or is too slow");
-            assertContains(operator.attempt("explain broker ID", "ID", 2).out(), "hangs or is too slow");
+            operator.awaitOutput("explain broker ID", "hangs or is too slow", "ID", 2);
             operator.awaitStep("broker describe", "2");
             topics.assertContinues(ORDERS, 0, 10);
         } finally {

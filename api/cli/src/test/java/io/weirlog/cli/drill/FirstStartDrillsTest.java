@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.weirlog.client.BrokerDescription;
 import io.weirlog.client.ControllerDescription;
 import io.weirlog.client.Isolation;
 import io.weirlog.client.NewTopic;
@@ -77,11 +78,11 @@ class FirstStartDrillsTest extends DrillBase {
         beginAlone(1);
         var first = nodes.node(1).client();
         first.admin().createTopic(NewTopic.named("payments").withPartitions(3));
-        var commit = operator.improvise("consume orders --group billing --max-records 1");
-        assertEquals(0, commit.code(), commit::toString);
+        succeed("consume orders --group billing --max-records 1 --timeout 60s");
         assertContains(operator.run("cluster info"), "test-cluster");
         restartWithList(1);
         nodes.start(2, 3);
+        awaitThreeBrokers();
 
         assertEquals(2, operator.improvise("topic alter -r 3").code());
         assertEquals(2, operator.improvise("topic alter orders --all -r 3").code());
@@ -91,9 +92,10 @@ class FirstStartDrillsTest extends DrillBase {
         assertContains(operator.run("topic alter", "3", "2"), "nothing is being moved");
         operator.run("cluster rebalance");
         awaitThreeVoters();
-        for (var topic : nodes.node(2).client().admin().listTopics()) {
-            assertEquals(3, topic.replicationFactor(), topic::toString);
-        }
+        var admin = nodes.node(2).client().admin();
+        await(
+                () -> "three replicas of each of " + admin.listTopics(),
+                () -> admin.listTopics().stream().allMatch(topic -> topic.replicationFactor() == 3));
 
         nodes.stop(1);
         assertHoldsOnlyRecordOf(1, 2);
@@ -221,6 +223,19 @@ class FirstStartDrillsTest extends DrillBase {
             return true;
         } catch (BindException _) {
             return false;
+        }
+    }
+
+    /// Any node may plan a move, and it uses only the brokers that its own metadata show in service.
+    private void awaitThreeBrokers() {
+        for (int id = 1; id <= 3; id++) {
+            var admin = nodes.node(id).client().admin();
+            await(
+                    "node " + id + " knows three brokers in service",
+                    () -> admin.describeCluster().brokers().stream()
+                                    .filter(Predicate.not(BrokerDescription::fenced))
+                                    .count()
+                            == 3);
         }
     }
 

@@ -44,7 +44,7 @@ class LinkDrillsTest extends DrillBase {
             awaitProblem("DEMOTED_BROKERS");
             operator.awaitStep("explain cluster", "Broker 3 cannot reach broker 2");
             operator.awaitOutput("explain cluster", "Broker 2 is demoted");
-            assertContains(operator.attempt("explain broker ID", "ID", 2).out(), "demoted");
+            operator.awaitOutput("explain broker ID", "demoted", "ID", 2);
             operator.run("controller list");
             topics.write(ORDERS, 5, 10);
 

@@ -50,7 +50,7 @@ class LogDrillsTest extends DrillBase {
         damage(log(2, ORDERS).resolve(FIRST_SEGMENT), "10001");
         assertEquals(
                 all,
-                operator.improvise("consume orders --max-records 3 --print value")
+                operator.improvise("consume orders --max-records 3 --print value --timeout 60s")
                         .lines());
 
         damage(log(2, ORDERS).resolve(FIRST_SEGMENT), "10000");

@@ -48,7 +48,7 @@ class NodeDrillsTest extends DrillBase {
 
         operator.awaitStep("explain cluster", "refuses appends");
         operator.awaitOutput("explain cluster", "Broker 3 is down");
-        assertContains(operator.attempt("explain broker ID", "ID", 3).out(), "Broker 3 is down");
+        operator.awaitOutput("explain broker ID", "Broker 3 is down", "ID", 3);
         operator.awaitStep("explain partition", "2 of 3 replicas in sync");
         assertEquals(1, operator.attempt("broker evacuate", "ID", 3).code(), "no broker is left for a third replica");
 

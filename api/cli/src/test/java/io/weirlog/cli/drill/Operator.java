@@ -150,10 +150,10 @@ final class Operator {
     }
 
     /// Repeats a declared command until it prints the text, and returns that output.
-    String awaitOutput(String firstWords, String text) throws IOException {
+    String awaitOutput(String firstWords, String text, Object... replacements) throws IOException {
         var outputs = new ArrayList<Console>();
         await(() -> "'" + text + "' in " + outputs.getLast(), () -> {
-            outputs.add(attempt(firstWords));
+            outputs.add(attempt(firstWords, replacements));
             return outputs.getLast().out().contains(text);
         });
         return outputs.getLast().out();
