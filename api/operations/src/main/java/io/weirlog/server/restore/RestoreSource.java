@@ -102,20 +102,13 @@ record RestoreSource(
         var early = keys.stream()
                 .filter(key -> at.isEmpty() || !key.time().isAfter(at.get()))
                 .toList();
-        var chosen = backup.newest(at.map(time -> endingAt(early, time)).orElse(early), notes);
+        var chosen = backup.newest(early, notes);
         if (chosen.isEmpty() && early.size() < keys.size()) {
             throw RestoreProblems.refused(
                     "the backup " + backup.name() + " has no sound checkpoint up to " + at.orElseThrow()
                             + ": the next one is of " + keys.get(early.size()).time());
         }
         return chosen.orElseThrow(backup::withoutCheckpoint);
-    }
-
-    /// Returns the keys up to the last one with exactly this time, or all if none has it. An operator copies that time
-    /// from the list, and a second writer may have dated newer metadata earlier, such as those after a deletion.
-    static List<CheckpointKey> endingAt(List<CheckpointKey> keys, Instant time) {
-        int last = keys.stream().map(CheckpointKey::time).toList().lastIndexOf(time);
-        return last < 0 ? keys : keys.subList(0, last + 1);
     }
 
     /// Returns whether the request continues an unfinished topic whose checkpoint is gone. The topic has its heads, and

@@ -23,13 +23,6 @@ class RestoreSourceTest {
     }
 
     @Test
-    void theTimeOfACheckpointChoosesItAlthoughNewerMetadataHaveAnEarlierTime() {
-        var keys = List.of(OLDER, SET_BACK);
-        assertEquals(List.of(OLDER), RestoreSource.endingAt(keys, OLDER.time()));
-        assertEquals(keys, RestoreSource.endingAt(keys, OLDER.time().plusMillis(1)));
-    }
-
-    @Test
     void anEarlierTimeChoosesFreely() {
         assertEquals(ALL, RestoreSource.candidates(ALL, BEGUN.id(), Optional.of(SET_BACK.time())));
     }
