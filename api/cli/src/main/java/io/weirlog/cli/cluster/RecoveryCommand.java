@@ -10,8 +10,10 @@ import io.weirlog.cli.support.Quantities;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.Recoveries;
 import io.weirlog.client.RecoveryDescription;
+import io.weirlog.client.WeirlogException;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
@@ -60,7 +62,7 @@ public final class RecoveryCommand {
         @Override
         public Integer call() throws CommandFailed, InterruptedException {
             try (var client = bootstrap.client()) {
-                var skippedBefore = client.recoveries().describe().brokers().skipped();
+                var before = readStatus(client.recoveries());
                 var brokers = client.recoveries().skipAbsentBrokers();
                 var skipped = new TreeSet<>(brokers.skipped());
                 // Retry, because a lost broker counts as in service until its session ends.
@@ -75,9 +77,12 @@ public final class RecoveryCommand {
                     skipped.addAll(brokers.skipped());
                 }
                 // The answers also omit a broker that was fenced between a request and its commit.
-                client.recoveries().describe().brokers().skipped().stream()
-                        .filter(broker -> !skippedBefore.contains(broker))
-                        .forEach(skipped::add);
+                if (before.isPresent()) {
+                    readStatus(client.recoveries()).stream()
+                            .flatMap(after -> after.brokers().skipped().stream())
+                            .filter(broker -> !before.get().brokers().skipped().contains(broker))
+                            .forEach(skipped::add);
+                }
                 print(
                         () -> skipped.isEmpty()
                                 ? "no recovery waits for a broker"
@@ -116,7 +121,8 @@ public final class RecoveryCommand {
             var partition = new PartitionRef(parts.group(1), Integer.parseInt(parts.group(2)));
             try (var client = bootstrap.client()) {
                 var chosen = Converters.brokerId(broker);
-                boolean hadConflict = client.recoveries().describe().stopped().stream()
+                boolean hadConflict = readStatus(client.recoveries()).stream()
+                        .flatMap(status -> status.stopped().stream())
                         .filter(one -> one.reason() == RecoveryDescription.Reason.CONFLICT)
                         .anyMatch(one -> one.partition().equals(partition));
                 boolean changed = client.recoveries().choose(partition, chosen) || hadConflict;
@@ -202,12 +208,24 @@ public final class RecoveryCommand {
                 // A broker that knows this recovery and finds none open has seen its end.
                 boolean changed = recovery.open()
                         && (client.recoveries().end(skipResume)
-                                || client.recoveries().describe().cause().equals(recovery.cause()));
+                                || readStatus(client.recoveries())
+                                        .filter(after ->
+                                                !after.open() && after.cause().equals(recovery.cause()))
+                                        .isPresent());
                 print(
                         () -> changed ? "the recovery has ended" : "no recovery is open",
                         () -> Json.object("changed", new JsonPrimitive(changed)));
             }
             return ExitCode.OK;
+        }
+    }
+
+    /// Returns the status for the wording of a result. A change must not fail because the status cannot be read.
+    private static Optional<RecoveryDescription> readStatus(Recoveries recoveries) {
+        try {
+            return Optional.of(recoveries.describe());
+        } catch (WeirlogException _) {
+            return Optional.empty();
         }
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Timestamp;
+import io.grpc.Status;
 import io.weirlog.cli.Console;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.ChooseLogResponse;
@@ -105,6 +106,16 @@ class RecoveryCommandTest {
         changes = false;
         var behind = DescribeRecoveryResponse.newBuilder();
         assertPrints("no recovery is open", run("recovery end --yes", openedAt(1), openedAt(1), behind));
+        var caughtUp = openedAt(1);
+        assertPrints("no recovery is open", run("recovery end --yes", openedAt(1), openedAt(1), caughtUp));
+    }
+
+    @Test
+    void aChangeNeedsNoRightToReadTheStatus() throws IOException {
+        skips.add(ContinueRecoveryResponse.newBuilder().addSkippedBrokerIds(2).build());
+        assertPrints("the recovery continues without broker 2", run("recovery continue"));
+        assertEquals(0, run("recovery choose orders-0 --broker 1").code());
+        assertEquals(List.of("orders 1"), choices);
     }
 
     @Test
@@ -164,7 +175,12 @@ class RecoveryCommandTest {
     private Console run(String line, DescribeRecoveryResponse.Builder... statuses) throws IOException {
         var next = new AtomicInteger();
         var service = new ServiceBuilder(RecoveryServiceGrpc.getServiceDescriptor())
-                .unary(RecoveryServiceGrpc.getDescribeRecoveryMethod(), _ -> statuses[next.getAndIncrement()].build())
+                .unary(RecoveryServiceGrpc.getDescribeRecoveryMethod(), _ -> {
+                    if (statuses.length == 0) {
+                        throw Status.PERMISSION_DENIED.asRuntimeException();
+                    }
+                    return statuses[next.getAndIncrement()].build();
+                })
                 .unary(
                         RecoveryServiceGrpc.getContinueRecoveryMethod(),
                         _ -> Objects.requireNonNullElse(skips.poll(), ContinueRecoveryResponse.getDefaultInstance()))
