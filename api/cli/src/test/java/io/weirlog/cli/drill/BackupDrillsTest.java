@@ -2,6 +2,7 @@ package io.weirlog.cli.drill;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.weirlog.client.Isolation;
 import io.weirlog.client.NewTopic;
@@ -63,7 +64,7 @@ class BackupDrillsTest extends DrillBase {
                         .count()
                 == 2);
 
-        operator.awaitStep("trash list", "complete");
+        operator.awaitSuccessfulStep("trash list", "complete");
         operator.step("trash restore orders");
         operator.step("trash restore payments");
 
@@ -147,7 +148,7 @@ class BackupDrillsTest extends DrillBase {
                         "broker " + id + " knows of the deletion",
                         () -> backups.list().getDeletedTopicsCount() == 1);
             }
-            operator.awaitStep("archive list", INVOICES);
+            operator.awaitSuccessfulStep("archive list", INVOICES);
             var declined = operator.improvise("archive restore invoices").toString();
             assertContains(declined, "planned");
             assertContains(declined, "nothing was restored");
@@ -236,7 +237,7 @@ class BackupDrillsTest extends DrillBase {
             await(line, () -> operator.improvise(line).toString().contains("--newer-heads"));
         }
 
-        operator.awaitStep("archive resume --newer-heads --dry-run", "yes");
+        operator.awaitSuccessfulStep("archive resume --newer-heads --dry-run", "yes");
         assertContains(operator.step("archive resume --newer-heads"), "took 1 of 1 newer head");
 
         assertContinues(INVOICES, records);
@@ -330,6 +331,7 @@ class BackupDrillsTest extends DrillBase {
                 steps.run(transaction);
                 throw new Abort();
             });
+            fail("the producer has swallowed the block's exception");
         } catch (Abort _) {
             // The steps have passed.
         }

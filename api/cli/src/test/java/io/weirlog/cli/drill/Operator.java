@@ -95,6 +95,17 @@ final class Operator {
     ///
     /// @param sign a part of that output, by which a run that rewrites the page recognises it
     String awaitStep(String firstWords, String sign, Object... replacements) throws IOException {
+        var result = awaitBlock(firstWords, sign, replacements);
+        return result.out() + result.err();
+    }
+
+    /// As [#awaitStep], for a command that must also succeed.
+    void awaitSuccessfulStep(String firstWords, String sign) throws IOException {
+        var result = awaitBlock(firstWords, sign);
+        assertEquals(0, result.code(), result::toString);
+    }
+
+    private Console awaitBlock(String firstWords, String sign, Object... replacements) throws IOException {
         var block = nextBlock(firstWords);
         var masks = varying.toArray(String[]::new);
         var results = new ArrayList<Console>();
@@ -104,7 +115,7 @@ final class Operator {
             return printed.contains(sign) && (PageCommand.IS_REWRITING || block.hasPrinted(printed, masks));
         });
         block.assertPrinted(asOnPages(results.getLast()), masks);
-        return results.getLast().out() + results.getLast().err();
+        return results.getLast();
     }
 
     private PageCommand nextBlock(String firstWords) {

@@ -40,8 +40,8 @@ class ReaderDrillsTest extends DrillBase {
 
         operator.awaitStep("explain group", "a lag of 3 records");
         operator.step("group delete");
-        operator.awaitStep("group describe", "orders-1");
-        operator.awaitStep("consume", "item");
+        operator.awaitSuccessfulStep("group describe", "orders-1");
+        operator.awaitSuccessfulStep("consume", "item");
         operator.step("group seek");
 
         assertEquals(
@@ -81,7 +81,7 @@ class ReaderDrillsTest extends DrillBase {
 
         queues.settle(queues.take(MAIL, 1, WAIT), JobResult.bury("unknown recipient"));
         await(() -> operator.improvise("explain queue mail").out().contains("has 1 dead job"));
-        operator.awaitStep("consume", "ann@example.org");
+        operator.awaitSuccessfulStep("consume", "ann@example.org");
         operator.step("queue kick");
         for (int job = 0; job < 3; job++) {
             succeed("queue take mail --timeout 30s");
