@@ -71,7 +71,7 @@ public final class ArchivedBatches {
             Visitor visitor)
             throws IOException {
         var folder = BackupFolder.find(store, point.backup(), Optional.empty());
-        var checkpoint = RestoreSource.choose(folder, folder.checkpoints(), point.at(), notes);
+        var checkpoint = RestoreSource.choose(folder, folder.checkpoints(), point.at(), Optional.empty(), notes);
         var image = checkpoint.image();
         var source = BackupTopics.require(image, topic);
         if (partition.isPresent() && source.partition(partition.get()).isEmpty()) {

@@ -53,7 +53,7 @@ public final class BackupVerification {
         this.depth = depth;
         folder = BackupFolder.find(store, point.backup(), Optional.empty());
         keys = folder.checkpoints();
-        var chosen = RestoreSource.choose(folder, keys, point.at(), _ -> {});
+        var chosen = RestoreSource.choose(folder, keys, point.at(), Optional.empty(), _ -> {});
         checkpoint = chosen.key();
         image = chosen.image();
         schemas = chosen.body().getSchemas();

@@ -18,6 +18,7 @@ import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.RestoreRequest;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,7 +60,7 @@ record RestoreSource(
             notes.accept("the checkpoint of " + Instant.ofEpochMilli(begun.get().millis())
                     + " is gone, so the restore continues with the newest");
         }
-        var chosen = choose(backup, candidates, at(request), notes);
+        var chosen = choose(backup, candidates, at(request), begun, notes);
         var image = chosen.image();
         // A lower feature level would not record which objects the topics share, so sweeps would delete them.
         if (image.state().has(Feature.RECORDED_RESTORES)) {
@@ -95,12 +96,17 @@ record RestoreSource(
         return keys.stream().map(CheckpointKey::id).noneMatch(id::equals);
     }
 
-    /// Returns the last sound checkpoint that is not after `at`.
+    /// Returns the last sound checkpoint that is not after `at`, but prefers one of exactly that time.
     static Checkpoint choose(
-            BackupFolder backup, List<CheckpointKey> keys, Optional<Instant> at, Consumer<String> notes)
+            BackupFolder backup,
+            List<CheckpointKey> keys,
+            Optional<Instant> at,
+            Optional<CheckpointId> begun,
+            Consumer<String> notes)
             throws IOException {
         var early = keys.stream()
                 .filter(key -> at.isEmpty() || !key.time().isAfter(at.get()))
+                .sorted(Comparator.comparing(key -> isNamed(key, at, begun)))
                 .toList();
         var chosen = backup.newest(early, notes);
         if (chosen.isEmpty() && early.size() < keys.size()) {
@@ -109,6 +115,15 @@ record RestoreSource(
                             + ": the next one is of " + keys.get(early.size()).time());
         }
         return chosen.orElseThrow(backup::withoutCheckpoint);
+    }
+
+    /// Returns whether `at` is this checkpoint's own time, which an operator copies from the list. A second writer or
+    /// a clock that was set back can date newer metadata earlier, such as those after a deletion. A restore that has
+    /// begun with such newer metadata keeps them.
+    private static boolean isNamed(CheckpointKey key, Optional<Instant> at, Optional<CheckpointId> begun) {
+        return at.equals(Optional.of(key.time()))
+                && begun.filter(id -> id.isAfter(key.id()) && id.millis() <= key.millis())
+                        .isEmpty();
     }
 
     /// Returns whether the request continues an unfinished topic whose checkpoint is gone. The topic has its heads, and
