@@ -38,6 +38,19 @@ class ArchiveCheckTest {
         assertTrue(with.err().contains("has an archive marker in shop.998f4a50a7"), with.err());
     }
 
+    /// A page has 1,000 entries, and the marker's folder sorts after all other objects.
+    @Test
+    void markersAreSoughtOnlyInTheFirstPage(@TempDir Path folder) throws IOException {
+        for (int i = 0; i < 1_000; i++) {
+            Files.createFile(folder.resolve("other-" + i));
+        }
+        var ofCluster = Files.createDirectory(folder.resolve("shop.998f4a50a7"));
+        Files.writeString(ofCluster.resolve("cluster"), "a marker");
+        var check = Console.run("archive", "check", "--archive", folder.toString());
+        assertEquals(0, check.code(), check.err());
+        assertTrue(check.err().contains("too many other objects to look for archive markers"), check.err());
+    }
+
     @Test
     void eachFailedStepIsNamedAndTheObjectIsDeleted() {
         var store = new FaultyStore();
