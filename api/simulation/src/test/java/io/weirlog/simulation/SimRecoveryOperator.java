@@ -3,8 +3,11 @@ package io.weirlog.simulation;
 import io.grpc.MethodDescriptor;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.CordonAction;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.BackupServiceGrpc;
@@ -161,16 +164,34 @@ record SimRecoveryOperator(ClusterSim cluster, SimCaller caller, boolean isImpat
     }
 
     /// A recovery cannot know of partitions without a log.
-    private void addLostPartitions(MetadataImage image) {
+    void addLostPartitions(MetadataImage image) {
         var wanted = cluster.partitionIds();
         if (image.partition(wanted.getLast()).isEmpty()
                 && image.history().recovery().excused().isEmpty()) {
+            liftCordonsIfNeeded(image);
             cluster.metadata.propose(
                     new MetadataCommand.CreatePartitions(
                             cluster.metadata.newRequest(),
                             new TopicRef.ByName(ClusterSim.TOPIC_NAME),
                             wanted.size(),
                             List.of()),
+                    _ -> {});
+        }
+    }
+
+    /// A removal leaves its broker cordoned even if it fails, and a new partition may need that broker.
+    private void liftCordonsIfNeeded(MetadataImage image) {
+        var brokers = image.state().brokers().values();
+        var cordoned = brokers.stream().filter(BrokerImage::isCordoned).toList();
+        var factor = image.topic(ClusterSim.TOPIC).orElseThrow().replicationFactor();
+        if (brokers.size() - cordoned.size() >= factor
+                || image.state().rebalance().filter(RebalanceImage::isActive).isPresent()) {
+            return;
+        }
+        for (var broker : cordoned) {
+            cluster.metadata.propose(
+                    new MetadataCommand.AlterCordon(
+                            cluster.metadata.newRequest(), broker.id(), CordonAction.UNCORDON, List.of()),
                     _ -> {});
         }
     }
