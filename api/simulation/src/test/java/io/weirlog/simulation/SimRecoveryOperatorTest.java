@@ -33,7 +33,8 @@ class SimRecoveryOperatorTest {
                 metadata.newRequest(), new TopicRef.ByName(ClusterSim.TOPIC_NAME), lost.partition() + 1, List.of()));
         metadata.rollBack(
                 copy, new MetadataCommand.AlterHistory(metadata.newRequest(), new HistoryRequest.BeginEra(true)));
-        metadata.setUp(new MetadataCommand.AlterCordon(metadata.newRequest(), CORDONED, CordonAction.CORDON, List.of()));
+        metadata.setUp(
+                new MetadataCommand.AlterCordon(metadata.newRequest(), CORDONED, CordonAction.CORDON, List.of()));
         assertTrue(image(cluster).partition(lost).isEmpty());
         assertTrue(image(cluster).broker(CORDONED).orElseThrow().isCordoned());
 
