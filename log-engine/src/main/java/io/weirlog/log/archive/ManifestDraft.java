@@ -229,10 +229,18 @@ public final class ManifestDraft {
                 .object()
                 .offsets()
                 .span(replacements.getLast().object().offsets()));
-        var ageStart =
-                removed.stream().mapToLong(entry -> entry.timeMillis(nowMillis)).max();
-        replacements.forEach(entry -> add(new Manifest.Entry(entry.object(), ageStart.orElse(entry.uploadedMillis()))));
+        replacements.forEach(entry -> addInPlaceOf(removed, entry.object(), entry.uploadedMillis()));
         itsEpochs.forEach(this::addEpoch);
+    }
+
+    /// Records keep the time of their upload, because the grace of retention counts from it. A gap has no timestamps
+    /// and needs no grace, so it takes the age of the records that it replaces.
+    private void addInPlaceOf(List<Manifest.Entry> removed, ArchivedObject object, long uploadedMillis) {
+        long millis = removed.stream()
+                .mapToLong(entry -> object.isGap() ? entry.timeMillis(nowMillis) : entry.uploadedMillis())
+                .max()
+                .orElse(uploadedMillis);
+        add(new Manifest.Entry(object, millis));
     }
 
     private List<Manifest.Entry> remove(OffsetRange offsets) throws IOException {
@@ -253,8 +261,8 @@ public final class ManifestDraft {
     public void giveUpBlocks(ArchivedObject object, List<OffsetRange> damaged, Function<ArchiveKey.Kind, String> newKey)
             throws IOException {
         var parts = ObjectCopy.putSoundBlocks(store, object, damaged, start(), newKey);
-        long millis = remove(object.offsets()).getLast().timeMillis(nowMillis);
-        parts.forEach(part -> add(new Manifest.Entry(part, millis)));
+        var removed = remove(object.offsets());
+        parts.forEach(part -> addInPlaceOf(removed, part, nowMillis));
     }
 
     /// Makes [#write] store all pages anew.

@@ -206,6 +206,42 @@ class ManifestDraftTest {
         assertEquals(archive.objects, written(draft));
     }
 
+    /// Adds an object with the offsets 8 to 13, whose latest record has the time 13.
+    private ArchivedObject uploadOldRecordsAt(long uploadedMillis) throws Exception {
+        var object = archive.put(8, 14, "v");
+        archive.objects.add(object);
+        archive.manifest = archive.manifest.plus(new Manifest.Entry(object, uploadedMillis), List.of());
+        return object;
+    }
+
+    private List<Long> uploadTimesFrom(long offset, ManifestDraft draft) throws IOException {
+        return source.read(draft.write(archive::newKey)).from(new Offset(offset)).entries().stream()
+                .map(Manifest.Entry::uploadedMillis)
+                .toList();
+    }
+
+    @Test
+    void replacedRecordsKeepTheirGraceAndAGapTakesTheirAge() throws Exception {
+        var _ = uploadOldRecordsAt(1000);
+        var draft = ManifestDraft.open(store, archive.commit(), false, 2000);
+        draft.replace(
+                List.of(
+                        new Manifest.Entry(ArchivedObject.gap(OffsetRange.of(8, 10)), 2000),
+                        new Manifest.Entry(archive.put(10, 14, "v"), 2000)),
+                List.of());
+
+        assertEquals(List.of(13L, 1000L), uploadTimesFrom(8, draft));
+    }
+
+    @Test
+    void soundBlocksKeepTheirGraceAndAGapTakesTheirAge() throws Exception {
+        var object = uploadOldRecordsAt(1000);
+        var draft = ManifestDraft.open(store, archive.commit(), false, 2000);
+        draft.giveUpBlocks(object, List.of(OffsetRange.of(10, 12)), archive::newKey);
+
+        assertEquals(List.of(1000L, 13L, 1000L), uploadTimesFrom(8, draft));
+    }
+
     @Test
     void anUploadWhoseEpochCannotBeReadFillsNoHole() throws Exception {
         archive.epochShift = -1;
