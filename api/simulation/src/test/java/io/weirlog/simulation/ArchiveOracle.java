@@ -157,10 +157,7 @@ final class ArchiveOracle {
         }
         for (var replica : SimReplica.all(cluster)) {
             var log = replica.log().filter(_ -> replica.id().equals(id));
-            var unrest = log.flatMap(open -> unrest(
-                    truth,
-                    open,
-                    replica.image().leader().equals(Optional.of(replica.node().id()))));
+            var unrest = log.flatMap(open -> unrest(truth, open, owesUploads(replica, truth)));
             if (unrest.isPresent()) {
                 return Optional.of(replica + " " + unrest.get() + ": " + truth.head);
             }
@@ -170,10 +167,33 @@ final class ArchiveOracle {
                 : Optional.empty();
     }
 
-    private Optional<String> unrest(ArchiveTruth truth, PartitionLog log, boolean leads) {
+    private boolean owesUploads(SimReplica replica, ArchiveTruth truth) {
+        return replica.image().leader().equals(Optional.of(replica.node().id()))
+                && !(hasLostWholeBackup(replica.id(), truth) && reportsKeptBackup(replica));
+    }
+
+    /// Whether an unclean election has given up every record of a backup, which then waits for an operator.
+    private boolean hasLostWholeBackup(TopicPartition id, ArchiveTruth truth) {
+        var partition = cluster.oracle.truth(id);
+        var committed = partition.committed;
+        return cluster.plan.compacted()
+                && partition.hadUncleanElection()
+                && truth.records.headMap((long) committed.size()).entrySet().stream()
+                        .noneMatch(archived ->
+                                archived.getValue().equals(committed.get(Math.toIntExact(archived.getKey()))));
+    }
+
+    private static boolean reportsKeptBackup(SimReplica leader) {
+        return leader.node().life().orElseThrow().broker().archiveLags().stream()
+                .filter(lag -> lag.partition().equals(leader.id()))
+                .flatMap(lag -> lag.failure().stream())
+                .anyMatch(cause -> cause.contains("lost all records of its backup"));
+    }
+
+    private Optional<String> unrest(ArchiveTruth truth, PartitionLog log, boolean owesUploads) {
         var end = log.logEndOffset();
         if (truth.head.isEmpty()
-                || (leads && truth.end() < log.lastStableOffset(end).value())) {
+                || (owesUploads && truth.end() < log.lastStableOffset(end).value())) {
             return Optional.of("has records up to " + end + " that are not archived");
         }
         if (log.config().localRetention().filter(LocalRetention::suspended).isPresent()) {

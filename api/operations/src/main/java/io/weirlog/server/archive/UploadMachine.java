@@ -112,8 +112,9 @@ final class UploadMachine {
             return head.end().equals(log.start()) ? roundIfDue(head, log, false, now) : Optional.of(new Begin(empty));
         }
         if (log.start().isBefore(head.end()) && beginsInLaterEpoch(head, backup)) {
-            failure = Optional.of("the log has lost all records of its backup, which is kept: delete and restore the"
-                    + " topic, or switch remote.storage.enable off and on to give the backup up");
+            failure = Optional.of("the log may have lost all records of its backup, which is kept: if keys are"
+                    + " missing, delete and restore the topic, or else switch remote.storage.enable off and on to give"
+                    + " the backup up");
             return Optional.empty();
         }
         if (!log.continuesArchive()
@@ -125,7 +126,8 @@ final class UploadMachine {
         return roundIfDue(head, log, log.start().isAfter(head.start()), now);
     }
 
-    /// A log that began again after the loss of all replicas must not replace the only copy of their records.
+    /// A log that began again after the loss of all replicas must not replace the only copy of their records. A log
+    /// that has copied a compaction gap over the whole backup has the same epochs, so it waits too.
     private static boolean beginsInLaterEpoch(ArchiveHead head, LogFacts.Backup backup) {
         return head.lastEpoch()
                 .flatMap(last -> backup.firstEpoch().filter(first -> first.isAfter(last)))
