@@ -30,6 +30,12 @@ public final class Recoveries {
         LOST
     }
 
+    /// A recovery, and whether the cluster would end it.
+    ///
+    /// @param endRefusal why [Recoveries#end()] would be refused now, as readable text, apart from the recovery's
+    ///     `resumeReason`. Brokers before version 0.5.0 name no such reason
+    public record Outlook(RecoveryDescription recovery, Optional<String> endRefusal) {}
+
     Recoveries(UnaryCalls calls) {
         this.calls = calls;
         this.timeout = calls.connections().config().requestTimeout();
@@ -37,7 +43,17 @@ public final class Recoveries {
 
     /// Returns the open recovery, or else the last one.
     public RecoveryDescription describe() {
+        return description(status());
+    }
+
+    /// Works like [#describe], and also returns what holds up the end.
+    public Outlook outlook() {
         var answer = status();
+        return new Outlook(
+                description(answer), Optional.of(answer.getEndRefusal()).filter(reason -> !reason.isEmpty()));
+    }
+
+    private static RecoveryDescription description(DescribeRecoveryResponse answer) {
         var cause = new RecoveryDescription.Cause(
                 Instant.ofEpochSecond(answer.getOpenTime().getSeconds()),
                 answer.getForced(),

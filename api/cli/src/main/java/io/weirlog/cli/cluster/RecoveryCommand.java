@@ -42,8 +42,8 @@ public final class RecoveryCommand {
         @Override
         public Integer call() {
             try (var client = bootstrap.client()) {
-                var recovery = client.recoveries().describe();
-                print(new RecoveryText(recovery)::status, () -> RecoveryJson.of(recovery));
+                var outlook = client.recoveries().outlook();
+                print(new RecoveryText(outlook)::status, () -> RecoveryJson.of(outlook));
             }
             return ExitCode.OK;
         }
@@ -192,8 +192,8 @@ public final class RecoveryCommand {
         @Override
         public Integer call() throws CommandFailed {
             try (var client = bootstrap.client()) {
-                var recovery = client.recoveries().describe();
-                var text = new RecoveryText(recovery);
+                var text = new RecoveryText(client.recoveries().outlook());
+                var recovery = text.recovery();
                 if (recovery.open()) {
                     if (text.isBlocked() || (recovery.resumeReason().isPresent() && !skipResume)) {
                         throw new CommandFailed(

@@ -2,6 +2,7 @@ package io.weirlog.cli.cluster;
 
 import com.google.gson.JsonObject;
 import io.weirlog.cli.support.Json;
+import io.weirlog.client.Recoveries;
 import io.weirlog.client.RecoveryDescription;
 import java.util.Locale;
 
@@ -9,7 +10,8 @@ import java.util.Locale;
 final class RecoveryJson {
     private RecoveryJson() {}
 
-    static JsonObject of(RecoveryDescription recovery) {
+    static JsonObject of(Recoveries.Outlook outlook) {
+        var recovery = outlook.recovery();
         var json = new JsonObject();
         json.addProperty("open", recovery.open());
         recovery.cause().ifPresent(cause -> {
@@ -28,7 +30,8 @@ final class RecoveryJson {
         json.add("expiring_topics", Json.array(recovery.expiring(), RecoveryJson::expiring));
         json.addProperty("expiring_topic_count", recovery.expiringCount());
         recovery.resumeReason().ifPresent(reason -> json.addProperty("resume_reason", reason));
-        var text = new RecoveryText(recovery);
+        outlook.endRefusal().ifPresent(reason -> json.addProperty("end_refusal", reason));
+        var text = new RecoveryText(outlook);
         if (text.needsOperator()) {
             json.addProperty("next_command", text.next().command());
         }

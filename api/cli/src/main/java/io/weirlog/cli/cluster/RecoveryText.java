@@ -2,18 +2,24 @@ package io.weirlog.cli.cluster;
 
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.cli.support.TextTable;
+import io.weirlog.client.Recoveries;
 import io.weirlog.client.RecoveryDescription;
 import io.weirlog.client.RecoveryDescription.Reason;
 import io.weirlog.client.RecoveryDescription.Stopped;
 import io.weirlog.common.BrokerId;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Formats a recovery and its next step as text.
-record RecoveryText(RecoveryDescription recovery) {
+record RecoveryText(RecoveryDescription recovery, Optional<String> endRefusal) {
     private static final int SHOWN_MAX = 20;
+
+    RecoveryText(Recoveries.Outlook outlook) {
+        this(outlook.recovery(), outlook.endRefusal());
+    }
 
     record Step(String advice, String command) {
         @Override
@@ -67,6 +73,9 @@ record RecoveryText(RecoveryDescription recovery) {
             return new Step(
                     "Start a broker that has the missing logs, or see how to go on without them",
                     command("weirlog explain partition", first.topic() + " " + first.partition(), ""));
+        }
+        if (endRefusal.isPresent()) {
+            return new Step("Wait, because " + endRefusal.get() + ". Then", "weirlog recovery status");
         }
         if (recovery.resumeReason().isPresent()) {
             // The command leaves the folder, and takes only the heads of the topics that are archived by then.

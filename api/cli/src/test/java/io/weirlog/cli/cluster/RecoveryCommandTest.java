@@ -57,6 +57,21 @@ class RecoveryCommandTest {
     }
 
     @Test
+    void neitherTheEndNorAResumptionIsAdvisedWhileTheClusterStillWaits() throws IOException {
+        for (var resumeReason : List.of("", "Records may be unlisted")) {
+            var status = openedAt(1).setEndRefusal("logs are not compared yet").setResumeReason(resumeReason);
+            assertEquals(
+                    "Wait, because logs are not compared yet. Then: weirlog recovery status",
+                    run("recovery status", status).lines().getLast());
+            var json = run("recovery status -o json", status).out();
+            assertTrue(json.contains("\"end_refusal\":\"logs are not compared yet\""), json);
+            assertTrue(json.contains("\"next_command\":\"weirlog recovery status\""), json);
+        }
+        var step = run("recovery status", openedAt(1)).lines().getLast();
+        assertTrue(step.endsWith("weirlog recovery end"), step);
+    }
+
+    @Test
     void foundTopicsGetTheirConfigBeforeTheArchiveIsResumed() throws IOException {
         var status = openedAt(1).setResumeReason("Records may be unlisted").addFoundTopics("orders");
         var step = run("recovery status", status).lines().getLast();

@@ -235,7 +235,7 @@ class RecoveryDrillsTest extends DrillBase {
 
     private void endRecovery() throws IOException {
         awaitLastStep();
-        // The status omits a partition that has a leader, but the end is refused until its logs are compared too.
+        // A broker that enters service after the status can bring a log that must be compared before the end.
         operator.awaitSuccess(END);
     }
 

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataClient;
-import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.controller.RecoveryStatus;
@@ -53,7 +52,7 @@ public final class RecoveryApi {
     private CompletableFuture<DescribeRecoveryResponse> describe() {
         var image = topics.image();
         var status = RecoveryStatus.of(image);
-        var logs = status.conflicts().isEmpty() && !mayNeedResume(image)
+        var logs = status.conflicts().isEmpty() && !RecoveryMessages.mayNeedResume(image)
                 ? CompletableFuture.completedFuture(new BrokerReports.Answers(List.of(), List.of()))
                 : reports.ask(image, status.conflicts());
         return logs.thenApply(answers -> new RecoveryMessages(image, status, answers).description());
@@ -100,7 +99,7 @@ public final class RecoveryApi {
     private CompletableFuture<EndRecoveryResponse> end(EndRecoveryRequest request) {
         var image = topics.image();
         boolean isOpen = image.history().recovery().open();
-        var checked = mayNeedResume(image) && !request.getSkipResume()
+        var checked = RecoveryMessages.mayNeedResume(image) && !request.getSkipResume()
                 ? reports.ask(image, List.of()).thenAccept(this::requireResumed)
                 : CompletableFuture.<Void>completedFuture(null);
         return checked.thenCompose(_ -> proposeIf(isOpen, request.getRequestId(), new HistoryRequest.End()))
@@ -110,19 +109,14 @@ public final class RecoveryApi {
                         .build());
     }
 
-    private static boolean mayNeedResume(MetadataImage image) {
-        return image.isRecovering() && image.archivePrefix().isPresent();
-    }
-
     private void requireResumed(BrokerReports.Answers answers) {
         var reason = RecoveryFinding.resumeReason(topics.image(), answers);
         if (reason.isPresent()) {
             throw ProblemException.invalid("the recovery cannot end yet. " + RecoveryTexts.resume(reason.get()));
         }
-        if (!answers.silent().isEmpty()) {
-            throw ProblemException.invalid(
-                    "the brokers " + answers.silent() + " have not reported on their archive: try again"
-                            + reports.contacts(topics.image(), answers.silent()));
+        var silence = RecoveryMessages.archiveSilence(answers);
+        if (silence.isPresent()) {
+            throw ProblemException.invalid(silence.get() + reports.contacts(topics.image(), answers.silent()));
         }
     }
 

@@ -3,12 +3,16 @@ package io.weirlog.server.grpc.admin;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.HistoryRequest;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.metadata.controller.RecoveryStatus;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.BrokerLists;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.explain.RecoveryFinding;
 import io.weirlog.server.status.BrokerReports;
 import io.weirlog.v1.ConflictingLog;
@@ -18,6 +22,7 @@ import io.weirlog.v1.StopReason;
 import io.weirlog.v1.StoppedPartition;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /// Translates the status of a recovery for clients.
 ///
@@ -39,6 +44,7 @@ record RecoveryMessages(MetadataImage image, RecoveryStatus status, BrokerReport
                 .setFoundLogCount(recovery.adopted().logs())
                 .setExpiringTopicCount(status.expiring().size())
                 .setResumeReason(RecoveryFinding.resumeReason(image, answers).orElse(""))
+                .setEndRefusal(endRefusal().orElse(""))
                 .setMetadataIndex(image.index());
         if (image.history().hasHadRecovery()) {
             answer.setOpenTime(ProtoTimes.timestamp(recovery.cause().atMillis()));
@@ -58,6 +64,26 @@ record RecoveryMessages(MetadataImage image, RecoveryStatus status, BrokerReport
                         .setTopic(topic.name())
                         .putAllConfigs(RecoveryStatus.deletingConfigs(topic))));
         return answer.build();
+    }
+
+    /// Tries the end with the controller's own rule, because a partition that has a leader can hold up the end too.
+    private Optional<String> endRefusal() {
+        var end = new MetadataCommand.AlterHistory(Uuids.newRequestId(), new HistoryRequest.End());
+        if (image.isRecovering() && image.dryRun(end) instanceof MetadataReply.Rejected rejected) {
+            return Optional.of(rejected.message());
+        }
+        return mayNeedResume(image) ? archiveSilence(answers) : Optional.empty();
+    }
+
+    static boolean mayNeedResume(MetadataImage image) {
+        return image.isRecovering() && image.archivePrefix().isPresent();
+    }
+
+    /// A silent broker holds up the end, because it may know a reason to resume the archive.
+    static Optional<String> archiveSilence(BrokerReports.Answers answers) {
+        return answers.silent().isEmpty()
+                ? Optional.empty()
+                : Optional.of("the brokers " + answers.silent() + " have not reported on their archive: try again");
     }
 
     private void addStopped(DescribeRecoveryResponse.Builder answer, List<TopicPartition> ids, StopReason reason) {
