@@ -429,6 +429,9 @@ public final class Admin {
     /// Gives up damaged records between two offsets, inclusive, of which no replica has supplied a good copy. Sound
     /// records stay. The replicas rewrite their segments after this returns.
     ///
+    /// The client does not repeat this request, because a repetition omits the records that are skipped already.
+    /// After a timeout or a lost connection, the records may have been skipped. You can safely repeat the call.
+    ///
     /// @return empty if no replica has such records there
     /// @throws WeirlogException `UNKNOWN_TOPIC`, `UNKNOWN_PARTITION`
     public List<SkippedRange> skipLostRecords(PartitionRef partition, long firstOffset, long lastOffset) {
@@ -438,7 +441,8 @@ public final class Admin {
                 .setFirstOffset(firstOffset)
                 .setLastOffset(lastOffset)
                 .build();
-        return calls.call(AdminServiceGrpc.getSkipLostRecordsMethod(), request, timeout).getSkippedList().stream()
+        var answer = calls.callOnce(AdminServiceGrpc.getSkipLostRecordsMethod(), request, timeout);
+        return answer.getSkippedList().stream()
                 .map(one ->
                         new SkippedRange(new BrokerId(one.getBrokerId()), one.getFirstOffset(), one.getLastOffset()))
                 .toList();

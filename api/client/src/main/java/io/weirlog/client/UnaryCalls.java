@@ -70,6 +70,15 @@ final class UnaryCalls {
         }
     }
 
+    /// Makes a call whose repetition would not report what the first attempt has changed. A responsive broker gets
+    /// the request once, with the whole timeout.
+    ///
+    /// @throws WeirlogException also if the answer is lost, in which case the request may have taken effect
+    <Q, R> R callOnce(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+        call(ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance(), timeout);
+        return callAt(connections.any(), method, request, timeout);
+    }
+
     /// Makes a call for an operation that counts its own failure.
     <Q, R> R lookUp(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
         return retrying(method, request, timeout, problem -> Optional.empty());

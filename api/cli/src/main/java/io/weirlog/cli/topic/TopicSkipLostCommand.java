@@ -1,11 +1,16 @@
 package io.weirlog.cli.topic;
 
+import io.grpc.Status;
 import io.weirlog.cli.support.BaseCommand;
 import io.weirlog.cli.support.BootstrapOption;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.TopicCheck;
+import io.weirlog.client.Admin;
 import io.weirlog.client.PartitionRef;
+import io.weirlog.client.SkippedRange;
+import io.weirlog.client.WeirlogException;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -49,7 +54,7 @@ final class TopicSkipLostCommand extends BaseCommand {
             var wanted = new PartitionRef(name, partition);
             var where = wanted + " from offset " + first + " to " + last;
             confirmation.require(streams(), "Permanently skip the lost records of " + where + "?", "skipped");
-            var skipped = client.admin().skipLostRecords(wanted, first, last);
+            var skipped = skip(client.admin(), wanted);
             if (skipped.isEmpty()) {
                 throw new CommandFailed("no replica has lost records within " + where);
             }
@@ -58,6 +63,20 @@ final class TopicSkipLostCommand extends BaseCommand {
                     .println("broker " + range.broker() + " skips the offsets " + range.firstOffset() + " to "
                             + range.lastOffset() + " of " + wanted));
             return ExitCode.OK;
+        }
+    }
+
+    private List<SkippedRange> skip(Admin admin, PartitionRef wanted) throws CommandFailed {
+        try {
+            return admin.skipLostRecords(wanted, first, last);
+        } catch (WeirlogException e) {
+            if (e.code() != Status.Code.DEADLINE_EXCEEDED && e.code() != Status.Code.UNAVAILABLE) {
+                throw e;
+            }
+            throw new CommandFailed(
+                    "the records may have been skipped, so repeat the command only if `weirlog explain cluster` still"
+                            + " names them: " + e.getMessage(),
+                    e);
         }
     }
 }
