@@ -2,6 +2,7 @@ package io.weirlog.server.grpc.consume;
 
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.weirlog.common.Futures;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.OpenStreams;
@@ -17,6 +18,7 @@ import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,7 +60,12 @@ record FetchTask(
         });
     }
 
+    /// A stopping node rejects tasks while its port for nodes is still open. The caller then asks another broker.
     void fail(Throwable failure) {
+        if (Futures.cause(failure) instanceof RejectedExecutionException) {
+            response.onError(Problems.toStatus(ServerProblems.shuttingDown()));
+            return;
+        }
         LOG.error("a fetch failed", failure);
         response.onError(Problems.toStatus(ServerProblems.internal("the fetch failed: see the broker's log")));
     }
