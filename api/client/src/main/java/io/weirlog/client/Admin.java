@@ -429,8 +429,8 @@ public final class Admin {
     /// Gives up damaged records between two offsets, inclusive, of which no replica has supplied a good copy. Sound
     /// records stay. The replicas rewrite their segments after this returns.
     ///
-    /// The client does not repeat this request, because a repetition omits the records that are skipped already.
-    /// After a timeout or a lost connection, the records may have been skipped. You can safely repeat the call.
+    /// After a timeout or a lost connection, the records may have been skipped. The client then fails instead of
+    /// retrying, because a repetition omits the records that are skipped already. You can safely repeat the call.
     ///
     /// @return empty if no replica has such records there
     /// @throws WeirlogException `UNKNOWN_TOPIC`, `UNKNOWN_PARTITION`

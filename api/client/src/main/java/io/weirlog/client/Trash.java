@@ -1,8 +1,5 @@
 package io.weirlog.client;
 
-import io.grpc.MethodDescriptor;
-import io.weirlog.v1.ClusterServiceGrpc;
-import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.EmptyTrashRequest;
 import io.weirlog.v1.EmptyTrashResponse;
 import io.weirlog.v1.ListTrashRequest;
@@ -34,7 +31,8 @@ public final class Trash {
     /// @param topic a topic's name or id
     public ListTrashResponse list(String topic) {
         var request = ListTrashRequest.newBuilder().setTopic(topic);
-        return patiently(TrashServiceGrpc.getListTrashMethod(), request.build());
+        // The broker may wait for an absent one for longer than an ordinary attempt lasts.
+        return calls.callOnce(TrashServiceGrpc.getListTrashMethod(), request.build(), requestTimeout);
     }
 
     /// Returns what [#restore] would do, and changes nothing.
@@ -65,17 +63,7 @@ public final class Trash {
     }
 
     private EmptyTrashResponse empty(EmptyTrashRequest.Builder request) {
-        return patiently(TrashServiceGrpc.getEmptyTrashMethod(), request.build());
-    }
-
-    /// The broker may wait for an absent one for longer than an attempt lasts, so a responsive one gets the whole
-    /// timeout.
-    private <Q, R> R patiently(MethodDescriptor<Q, R> method, Q request) {
-        calls.call(
-                ClusterServiceGrpc.getDescribeClusterMethod(),
-                DescribeClusterRequest.getDefaultInstance(),
-                requestTimeout);
-        return calls.callAt(calls.connections().any(), method, request, requestTimeout);
+        return calls.callOnce(TrashServiceGrpc.getEmptyTrashMethod(), request.build(), requestTimeout);
     }
 
     private static RestoreTrashRequest.Builder request(TrashRestore restore) {

@@ -70,13 +70,33 @@ final class UnaryCalls {
         }
     }
 
-    /// Makes a call whose repetition would not report what the first attempt has changed. A responsive broker gets
-    /// the request once, with the whole timeout.
+    /// Makes a call that is slow, or whose repetition would not report what the first attempt has changed. A
+    /// responsive broker gets the whole timeout. The request is sent again only after a refusal or a failed connect.
     ///
     /// @throws WeirlogException also if the answer is lost, in which case the request may have taken effect
     <Q, R> R callOnce(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-        call(ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance(), timeout);
-        return callAt(connections.any(), method, request, timeout);
+        try {
+            return untilAccepted(method, request, timeout);
+        } catch (WeirlogException e) {
+            connections.counters().failures.increment();
+            throw e;
+        }
+    }
+
+    private <Q, R> R untilAccepted(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+        var deadlineNanos = System.nanoTime() + timeout.toNanos();
+        for (var attempts = 1; ; attempts++) {
+            lookUp(ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance(), timeout);
+            try {
+                return callAt(connections.any(), method, request, timeout);
+            } catch (WeirlogException e) {
+                if (CallFailures.mayHaveArrived(e.problem(), e)) {
+                    throw e;
+                }
+                pauseOrThrow(e, attempts, deadlineNanos);
+                connections.counters().retries.increment();
+            }
+        }
     }
 
     /// Makes a call for an operation that counts its own failure.
