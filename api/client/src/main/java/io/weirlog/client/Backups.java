@@ -126,6 +126,9 @@ public final class Backups {
 
     /// Moves the archive to a new folder, if a restored cluster or a diverged copy has taken over the current one.
     ///
+    /// The client repeats the request after a lost answer, which finishes an interrupted move. The result describes
+    /// only the last attempt, so use [Recoveries#describe] to learn whether a recovery is open.
+    ///
     /// @param takeNewerHeads whether to open a recovery and continue after the records that the copy has archived
     public ResumeArchiveResponse resume(boolean takeNewerHeads, Duration timeout) {
         var request = ResumeArchiveRequest.newBuilder().setTakeNewerHeads(takeNewerHeads);

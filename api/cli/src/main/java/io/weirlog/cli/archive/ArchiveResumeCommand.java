@@ -8,6 +8,8 @@ import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
+import io.weirlog.client.Recoveries;
+import io.weirlog.client.WeirlogException;
 import io.weirlog.v1.NewerHead;
 import io.weirlog.v1.ResumeArchiveResponse;
 import java.time.Duration;
@@ -30,6 +32,8 @@ final class ArchiveResumeCommand extends ClientCommand {
     /// The timeout is long, because the broker lists the objects of every archived partition.
     private static final Duration TIMEOUT = Duration.ofHours(1);
 
+    private static final String RECOVERY_IS_OPEN = "a recovery is open: see `weirlog recovery status`";
+
     @Option(
             names = "--newer-heads",
             description = "If another metadata lineage has taken the folder, take over the records that it has"
@@ -47,16 +51,48 @@ final class ArchiveResumeCommand extends ClientCommand {
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
             var plan = client.backups().planResumption(newerHeads, TIMEOUT);
-            if (dryRun || !plan.getNeeded()) {
+            if (dryRun) {
                 print(() -> planText(plan), () -> json(plan));
                 return ExitCode.OK;
             }
-            planText(plan).lines().forEach(streams()::report);
-            confirmation.require(streams(), "Take a new folder?", "changed");
-            var result = client.backups().resume(newerHeads, TIMEOUT);
+            var answer = plan;
+            if (plan.getNeeded()) {
+                planText(plan).lines().forEach(streams()::report);
+                confirmation.require(streams(), "Take a new folder?", "changed");
+                answer = withEarlierMove(plan, client.backups().resume(newerHeads, TIMEOUT));
+            }
+            var result = withOpenRecovery(answer, client.recoveries());
             print(() -> result.getNeeded() ? resultText(result) : planText(result), () -> json(result));
         }
         return ExitCode.OK;
+    }
+
+    /// A retry after a lost answer finds nothing to do, but it finds the cluster in another folder than the plan did.
+    private static ResumeArchiveResponse withEarlierMove(ResumeArchiveResponse plan, ResumeArchiveResponse result) {
+        if (result.getNeeded() || result.getFormerFolder().equals(plan.getFormerFolder())) {
+            return result;
+        }
+        return result.toBuilder()
+                .setNeeded(true)
+                .setFormerFolder(plan.getFormerFolder())
+                .setFolder(result.getFormerFolder())
+                .addNotes("an earlier request has moved the cluster, so the heads that it took are not counted here")
+                .build();
+    }
+
+    /// An earlier attempt or command may have taken the heads, and so have opened the recovery.
+    private ResumeArchiveResponse withOpenRecovery(ResumeArchiveResponse result, Recoveries recoveries) {
+        if (!newerHeads || result.getTakenCount() > 0) {
+            return result;
+        }
+        try {
+            return recoveries.describe().open()
+                    ? result.toBuilder().addNotes(RECOVERY_IS_OPEN).build()
+                    : result;
+        } catch (WeirlogException _) {
+            // A change must not fail because the status cannot be read.
+            return result;
+        }
     }
 
     private String planText(ResumeArchiveResponse plan) {
@@ -72,6 +108,7 @@ final class ArchiveResumeCommand extends ClientCommand {
             lines.add("only a restore brings the other history's records of "
                     + String.join(", ", plan.getOtherTopicsList()));
         }
+        plan.getNotesList().forEach(note -> lines.add("note: " + note));
         return lines.toString();
     }
 
@@ -83,7 +120,7 @@ final class ArchiveResumeCommand extends ClientCommand {
                 ? text
                 : text + "\ntook " + result.getTakenCount() + " of "
                         + Quantities.count(result.getHeadCount(), "newer head")
-                        + "; a recovery is open: see `weirlog recovery status`";
+                        + "; " + RECOVERY_IS_OPEN;
     }
 
     private Columns<NewerHead> heads() {
