@@ -83,7 +83,8 @@ record RecoveryMessages(MetadataImage image, RecoveryStatus status, BrokerReport
     static Optional<String> archiveSilence(BrokerReports.Answers answers) {
         return answers.silent().isEmpty()
                 ? Optional.empty()
-                : Optional.of("the brokers " + answers.silent() + " have not reported on their archive: try again");
+                : Optional.of("the brokers " + answers.silent() + " have not reported on their archive: try again,"
+                        + " or see weirlog explain cluster if that lasts");
     }
 
     private void addStopped(DescribeRecoveryResponse.Builder answer, List<TopicPartition> ids, StopReason reason) {

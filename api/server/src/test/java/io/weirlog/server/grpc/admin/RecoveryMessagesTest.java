@@ -75,7 +75,8 @@ class RecoveryMessagesTest {
 
         assertEquals("", status().getEndRefusal());
         assertEquals(
-                "the brokers [" + follower + "] have not reported on their archive: try again",
+                "the brokers [" + follower + "] have not reported on their archive: try again,"
+                        + " or see weirlog explain cluster if that lasts",
                 status(follower).getEndRefusal());
     }
 
