@@ -136,7 +136,7 @@ public final class ArchiveUploader {
         return lags;
     }
 
-    /// @param end the leader's log end offset
+    /// @param end the offset that the archive must reach
     public record Flushing(TopicPartition partition, Offset end, Optional<String> obstacle) {}
 
     /// Uploads these partitions without the usual wait, and reports those that this broker uploads. Thread-safe.
@@ -163,9 +163,14 @@ public final class ArchiveUploader {
             var end = view.log().logEndOffset();
             one.machine().flush(end, now());
             schedule(one);
-            var archiveEnd =
-                    ports.image().get().archiveHead(id).map(ArchiveHead::end).orElse(end);
-            return new Flushing(id, end, one.machine().obstacle(archiveEnd, LogFacts.uploadLimit(view)));
+            var head = ports.image().get().archiveHead(id);
+            var archiveEnd = head.map(ArchiveHead::end).orElse(end);
+            // A backup with other records at the log's offsets must not finish the flush.
+            var goal = head.filter(known -> !end.isAfter(archiveEnd)
+                            && ArchiveLag.coveredEnd(view.log(), known).isBefore(end))
+                    .map(_ -> archiveEnd.plus(1))
+                    .orElse(end);
+            return new Flushing(id, goal, one.machine().obstacle(archiveEnd, LogFacts.uploadLimit(view)));
         });
     }
 
@@ -368,7 +373,9 @@ public final class ArchiveUploader {
     private Optional<ArchiveLag> lag(Led one, MetadataImage image) {
         var id = one.target().partition();
         return ports.leading(one.target()).map(view -> {
-            var end = image.archiveHead(id).map(ArchiveHead::end).orElseGet(view.log()::logStartOffset);
+            var end = image.archiveHead(id)
+                    .map(head -> ArchiveLag.coveredEnd(view.log(), head))
+                    .orElseGet(view.log()::logStartOffset);
             long records = Math.max(0, view.highWatermark().value() - end.value());
             return new ArchiveLag(
                     id,

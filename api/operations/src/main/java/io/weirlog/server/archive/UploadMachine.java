@@ -193,7 +193,9 @@ final class UploadMachine {
     }
 
     private void trackWaiting(Optional<ArchiveHead> head, LogFacts log, Now now) {
-        var end = head.map(ArchiveHead::end).orElse(log.start());
+        var end = head.filter(_ -> log.backup().isEmpty() || log.continuesArchive())
+                .map(ArchiveHead::end)
+                .orElse(log.start());
         if (!log.highWatermark().isAfter(end)) {
             waitingSinceMillis = OptionalLong.empty();
             mark = Optional.empty();

@@ -1,9 +1,11 @@
 package io.weirlog.server.status;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.log.PartitionLog;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.archive.ArchiveHealth;
+import io.weirlog.server.archive.ArchiveLag;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableMap;
@@ -124,7 +126,7 @@ public final class ArchiveRisk {
                 health.get().stream().mapToLong(ArchiveHealth::lostRecords).sum();
         for (var id : ArchiveReporter.partitionsOf(ArchiveReporter.archived(images.get()))) {
             if (views.apply(id).orElse(null) instanceof PartitionView.Leading view) {
-                long safeEnd = Math.max(view.start().value(), checkpointedEnd(id));
+                long safeEnd = Math.max(view.start().value(), checkpointedEnd(id, view.log()));
                 partitions++;
                 records += Math.max(0, view.log().logEndOffset().value() - safeEnd);
             }
@@ -132,11 +134,11 @@ public final class ArchiveRisk {
         return new Count(partitions, records);
     }
 
-    private long checkpointedEnd(TopicPartition id) {
+    private long checkpointedEnd(TopicPartition id, PartitionLog log) {
         return Stream.concat(Stream.of(images.get()), recent.sequencedValues().reversed().stream())
                 .flatMap(image -> image.archiveHead(id).stream())
                 .filter(head -> head.version() <= checkpointIndex)
-                .mapToLong(head -> head.end().value())
+                .mapToLong(head -> ArchiveLag.coveredEnd(log, head).value())
                 .findFirst()
                 .orElse(0);
     }

@@ -3,6 +3,7 @@ package io.weirlog.server.archive;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.server.status.ArchiveRisk;
@@ -14,10 +15,14 @@ import org.junit.jupiter.api.Test;
 /// Flushes, and the count of the records that a restore would lack.
 class LastRecordsTest {
     private static Optional<String> flush(UploadScene scene) {
+        return flushing(scene).obstacle();
+    }
+
+    private static ArchiveUploader.Flushing flushing(UploadScene scene) {
         var answer =
                 scene.uploader.flush(List.of(new TopicPartition(scene.topic().id(), 0)));
         scene.pass(0);
-        return answer.resultNow().getFirst().obstacle();
+        return answer.resultNow().getFirst();
     }
 
     @Test
@@ -87,6 +92,46 @@ class LastRecordsTest {
         scene.upload();
 
         assertEquals(2, risk.count().records());
+    }
+
+    @Test
+    void theRecordsOfALogThatIsShorterThanItsKeptBackupWait() throws Exception {
+        var scene = withWipedLog();
+        scene.append("d=1");
+        scene.upload();
+
+        assertEquals(1, scene.lag().records());
+        assertTrue(scene.lag().bytes() > 0);
+        assertTrue(scene.lag().behindMillis() >= UploadScene.INTERVAL);
+    }
+
+    @Test
+    void theRecordsOfALogThatIsShorterThanItsKeptBackupAreAtRisk() throws Exception {
+        var scene = withWipedLog();
+        var risk = new ArchiveRisk(scene::image, scene::view, _ -> List.of(), List::of);
+        risk.checkpointed(scene.image().index());
+        scene.append("d=1");
+
+        assertEquals(1, risk.count().records());
+    }
+
+    @Test
+    void aKeptBackupFinishesAFlushOnlyWhileTheLogIsEmpty() throws Exception {
+        var scene = withWipedLog();
+        assertEquals(Offset.ZERO, flushing(scene).end());
+
+        scene.append("d=1");
+        assertTrue(flushing(scene).end().isAfter(scene.head().end()));
+        assertTrue(flush(scene).orElseThrow().contains("restore"));
+    }
+
+    private static UploadScene withWipedLog() throws Exception {
+        var scene = UploadScene.of("cleanup.policy=compact");
+        scene.archive("a=1", "b=1", "c=1");
+        scene.log().cuts().truncateFullyAndStartAt(Offset.ZERO);
+        scene.restart();
+        scene.pass(0);
+        return scene;
     }
 
     private static long afterAnInterval(ArchiveRisk risk) {
