@@ -70,8 +70,8 @@ final class UnaryCalls {
         }
     }
 
-    /// Makes a call that is slow, or whose repetition would not report what the first attempt has changed. A
-    /// responsive broker gets the whole timeout. The request is sent again only after a refusal or a failed connect.
+    /// Makes a call that is slow, or whose repetition would not report what the first attempt has changed.
+    /// A responsive broker gets the whole timeout. Only a refusal or a failed connect leads to a retry.
     ///
     /// @throws WeirlogException also if the answer is lost, in which case the request may have taken effect
     <Q, R> R callOnce(MethodDescriptor<Q, R> method, Q request, Duration timeout) {

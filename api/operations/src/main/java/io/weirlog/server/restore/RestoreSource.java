@@ -117,9 +117,9 @@ record RestoreSource(
         return chosen.orElseThrow(backup::withoutCheckpoint);
     }
 
-    /// Returns whether `at` is this checkpoint's own time, which an operator copies from the list. A second writer or
-    /// a clock that was set back can date newer metadata earlier, such as those after a deletion. A restore that has
-    /// begun with such newer metadata keeps them.
+    /// Returns whether `at` is this checkpoint's own time, which an operator copies from the list. A second
+    /// writer or a clock that was set back can date newer metadata earlier, such as those after a deletion.
+    /// A restore that has begun with such newer metadata keeps them.
     private static boolean isNamed(CheckpointKey key, Optional<Instant> at, Optional<CheckpointId> begun) {
         return at.equals(Optional.of(key.time()))
                 && begun.filter(id -> id.isAfter(key.id()) && id.millis() <= key.millis())
