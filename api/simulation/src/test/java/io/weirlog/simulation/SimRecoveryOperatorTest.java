@@ -45,7 +45,8 @@ class SimRecoveryOperatorTest {
         }
 
         assertTrue(image(cluster).partition(lost).isPresent());
-        assertEquals(staysCordoned, image(cluster).broker(CORDONED).orElseThrow().isCordoned());
+        assertEquals(
+                staysCordoned, image(cluster).broker(CORDONED).orElseThrow().isCordoned());
     }
 
     /// Returns a calm cluster whose nodes do not run.

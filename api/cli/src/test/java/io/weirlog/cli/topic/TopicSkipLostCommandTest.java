@@ -74,8 +74,8 @@ class TopicSkipLostCommandTest {
                         ClusterServiceGrpc.getDescribeClusterMethod(),
                         _ -> DescribeClusterResponse.getDefaultInstance());
         // The client repeats a call only if it knows another broker.
-        var brokers = List.of(
-                Loopback.serve(admin.build(), cluster.build()), Loopback.serve(admin.build(), cluster.build()));
+        var brokers =
+                List.of(Loopback.serve(admin.build(), cluster.build()), Loopback.serve(admin.build(), cluster.build()));
         try {
             var line = "topic skip-lost orders --partition 0 --first 0 --last 4 --yes -b 127.0.0.1:%d,127.0.0.1:%d"
                     .formatted(brokers.getFirst().getPort(), brokers.getLast().getPort());
