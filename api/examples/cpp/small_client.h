@@ -56,7 +56,7 @@ inline std::string find(const google::protobuf::Map<std::string, std::string>& m
 inline Refused explain(const grpc::Status& status) {
     auto code = status.error_code();
     Refused refused{"CODE_" + std::to_string(code), status.error_message(), "", "",
-                    code == grpc::UNAVAILABLE || code == grpc::DEADLINE_EXCEEDED || code == grpc::ABORTED};
+                    code == grpc::UNAVAILABLE || code == grpc::DEADLINE_EXCEEDED};
     if (code == grpc::DEADLINE_EXCEEDED) refused.reason = "DEADLINE_EXCEEDED";
     weirlog::examples::Status all;
     weirlog::examples::ErrorInfo info;
@@ -536,7 +536,9 @@ class Consumer {
     void handle(const Message& message, Next& answer) {
         auto& response = message.response;
         if (message.end) {
-            if (!message.end->again || message.end->reason == "FENCED_MEMBER") {
+            auto& reason = message.end->reason;
+            bool joins_again = reason == "STALE_MEMBER_EPOCH" || reason == "UNKNOWN_MEMBER";
+            if (!message.end->again && !joins_again) {
                 later_.push_front(message);  // It is so for good.
                 throw *message.end;
             }
