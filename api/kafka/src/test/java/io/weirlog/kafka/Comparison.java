@@ -192,7 +192,7 @@ final class Comparison {
                             ofWeirlog.ask(step, version, Optional.empty()));
                 }
                 while (step.wakes() && ofKafka.isWaiting()) {
-                    compareOrdinary(ofKafka.finish(), ofWeirlog.finish());
+                    compareOrdinary(ofKafka.finishOrRepeat(), ofWeirlog.finish());
                 }
             }
         }

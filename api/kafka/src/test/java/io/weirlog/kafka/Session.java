@@ -76,6 +76,15 @@ final class Session implements AutoCloseable {
         return new Outcome(sent.step(), sent.version(), sent.request(), answer);
     }
 
+    /// Works like [#finish], but repeats the request if the answer lacks what [Step#until] names. Only Kafka needs
+    /// this, so Weirlog's first answer is compared. No other request may be waiting behind a repeated one.
+    Outcome finishOrRepeat() throws IOException {
+        var first = finish();
+        return first.answer().toString().contains(first.step().until())
+                ? first
+                : ask(first.step(), first.version(), Optional.empty());
+    }
+
     private Struct request(Step step, int version, Optional<Edge> edge) {
         return new SchemaRequest(step.values(), variables.of(step.client()), edge).body(step.api(), version);
     }
