@@ -159,12 +159,14 @@ public final class LogBackfill implements AutoCloseable {
         var epochs = current.epochsWith(state.view().epochs()).from(new Offset(first));
         log.deleteRecordsBefore(new Offset(end));
         context.needOpenFiles(FILES);
+        // The listing precedes the writes, because a failed read must not poison the log (L6).
+        var names = context.storage().list(context.directory());
         try {
             log.syncer().beforeWrite();
             // The journal may still have entries for a deleted segment of the same name (L8).
             log.syncer().beforeRewrite();
             log.compaction().markDirtyFrom(current.base());
-            nameFiles(current);
+            nameFiles(current, names);
             EpochFile.write(context.storage(), context.directory(), epochs);
             OffsetFile.LOG_START.write(context.storage(), context.directory(), first);
             publish(current, first, epochs);
@@ -173,7 +175,7 @@ public final class LogBackfill implements AutoCloseable {
         }
     }
 
-    private void nameFiles(DownloadedSegment current) throws IOException {
+    private void nameFiles(DownloadedSegment current, List<String> names) throws IOException {
         var storage = context.storage();
         var base = current.base();
         var spanning = Stream.concat(current.written().aborted().stream(), abortedAtEnd.stream())
@@ -182,7 +184,7 @@ public final class LogBackfill implements AutoCloseable {
         // Without this file the log would begin at the new segment too early.
         OffsetFile.LOG_START.write(storage, context.directory(), end);
         // An attempt that ran out of open files may have left a segment, which would overlap this one.
-        for (var name : storage.list(context.directory())) {
+        for (var name : names) {
             if (LogFileNames.SEGMENT_SUFFIXES.stream()
                     .anyMatch(suffix -> LogFileNames.baseOffset(name, suffix).orElse(end) < end)) {
                 storage.delete(context.file(name));
