@@ -37,6 +37,10 @@ final class Changes {
         return caller;
     }
 
+    Topics topics() {
+        return topics.topics();
+    }
+
     /// Whether the feature level lets a classic group store the ids of its members.
     boolean storesMemberIds() {
         return topics.topics().hasKafkaGroups();

@@ -1,11 +1,13 @@
 package io.weirlog.coordinator.group;
 
+import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
 import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.ClassicReply.State;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -13,10 +15,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /// A group of Kafka's classic protocol, in which one member, the leader, computes the assignment. Once all members have
 /// joined, a generation begins and the leader receives the member list. Each member then requests its assignment, and
-/// gets it when the leader has sent them all. The coordinator treats assignments as opaque bytes.
+/// gets it when the leader has sent them all. The coordinator passes assignments on unchanged.
 ///
 /// | From | Event | To |
 /// |---|---|---|
@@ -28,7 +31,7 @@ import java.util.TreeSet;
 /// | `COMPLETING_REBALANCE`, `STABLE` | see below | `PREPARING_REBALANCE` |
 ///
 /// A rebalance starts when a member joins, leaves or changes its protocols, when the leader rejoins, or when a member
-/// does not request its assignment in time.
+/// does not request its assignment in time. [#assignLeftovers] starts one too.
 ///
 /// The generation is persisted as the epoch of [GroupMeta], so a later coordinator never reuses it (G3) and knows that
 /// the group had members. [ClassicRecords] stores these if it can. Otherwise they return under their ids and keep their
@@ -51,6 +54,8 @@ final class ClassicGroup {
     private Optional<MemberId> leader = Optional.empty();
     private String rebalanceReason = "";
     private long generationSinceMillis;
+    /// Whether a new process may have taken a static member's place in this generation.
+    private boolean mayHaveSuccessor;
 
     /// @param creator the user who is charged until the group has a record
     ClassicGroup(GroupId id, String creator, GroupStore store, GroupConfig config, Rules rules) {
@@ -77,6 +82,7 @@ final class ClassicGroup {
         generation = meta().epoch();
         protocol = classic.protocol();
         leader = classic.leader();
+        mayHaveSuccessor = !meta().replacedMembers().isEmpty();
         // The first member breaks ties between protocols, and it usually leads.
         stored.classicMembers().values().stream()
                 .sorted(Comparator.comparing(record -> !isLeader(record.member())))
@@ -193,6 +199,7 @@ final class ClassicGroup {
         members.remove(former);
         toSync.remove(former.id());
         members.add(next);
+        mayHaveSuccessor = true;
         if (isLeader(former.id())) {
             leader = Optional.of(next.id());
         }
@@ -200,6 +207,32 @@ final class ClassicGroup {
             changes.put(new GroupRecord.GroupChanged(id, meta().withReplaced(former.id(), next.id())));
         }
         storeSession(next.metadata(), changes);
+    }
+
+    /// G4: starts the rebalance that a replaced process may have owed. A leader rejoins when partitions are added,
+    /// and a cooperative member when it has released some, but their successors take the assignment for complete.
+    void assignLeftovers(Changes changes) {
+        if (state == State.STABLE && mayHaveSuccessor && hasLeftovers(changes.topics())) {
+            rebalance("a static member has restarted, and partitions have no owner", changes);
+        }
+    }
+
+    /// Returns whether the assignments are readable, and omit a partition of a subscribed topic.
+    private boolean hasLeftovers(Topics topics) {
+        var subscribed = new HashSet<String>();
+        var assigned = new HashSet<TopicPartition>();
+        for (var member : members.all()) {
+            var assignment = ConsumerBytes.assignment(member.assignment(), topics::topic);
+            if (assignment.isEmpty()) {
+                return false;
+            }
+            subscribed.addAll(member.metadata().topics());
+            assigned.addAll(assignment.get().partitions());
+        }
+        return subscribed.stream()
+                .flatMap(name -> topics.topic(name).stream())
+                .anyMatch(topic -> IntStream.range(0, topic.partitions())
+                        .anyMatch(number -> !assigned.contains(new TopicPartition(topic.id(), number))));
     }
 
     /// Refuses a static member whose place another process has taken, under this coordinator or an earlier one. It
@@ -382,6 +415,7 @@ final class ClassicGroup {
             return;
         }
         joinPhase.end();
+        mayHaveSuccessor = false;
         generationSinceMillis = now.monotonicMillis();
         putGeneration(members.isEmpty() ? OptionalLong.of(now.wallMillis()) : OptionalLong.empty(), changes);
         if (members.isEmpty()) {

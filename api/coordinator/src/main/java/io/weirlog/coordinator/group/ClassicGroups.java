@@ -47,9 +47,13 @@ final class ClassicGroups {
         }
     }
 
-    /// Stores a group that became stable below feature level 5, without waiting for its next rebalance.
-    void followLevel(GroupId id, Changes changes) {
-        living(id).ifPresent(group -> write(group, changes));
+    /// Looks for partitions without an owner, of which a member may have learned before this broker. Also stores a
+    /// group that became stable below feature level 5, without waiting for its next rebalance.
+    void followMetadata(GroupId id, Changes changes) {
+        living(id).ifPresent(group -> {
+            group.assignLeftovers(changes);
+            write(group, changes);
+        });
     }
 
     /// Starts waiting for the members that the group's record counts.

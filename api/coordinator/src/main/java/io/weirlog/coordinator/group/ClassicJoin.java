@@ -111,12 +111,13 @@ final class ClassicJoin {
     }
 
     /// Replaces a static member with its new process. A stable group does not rebalance if the subscription and the
-    /// chosen protocol stay the same.
+    /// chosen protocol stay the same, and each partition has an owner.
     private Optional<GroupReply> inPlaceOf(ClassicMember former) {
         var formerLeader = group.isLeader(former.id());
         var next = former.successor(
                 join.member(), join.metadata(), rules, changes.now().monotonicMillis());
         group.replace(former, next, changes);
+        group.assignLeftovers(changes);
         // Compare the topics, not the metadata bytes, which may contain the process's generation.
         var wantsTheSame = former.metadata().topics().equals(next.metadata().topics());
         if (group.state() == State.STABLE

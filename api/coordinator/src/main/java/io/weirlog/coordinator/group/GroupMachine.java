@@ -204,7 +204,7 @@ public final class GroupMachine {
                 expiry.forgetVanished(group, changes);
                 followTopics(group, changes);
                 rebalance.regroup(group, changes);
-                classic.followLevel(group.id(), changes);
+                classic.followMetadata(group.id(), changes);
                 changes.endPart();
             });
         }
