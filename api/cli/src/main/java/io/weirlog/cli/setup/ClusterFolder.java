@@ -1,7 +1,6 @@
 package io.weirlog.cli.setup;
 
 import com.google.common.collect.Maps;
-import com.google.common.net.HostAndPort;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.common.DirectoryLock;
 import io.weirlog.server.config.NodeConfig;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The administrator's folder. No run replaces a token, or the key of a node that stays. The run after an interrupted
@@ -107,7 +105,7 @@ final class ClusterFolder {
             for (var node : plan.nodes()) {
                 writeBundle(plan, node);
             }
-            output.secret(environment(), environmentText(configs));
+            output.secret(environment(), environmentText(plan, configs.getFirst()));
             return authority.certificate().getNotAfter().toInstant();
         }
     }
@@ -158,23 +156,12 @@ final class ClusterFolder {
         output.secret(bundle(node), SetupJson.write(Bundle.FORMAT, plan.bundleOf(node, secrets)));
     }
 
-    private String environmentText(List<NodeConfig> configs) {
-        var brokers = configs.stream()
-                .map(NodeConfig::network)
-                .map(network -> HostAndPort.fromParts(network.advertisedHost().orElseThrow(), network.clientPort()))
-                .map(HostAndPort::toString)
-                .collect(Collectors.joining(","));
-        return export("WEIRLOG_BOOTSTRAP_SERVER", brokers)
-                + export("WEIRLOG_TLS_CA", absolute(certificates.certificate(CertificateFolder.AUTHORITY)))
-                + export("WEIRLOG_TOKEN_FILE", absolute(adminToken));
-    }
-
-    private static String absolute(Path file) {
-        return file.toAbsolutePath().normalize().toString();
-    }
-
-    private static String export(String variable, String value) {
-        return "export " + variable + "='" + value.replace("'", "'\\''") + "'\n";
+    private String environmentText(ClusterPlan plan, NodeConfig config) {
+        return AdminEnvironment.text(
+                plan.nodes().stream().map(ClusterPlan.Node::name),
+                config,
+                certificates.certificate(CertificateFolder.AUTHORITY),
+                adminToken);
     }
 
     Path bundle(ClusterPlan.Node node) {
@@ -182,7 +169,7 @@ final class ClusterFolder {
     }
 
     Path environment() {
-        return path.resolve("admin.env");
+        return path.resolve(AdminEnvironment.NAME);
     }
 
     private static String random(int bytes) {

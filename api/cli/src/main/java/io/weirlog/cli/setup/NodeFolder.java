@@ -6,8 +6,10 @@ import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Streams;
 import io.weirlog.common.Crc;
 import io.weirlog.server.config.ConfigSources;
+import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.NodeConfigLoader;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.node.directory.NodeDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +20,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The place of a bundle on its node's machine.
 ///
@@ -26,6 +29,7 @@ import java.util.regex.Pattern;
 /// weirlog.yaml.new   the bundle's changed configuration, if weirlog.yaml was edited
 /// weirlog.yaml.old   the installer's example, which the first bundle has replaced
 /// secrets/KEY        the bundle's files
+/// admin.env          the administrator's connection, for commands on this machine
 /// ```
 final class NodeFolder {
     private static final String HEADER = "# From a bundle. Later bundles replace this file until you edit it. ";
@@ -154,6 +158,7 @@ final class NodeFolder {
         for (var file : bundle.files().entrySet()) {
             output.secret(file(file.getKey()), SetupJson.decode(file.getValue()));
         }
+        output.secret(configFile.resolveSibling(AdminEnvironment.NAME), environment());
         if (!Files.exists(configFile)) {
             output.plain(configFile, header(yaml()) + yaml());
             return;
@@ -181,6 +186,17 @@ final class NodeFolder {
             output.plain(proposal, text);
             streams.report(configFile + " was edited, and stays as it is: take the changes from " + proposal);
         }
+    }
+
+    /// Names the controllers too, because this node is often down when somebody types commands on its machine.
+    private String environment() {
+        var config = bundle.config();
+        var controllers = config.cluster().controllers().stream().map(NodeConfig.Controller::host);
+        return AdminEnvironment.text(
+                Stream.concat(config.network().advertisedHost().stream(), controllers),
+                config,
+                file(SecurityKeys.TLS_CA.name()),
+                file(SecurityKeys.AUTH_ADMIN_TOKEN_FILE.name()));
     }
 
     private String yaml() {

@@ -127,6 +127,19 @@ class ClusterUnpackTest extends SetupBase {
     }
 
     @Test
+    void eachNodeHasAPrivateConnectionThatAlsoNamesTheControllers() throws IOException {
+        succeeds(init("127.0.0.4=a"));
+        succeeds(unpack("127.0.0.4"));
+        assertEquals(
+                List.of(
+                        "export WEIRLOG_BOOTSTRAP_SERVER='127.0.0.4:7171,127.0.0.1:7171,127.0.0.2:7171,203.0.113.3:7171'",
+                        "export WEIRLOG_TLS_CA='" + home.resolve("secrets/tls.ca") + "'",
+                        "export WEIRLOG_TOKEN_FILE='" + home.resolve("secrets/auth.admin.token.file") + "'"),
+                Files.readAllLines(home.resolve("admin.env")));
+        assertEquals("rw-------", mode(home.resolve("admin.env")));
+    }
+
+    @Test
     void aSecretThatOthersCanReadBecomesPrivateAgain() throws IOException {
         succeeds(unpack(FIRST));
         var key = home.resolve("secrets/tls.key");

@@ -1,0 +1,33 @@
+package io.weirlog.cli.setup;
+
+import com.google.common.net.HostAndPort;
+import io.weirlog.server.config.NodeConfig;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The file `admin.env`, with which commands reach a cluster as its administrator. A shell can source it.
+final class AdminEnvironment {
+    static final String NAME = "admin.env";
+
+    private AdminEnvironment() {}
+
+    /// @param config any node's, because all nodes of a plan have the same ports
+    static String text(Stream<String> hosts, NodeConfig config, Path authorities, Path token) {
+        var network = config.network();
+        var brokers = hosts.distinct()
+                .map(host -> HostAndPort.fromParts(host, network.clientPort()).toString())
+                .collect(Collectors.joining(","));
+        return export("WEIRLOG_BOOTSTRAP_SERVER", brokers)
+                + (network.tls().isPresent() ? export("WEIRLOG_TLS_CA", absolute(authorities)) : "")
+                + export("WEIRLOG_TOKEN_FILE", absolute(token));
+    }
+
+    private static String absolute(Path file) {
+        return file.toAbsolutePath().normalize().toString();
+    }
+
+    private static String export(String variable, String value) {
+        return "export " + variable + "='" + value.replace("'", "'\\''") + "'\n";
+    }
+}
