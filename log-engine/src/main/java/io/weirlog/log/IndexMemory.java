@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import io.weirlog.log.storage.CachedPages;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -49,11 +50,17 @@ final class IndexMemory {
         if (!current.isMapped() || System.nanoTime() - cachedUntilNanos < 0) {
             return true;
         }
-        boolean cached = current.asSlice(0, bytes).isLoaded();
+        boolean cached = CachedPages.hold(current.asSlice(0, bytes));
         if (cached) {
-            cachedUntilNanos = System.nanoTime() + TRUSTED_NANOS;
+            loaded();
         }
         return cached;
+    }
+
+    /// Remembers that the index was just read. The kernel may be unable to confirm that, and then each lookup would
+    /// load the whole index again.
+    void loaded() {
+        cachedUntilNanos = System.nanoTime() + TRUSTED_NANOS;
     }
 
     ByteBuffer copy(long from, long to) {

@@ -178,6 +178,7 @@ final class SegmentIndexes implements AutoCloseable {
     void loadOffsets() throws IOException {
         if (!CachedReads.mayBlock() && !offsets.isCached()) {
             load(LogFileNames.OFFSET_INDEX);
+            offsets.memory.loaded();
         }
     }
 
@@ -185,6 +186,7 @@ final class SegmentIndexes implements AutoCloseable {
     void loadTimes() throws IOException {
         if (!CachedReads.mayBlock() && !times.isCached()) {
             load(LogFileNames.TIME_INDEX);
+            times.memory.loaded();
         }
     }
 

@@ -2,15 +2,21 @@ package io.weirlog.log.storage;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.channels.FileChannel;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Finds out whether the page cache has bytes of a file, by `mincore(2)` on a mapping that is never touched.
 /// Thread-safe: a race only loses a remembered range.
 ///
 /// A probe takes five system calls, so it covers the next read too, and its result is trusted for a second. Bytes that
 /// are appended within that second need no probe either.
-final class CachedPages {
+public final class CachedPages {
+    private static final Logger LOG = LoggerFactory.getLogger(CachedPages.class);
+    private static final AtomicBoolean REFUSAL_LOGGED = new AtomicBoolean();
     private static final long TRUSTED_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long AHEAD_BYTES = 2 << 20;
 
@@ -29,6 +35,27 @@ final class CachedPages {
 
     CachedPages(ReopenedChannel channel) {
         this.channel = channel;
+    }
+
+    /// Returns whether the page cache has all pages of a mapping. The answer is false if the kernel refuses the
+    /// question.
+    public static boolean hold(MemorySegment mapping) {
+        try {
+            return askKernel(mapping);
+        } catch (IOException e) {
+            if (REFUSAL_LOGGED.compareAndSet(false, true)) {
+                LOG.warn(
+                        "reads are slower, because the system call mincore fails ({}): allow it in the service's"
+                                + " SystemCallFilter, or in the container's seccomp profile",
+                        e.getMessage());
+            }
+            return false;
+        }
+    }
+
+    /// @throws IOException which the JDK throws here without declaring it
+    private static boolean askKernel(MemorySegment mapping) throws IOException {
+        return mapping.isLoaded();
     }
 
     boolean contain(long from, long to) {
@@ -59,8 +86,8 @@ final class CachedPages {
         long end = Math.min(size, to + AHEAD_BYTES);
         try (var arena = Arena.ofConfined()) {
             var pages = file.map(FileChannel.MapMode.READ_ONLY, from, end - from, arena);
-            if (!pages.isLoaded()) {
-                if (!pages.asSlice(0, to - from).isLoaded()) {
+            if (!hold(pages)) {
+                if (!hold(pages.asSlice(0, to - from))) {
                     return false;
                 }
                 end = to;

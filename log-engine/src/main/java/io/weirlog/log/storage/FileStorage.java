@@ -30,6 +30,7 @@ public final class FileStorage implements Storage {
     /// The default size of that pool, for all logs together. Beyond it, files are closed and reopened on demand.
     public static final int REOPENED_FILES_MAX = 2048;
 
+    private static final int COPIED_BYTES_MAX = 64 * 1024;
     private static final Path NULL_DEVICE = Path.of("/dev/null");
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(64 * 1024).asReadOnlyBuffer();
 
@@ -197,8 +198,21 @@ public final class FileStorage implements Storage {
                         throw e;
                     }
                     throw new IOException("the receiver does not accept the bytes of " + file + " any more", e);
+                } catch (IOException e) {
+                    if (!SystemErrors.NOT_PERMITTED.isIn(String.valueOf(e.getMessage()))) {
+                        throw e;
+                    }
+                    return copy(current, position, count, target);
                 }
             });
+        }
+
+        /// Serves where the kernel refuses `sendfile`, or `copy_file_range`, which the JDK tries first.
+        private static long copy(FileChannel source, long position, long count, WritableByteChannel target)
+                throws IOException {
+            var chunk = ByteBuffer.allocate((int) Math.min(count, COPIED_BYTES_MAX));
+            source.read(chunk, position);
+            return target.write(chunk.flip());
         }
 
         @Override

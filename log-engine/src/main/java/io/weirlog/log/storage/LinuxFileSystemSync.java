@@ -82,7 +82,7 @@ public final class LinuxFileSystemSync implements Storage.FileSystemSync {
             opened.sync();
             return Optional.of(opened);
         } catch (IOException e) {
-            LOG.warn("{}: each file is synced separately, because the file system has failed before", directory, e);
+            LOG.warn("{}: each file is synced separately, because syncfs is refused or has failed", directory, e);
             opened.close();
             return Optional.empty();
         }
