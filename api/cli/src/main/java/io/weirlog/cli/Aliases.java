@@ -11,6 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 final class Aliases {
     /// These options may precede the command. Each takes a value.
     private static final Set<String> COMMON = Set.of(
+            "--connection",
             "-b",
             "--bootstrap-server",
             "-o",

@@ -61,6 +61,7 @@ public final class Main {
         var errors = new ErrorLines(root);
         var commandLine = new CommandLine(root);
         subcommands.forEach(entry -> commandLine.addSubcommand(entry.factory().get()));
+        Subcommands.groupInHelp(commandLine.getCommandSpec().usageMessage());
         return commandLine
                 .registerConverter(Duration.class, Converters::duration)
                 .registerConverter(Instant.class, Converters::time)

@@ -29,8 +29,12 @@ import io.weirlog.cli.schema.SchemaCommand;
 import io.weirlog.cli.topic.TopicCommand;
 import io.weirlog.cli.transaction.TransactionCommand;
 import io.weirlog.cli.trash.TrashCommand;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Supplier;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.UsageMessageSpec;
 
 /// The commands below `weirlog`. Picocli reads each of them by reflection, which takes longer than most commands do, so
 /// a run builds only the one that it needs.
@@ -38,44 +42,68 @@ final class Subcommands {
     /// @param factory returns an annotated command, or a `CommandLine` around one
     record Entry(String name, Supplier<Object> factory) {}
 
+    private record Group(String heading, List<Entry> entries) {}
+
+    private static final Entry HELP = new Entry("help", HelpCommand::new);
     private static final Entry COMPLETION = new Entry("completion", CompletionCommand::new);
 
+    private static final List<Group> GROUPS = List.of(
+            new Group(
+                    "Everyday work",
+                    List.of(
+                            new Entry("topic", TopicCommand::new),
+                            new Entry("produce", ProduceCommand::new),
+                            new Entry("consume", ConsumeCommand::new),
+                            new Entry("group", GroupCommand::new),
+                            new Entry("queue", QueueCommand::new),
+                            new Entry("schema", SchemaCommand::new),
+                            new Entry("transaction", TransactionCommand::new),
+                            new Entry("trash", TrashCommand::new),
+                            new Entry("explain", ExplainCommand::new))),
+            new Group(
+                    "Running nodes",
+                    List.of(
+                            new Entry("quickstart", QuickstartCommand::new),
+                            new Entry("dev", DevCommand::new),
+                            new Entry("server", ServerCommand::withConfigKeys),
+                            new Entry("probe", ProbeCommand::new),
+                            new Entry("kubernetes", PodCommands::new))),
+            new Group(
+                    "Managing a cluster",
+                    List.of(
+                            new Entry("cluster", ClusterCommand::new),
+                            new Entry("broker", BrokerCommand::new),
+                            new Entry("controller", ControllerCommand::new),
+                            new Entry("config", ConfigCommand::new),
+                            new Entry("disk", DiskCommand::new),
+                            new Entry("archive", ArchiveCommand::new),
+                            new Entry("migrate", MigrateCommand::new))),
+            new Group(
+                    "Security and limits",
+                    List.of(
+                            new Entry("user", AccessCommands.UserCommand::new),
+                            new Entry("token", AccessCommands.TokenCommand::new),
+                            new Entry("role", AccessCommands.RoleCommand::new),
+                            new Entry("acl", AccessCommands.AclCommand::new),
+                            new Entry("quota", AccessCommands.QuotaCommand::new),
+                            new Entry("tls", TlsCommand::new))),
+            new Group(
+                    "Inspection and repair",
+                    List.of(
+                            new Entry("log", LogCommand::new),
+                            new Entry("metadata", MetadataCommand::new),
+                            new Entry("recovery", RecoveryCommand::new))),
+            new Group(
+                    "Tests and measurements",
+                    List.of(
+                            new Entry("canary", CanaryCommand::new),
+                            new Entry("bench", BenchCommand::new),
+                            new Entry("conformance", ConformanceCommand::new))),
+            new Group("Help", List.of(HELP, COMPLETION)));
+
     /// All commands, in the order of the help.
-    static final List<Entry> ALL = List.of(
-            new Entry("quickstart", QuickstartCommand::new),
-            new Entry("dev", DevCommand::new),
-            new Entry("server", ServerCommand::withConfigKeys),
-            new Entry("probe", ProbeCommand::new),
-            new Entry("kubernetes", PodCommands::new),
-            new Entry("topic", TopicCommand::new),
-            new Entry("trash", TrashCommand::new),
-            new Entry("group", GroupCommand::new),
-            new Entry("queue", QueueCommand::new),
-            new Entry("schema", SchemaCommand::new),
-            new Entry("transaction", TransactionCommand::new),
-            new Entry("explain", ExplainCommand::new),
-            new Entry("cluster", ClusterCommand::new),
-            new Entry("broker", BrokerCommand::new),
-            new Entry("config", ConfigCommand::new),
-            new Entry("disk", DiskCommand::new),
-            new Entry("archive", ArchiveCommand::new),
-            new Entry("log", LogCommand::new),
-            new Entry("controller", ControllerCommand::new),
-            new Entry("metadata", MetadataCommand::new),
-            new Entry("recovery", RecoveryCommand::new),
-            new Entry("user", AccessCommands.UserCommand::new),
-            new Entry("token", AccessCommands.TokenCommand::new),
-            new Entry("role", AccessCommands.RoleCommand::new),
-            new Entry("acl", AccessCommands.AclCommand::new),
-            new Entry("quota", AccessCommands.QuotaCommand::new),
-            new Entry("tls", TlsCommand::new),
-            new Entry("produce", ProduceCommand::new),
-            new Entry("consume", ConsumeCommand::new),
-            new Entry("migrate", MigrateCommand::new),
-            new Entry("canary", CanaryCommand::new),
-            new Entry("bench", BenchCommand::new),
-            new Entry("conformance", ConformanceCommand::new),
-            COMPLETION);
+    static final List<Entry> ALL =
+            GROUPS.stream().flatMap(group -> group.entries().stream()).toList();
 
     private Subcommands() {}
 
@@ -84,6 +112,27 @@ final class Subcommands {
         var named = ALL.stream()
                 .filter(entry -> arguments.length > 0 && entry.name().equals(arguments[0]))
                 .toList();
-        return named.isEmpty() || named.contains(COMPLETION) ? ALL : named;
+        return named.isEmpty() || named.contains(HELP) || named.contains(COMPLETION) ? ALL : named;
+    }
+
+    /// Makes the help of `weirlog` list its commands under the headings of their groups.
+    static void groupInHelp(UsageMessageSpec root) {
+        var sections = new HashMap<>(root.sectionMap());
+        sections.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+        sections.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Subcommands::listInGroups);
+        root.sectionMap(sections);
+    }
+
+    private static String listInGroups(Help help) {
+        var text = new StringBuilder();
+        for (var group : GROUPS) {
+            var commands = new LinkedHashMap<>(help.subcommands());
+            commands.keySet()
+                    .retainAll(group.entries().stream().map(Entry::name).toList());
+            if (!commands.isEmpty()) {
+                text.append(help.createHeading("%n%s:%n", group.heading())).append(help.commandList(commands));
+            }
+        }
+        return text.toString();
     }
 }

@@ -78,6 +78,29 @@ class CommandLineTest {
     }
 
     @Test
+    void helpIsACommandToo() {
+        for (var command : List.of("", "topic", "topic create", "topic consume", "server")) {
+            assertEquals(Console.run(split((command + " --help").strip())), Console.run(split("help " + command)));
+        }
+        var misspelt = Console.run("help", "topic", "crate");
+        assertEquals(2, misspelt.code());
+        assertTrue(misspelt.err().contains("did you mean create?; see weirlog topic --help"), misspelt.err());
+    }
+
+    @Test
+    void theHelpListsEveryCommandInAGroupAndTheEverydayOnesFirst() {
+        var help = Console.run("--help").out();
+        var listed = help.lines()
+                .filter(line -> line.matches("  [a-z]+  .*"))
+                .map(line -> words(line).getFirst())
+                .toList();
+        assertEquals(List.copyOf(Console.commands().subcommands().keySet()), listed);
+        assertEquals(List.of("topic", "produce", "consume"), listed.subList(0, 3));
+        assertTrue(help.contains("\nEveryday work:\n  topic "), help);
+        assertTrue(Console.run("topic", "--help").out().contains("Commands:\n  create "));
+    }
+
+    @Test
     void theConfigurationIsShownWithItsOrigins() throws IOException {
         var file = Files.writeString(folder.resolve("my.yaml"), "client:\n  port: 7000\n");
         var result = Console.run(

@@ -106,7 +106,7 @@ class LoginTest {
                 wrong);
         fails("is unknown, has expired, or was revoked", "topic list", "--token", "weirlog_x");
         fails(
-                "'ann' has no right to CREATE topic payments",
+                "'ann' has no right to CREATE topic payments: 'weirlog acl explain' shows",
                 "topic create payments",
                 "--login",
                 "ann",
@@ -228,11 +228,11 @@ class LoginTest {
     @Test
     void optionsCountMoreThanVariables() throws Exception {
         var environment = Map.of("WEIRLOG_USER", "nobody", "WEIRLOG_PASSWORD_FILE", password.toString());
-        var option = new LoginOption(environment);
+        var option = new LoginOption();
         new CommandLine(option)
                 .parseArgs("--token", Files.readString(adminToken).strip());
         var builder = WeirlogClient.builder().bootstrap(node.clientAddress());
-        option.addTo(builder);
+        option.addTo(builder, environment);
         try (var client = builder.build()) {
             assertTrue(client.admin().access().listUsers().stream()
                     .anyMatch(user -> user.name().equals("ann")));
@@ -246,7 +246,7 @@ class LoginTest {
                 Map.of("WEIRLOG_TOKEN", Files.readString(adminToken), "WEIRLOG_TOKEN_FILE", "/not/there"),
                 Map.of("WEIRLOG_TOKEN_FILE", adminToken.toString()))) {
             var builder = WeirlogClient.builder().bootstrap(node.clientAddress());
-            new LoginOption(variable).addTo(builder);
+            new LoginOption().addTo(builder, variable);
             try (var client = builder.build()) {
                 assertTrue(client.admin().access().listUsers().stream()
                         .anyMatch(user -> user.name().equals("ann")));

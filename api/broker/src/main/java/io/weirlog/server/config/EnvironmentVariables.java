@@ -20,6 +20,7 @@ final class EnvironmentVariables {
             "WEIRLOG_JAVA_OPTS",
             "WEIRLOG_TRAIN",
             "WEIRLOG_CONFIG",
+            "WEIRLOG_CONNECTION",
             "WEIRLOG_BOOTSTRAP_SERVER",
             "WEIRLOG_USER",
             "WEIRLOG_PASSWORD_FILE",

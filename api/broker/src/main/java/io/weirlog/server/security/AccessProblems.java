@@ -44,9 +44,8 @@ public final class AccessProblems {
                     "this needs a login: send a token as 'authorization: Bearer TOKEN', or give weirlog"
                             + " --token-file or --login");
         }
-        var isCluster = need instanceof RequiredPermission.Right right && right.type() == ResourceType.CLUSTER;
         var message = "'" + client.principalName() + "' has no right to " + describe(need)
-                + (isCluster ? "" : ", which need not exist") + ": 'weirlog acl explain' shows what is missing";
+                + ": 'weirlog acl explain' shows what is missing";
         return need instanceof RequiredPermission.Right(var operation, var type, var name)
                 ? Problems.problem(
                         Status.Code.PERMISSION_DENIED,

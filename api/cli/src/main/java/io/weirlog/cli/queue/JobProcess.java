@@ -34,8 +34,7 @@ final class JobProcess implements AutoCloseable {
     private final AtomicInteger writing = new AtomicInteger();
     private final AtomicReference<String> errorTail = new AtomicReference<>("");
 
-    JobProcess(List<String> command, Job job, Streams streams) throws IOException {
-        var builder = new ProcessBuilder(command);
+    JobProcess(ProcessBuilder builder, Job job, Streams streams) throws IOException {
         describe(job, builder.environment());
         this.streams = streams;
         this.process = builder.start();

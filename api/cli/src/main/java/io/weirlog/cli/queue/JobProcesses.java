@@ -10,12 +10,12 @@ import io.weirlog.client.JobResult;
 import io.weirlog.server.config.Units;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a command for each job, and turns its exit code into the job's result. Thread-safe.
@@ -29,7 +29,7 @@ final class JobProcesses implements JobHandler {
     private static final long SIGNAL_MILLIS_MAX = 1_000;
     private static final long KILL_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
-    private final List<String> command;
+    private final Supplier<ProcessBuilder> command;
     private final Duration timeout;
     private final Streams streams;
     private final Runnable stop;
@@ -43,7 +43,7 @@ final class JobProcesses implements JobHandler {
     private boolean summarized;
 
     /// @param stop makes the worker take no more jobs
-    JobProcesses(List<String> command, Duration timeout, long maxJobs, Streams streams, Runnable stop) {
+    JobProcesses(Supplier<ProcessBuilder> command, Duration timeout, long maxJobs, Streams streams, Runnable stop) {
         this.command = command;
         this.timeout = timeout;
         this.remaining = maxJobs;
@@ -56,7 +56,7 @@ final class JobProcesses implements JobHandler {
         if (!begin()) {
             return JobResult.release();
         }
-        try (var process = new JobProcess(command, job, streams)) {
+        try (var process = new JobProcess(command.get(), job, streams)) {
             return result(job, process.await(timeout), process.lastError());
         } catch (IOException e) {
             // The job is not at fault: going on would use up the attempts of all jobs.

@@ -26,7 +26,8 @@ import picocli.CommandLine.Parameters;
             "Run a command for each job, with the job's value on its standard input.",
             "If the command exits with 0, the job is done. If it exits with 65, the job is buried, which"
                     + " means that the job is dead at once. With any other exit code, the job is retried.",
-            "The command gets WEIRLOG_JOB_QUEUE, _TOPIC, _PARTITION, _OFFSET, _ATTEMPT and _KEY in its environment.",
+            "The command gets WEIRLOG_JOB_QUEUE, _TOPIC, _PARTITION, _OFFSET, _ATTEMPT and _KEY in its environment. It"
+                    + " also gets the variables of the --connection file.",
             "When the worker gets a signal to stop, it starts no more commands, and gives the running"
                     + " ones time to finish."
         })
@@ -99,7 +100,7 @@ final class QueueWorkCommand extends BaseCommand {
             var _ = client.queues().describe(name);
             var started = new CompletableFuture<Worker>();
             var processes = new JobProcesses(
-                    command,
+                    this::child,
                     jobTimeout,
                     maxJobs,
                     streams(),
@@ -117,6 +118,12 @@ final class QueueWorkCommand extends BaseCommand {
             processes.throwFailure();
         }
         return ExitCode.OK;
+    }
+
+    private ProcessBuilder child() {
+        var child = new ProcessBuilder(command);
+        bootstrap.exportTo(child.environment());
+        return child;
     }
 
     private void await(Worker worker, JobProcesses processes) throws InterruptedException, ExecutionException {

@@ -1,12 +1,16 @@
 package io.weirlog.cli.support;
 
+import com.google.common.base.Throwables;
 import com.google.common.net.HostAndPort;
 import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Mixin;
@@ -16,14 +20,29 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /// The options that name the cluster and configure the connection to it.
+///
+/// An option overrides its variable. The variables come either from a connection file or from the environment, never
+/// from both: a mixture could send the token of one cluster to another.
 public final class BootstrapOption {
+    private static final String FILE_VARIABLE = "WEIRLOG_CONNECTION";
+
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command = CommandSpec.create(); // Replaced by picocli.
 
     @Option(
+            names = "--connection",
+            paramLabel = "FILE",
+            description = {
+                "A file like admin.env, whose variables name the cluster and the login. They replace the connection's"
+                        + " variables in the environment, and the other options override them.",
+                "Default: WEIRLOG_CONNECTION."
+            })
+    private Optional<Path> connection = Optional.empty();
+
+    @Option(
             names = {"-b", "--bootstrap-server"},
             paramLabel = "HOST:PORT,...",
-            defaultValue = "${env:WEIRLOG_BOOTSTRAP_SERVER:-127.0.0.1:7171}",
+            defaultValue = "127.0.0.1:7171",
             description = {
                 "Brokers to contact first; one reachable broker is enough.",
                 "Default: WEIRLOG_BOOTSTRAP_SERVER, or 127.0.0.1:7171."
@@ -39,26 +58,26 @@ public final class BootstrapOption {
     @Option(
             names = "--tls-ca",
             paramLabel = "FILE",
-            defaultValue = "${env:WEIRLOG_TLS_CA}",
             description = {"Use TLS, and verify brokers with these CA certificates (PEM).", "Default: WEIRLOG_TLS_CA."})
     private Optional<Path> tlsAuthorities = Optional.empty();
 
     @Option(
             names = "--tls-certificate",
             paramLabel = "FILE",
-            defaultValue = "${env:WEIRLOG_TLS_CERTIFICATE}",
             description = "The client certificate (PEM), for mutual TLS; default WEIRLOG_TLS_CERTIFICATE.")
     private Optional<Path> tlsCertificate = Optional.empty();
 
     @Option(
             names = "--tls-key",
             paramLabel = "FILE",
-            defaultValue = "${env:WEIRLOG_TLS_KEY}",
             description = "The private key of the client certificate (PEM); default WEIRLOG_TLS_KEY.")
     private Optional<Path> tlsKey = Optional.empty();
 
     @Mixin
-    private final LoginOption login = new LoginOption(System.getenv());
+    private final LoginOption login = new LoginOption();
+
+    /// The file is read once, because it may be a pipe.
+    private Optional<Map<String, String>> fileVariables = Optional.empty();
 
     /// The builder is cached, so that later clients keep its timeout.
     private Optional<WeirlogClient.Builder> configured = Optional.empty();
@@ -85,7 +104,7 @@ public final class BootstrapOption {
     public boolean namesHostOf(String address) {
         var host = HostAndPort.fromString(address).getHost();
         return !host.isEmpty()
-                && Arrays.stream(addresses.split(",", -1))
+                && Arrays.stream(addresses().split(",", -1))
                         .anyMatch(one ->
                                 HostAndPort.fromString(one.strip()).getHost().equalsIgnoreCase(host));
     }
@@ -96,14 +115,70 @@ public final class BootstrapOption {
 
     /// Returns the TLS files of the clients; empty if they use plain text.
     public Optional<TlsFiles> tlsFiles() {
-        return tlsAuthorities.map(authorities -> new TlsFiles(
-                tlsCertificate.flatMap(certificate -> tlsKey.map(key -> new TlsFiles.Own(certificate, key))),
-                authorities));
+        var authorities = path(tlsAuthorities, "WEIRLOG_TLS_CA");
+        var certificate = path(tlsCertificate, "WEIRLOG_TLS_CERTIFICATE");
+        var key = path(tlsKey, "WEIRLOG_TLS_KEY");
+        if (certificate.isPresent() != key.isPresent()) {
+            throw new IllegalArgumentException("--tls-certificate and --tls-key must be used together");
+        }
+        if (authorities.isEmpty() && certificate.isPresent()) {
+            throw new IllegalArgumentException("--tls-certificate needs --tls-ca");
+        }
+        return authorities.map(trusted ->
+                new TlsFiles(certificate.map(own -> new TlsFiles.Own(own, key.orElseThrow())), trusted));
+    }
+
+    /// Changes the environment of a child process as if the connection file, if there is one, had been sourced.
+    public void exportTo(Map<String, String> child) {
+        if (file().isPresent()) {
+            child.remove(FILE_VARIABLE);
+            ConnectionFile.VARIABLES.forEach(child::remove);
+            child.putAll(variables());
+        }
+    }
+
+    /// Returns the text to append to the failure's message, or an empty string.
+    String adviceAfter(Throwable failure) {
+        return ConnectionAdvice.after(failure, file());
+    }
+
+    private Optional<Path> file() {
+        return connection.or(() -> Optional.ofNullable(System.getenv(FILE_VARIABLE))
+                .filter(name -> !name.isEmpty())
+                .map(Path::of));
+    }
+
+    private synchronized Map<String, String> variables() {
+        fileVariables = fileVariables.or(() -> file().map(this::read));
+        return fileVariables.orElseGet(System::getenv);
+    }
+
+    private Map<String, String> read(Path file) {
+        try {
+            return ConnectionFile.read(file);
+        } catch (IOException | IllegalArgumentException unusable) {
+            throw wrong(ErrorLines.describe(unusable), unusable);
+        }
+    }
+
+    private String addresses() {
+        if (command.commandLine().getParseResult().hasMatchedOption("--bootstrap-server")) {
+            return addresses;
+        }
+        var named = variables().get("WEIRLOG_BOOTSTRAP_SERVER");
+        if (named == null && file().isPresent()) {
+            throw new IllegalArgumentException("no broker is named: set WEIRLOG_BOOTSTRAP_SERVER in the file");
+        }
+        return named == null ? addresses : named;
+    }
+
+    private Optional<Path> path(Optional<Path> option, String variable) {
+        return option.or(() -> Optional.ofNullable(variables().get(variable)).map(Path::of));
     }
 
     private WeirlogClient client(UnaryOperator<WeirlogClient.Builder> adjusted) {
         try {
-            var builder = configured.orElseGet(() -> builder(addresses));
+            var builder = configured.orElseGet(() -> builder(addresses()));
             configured = Optional.of(builder);
             return adjusted.apply(builder).build();
         } catch (IllegalArgumentException unusable) {
@@ -118,29 +193,23 @@ public final class BootstrapOption {
         } catch (IllegalArgumentException malformed) {
             throw wrong("--bootstrap-server: " + malformed.getMessage(), malformed);
         }
-        tls().ifPresent(builder::tls);
-        login.addTo(builder);
+        tlsFiles().map(BootstrapOption::tls).ifPresent(builder::tls);
+        login.addTo(builder, variables());
         return builder;
     }
 
-    private Optional<TlsOptions> tls() {
-        if (tlsCertificate.isPresent() != tlsKey.isPresent()) {
-            throw new IllegalArgumentException("--tls-certificate and --tls-key must be used together");
-        }
-        if (tlsAuthorities.isEmpty()) {
-            if (tlsCertificate.isPresent()) {
-                throw new IllegalArgumentException("--tls-certificate needs --tls-ca");
-            }
-            return Optional.empty();
-        }
-        var options = TlsOptions.trusting(tlsAuthorities.get());
-        return Optional.of(
-                tlsCertificate.isEmpty()
-                        ? options
-                        : options.withCertificate(tlsCertificate.get(), tlsKey.orElseThrow()));
+    private static TlsOptions tls(TlsFiles files) {
+        var options = TlsOptions.trusting(files.authorities());
+        return files.own()
+                .map(own -> options.withCertificate(own.certificate(), own.key()))
+                .orElse(options);
     }
 
-    private ParameterException wrong(String message, IllegalArgumentException cause) {
-        return new ParameterException(command.commandLine(), message, cause);
+    private ParameterException wrong(String message, Exception cause) {
+        var needsSudo = file().isPresent() && Throwables.getRootCause(cause) instanceof AccessDeniedException;
+        return new ParameterException(
+                command.commandLine(),
+                message + file().map(ConnectionAdvice::naming).orElse("") + (needsSudo ? ": use sudo" : ""),
+                cause);
     }
 }

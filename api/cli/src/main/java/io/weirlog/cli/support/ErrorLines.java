@@ -19,6 +19,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -63,14 +64,23 @@ public final class ErrorLines implements IParameterExceptionHandler, IExecutionE
     @Override
     public int handleExecutionException(Exception failure, CommandLine commandLine, ParseResult parsed) {
         var err = commandLine.getErr();
-        err.println("weirlog: "
-                + oneLine(describe(failure) + meant(Suggestions.forName(commandLine.getCommandSpec(), failure))));
+        var command = commandLine.getCommandSpec();
+        var advice = connectionOf(command).map(one -> one.adviceAfter(failure)).orElse("");
+        err.println("weirlog: " + oneLine(describe(failure) + advice + meant(Suggestions.forName(command, failure))));
         if (root.verbose()) {
             var trace = new StringWriter();
             failure.printStackTrace(new PrintWriter(trace));
             err.println(SafeText.ofLines(trace.toString().stripTrailing()));
         }
         return exitCode(failure);
+    }
+
+    private static Optional<BootstrapOption> connectionOf(CommandSpec command) {
+        return command.userObject() instanceof BootstrapOption connection
+                ? Optional.of(connection)
+                : command.mixins().values().stream()
+                        .flatMap(mixin -> connectionOf(mixin).stream())
+                        .findFirst();
     }
 
     public static int exitCode(Exception failure) {

@@ -13,8 +13,6 @@ import picocli.CommandLine.Option;
 /// The options that authenticate the caller. A password cannot be an argument, because other users of the machine can
 /// see arguments.
 public final class LoginOption {
-    private final Map<String, String> environment;
-
     @Option(
             names = "--login",
             paramLabel = "USER",
@@ -46,38 +44,34 @@ public final class LoginOption {
     /// The credentials are cached because a password may come from a prompt or a pipe, which can be read only once.
     private Optional<Consumer<WeirlogClient.Builder>> credentials = Optional.empty();
 
-    /// @param environment the variables that apply when an option is not given
-    public LoginOption(Map<String, String> environment) {
-        this.environment = environment;
-    }
-
-    /// Configures the client's credentials. Options override environment variables.
+    /// Configures the client's credentials.
     ///
+    /// @param variables they apply where an option is not given
     /// @throws IllegalArgumentException if the credentials cannot be used
-    public void addTo(WeirlogClient.Builder client) {
-        var login = credentials.orElseGet(this::credentials);
+    public void addTo(WeirlogClient.Builder client, Map<String, String> variables) {
+        var login = credentials.orElseGet(() -> credentials(variables));
         credentials = Optional.of(login);
         login.accept(client);
     }
 
-    private Consumer<WeirlogClient.Builder> credentials() {
+    private Consumer<WeirlogClient.Builder> credentials(Map<String, String> variables) {
         if (tokenFile.isPresent()) {
             return byTokenFile(tokenFile.get());
         }
         if (token.isPresent()) {
             return client -> client.token(token.orElseThrow());
         }
-        var name = user.or(() -> variable("WEIRLOG_USER"));
+        var name = user.or(() -> variable(variables, "WEIRLOG_USER"));
         if (name.isPresent()) {
-            var password = password(name.get());
+            var password = password(name.get(), variables);
             return client -> client.login(name.get(), password.clone());
         }
-        var text = variable("WEIRLOG_TOKEN");
+        var text = variable(variables, "WEIRLOG_TOKEN");
         if (text.isPresent()) {
             // A secret that was made from a file ends with a line break.
             return client -> client.token(text.get().strip());
         }
-        return variable("WEIRLOG_TOKEN_FILE")
+        return variable(variables, "WEIRLOG_TOKEN_FILE")
                 .map(file -> byTokenFile(Path.of(file)))
                 .orElse(_ -> {});
     }
@@ -92,12 +86,13 @@ public final class LoginOption {
         };
     }
 
-    private Optional<String> variable(String name) {
-        return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
+    private static Optional<String> variable(Map<String, String> variables, String name) {
+        return Optional.ofNullable(variables.get(name)).filter(value -> !value.isEmpty());
     }
 
-    private char[] password(String of) {
-        var file = passwordFile.or(() -> variable("WEIRLOG_PASSWORD_FILE").map(Path::of));
+    private char[] password(String of, Map<String, String> variables) {
+        var file = passwordFile.or(
+                () -> variable(variables, "WEIRLOG_PASSWORD_FILE").map(Path::of));
         if (file.isPresent()) {
             return secret(file.get());
         }

@@ -40,6 +40,7 @@ final class Suggestions {
             "dev",
             "server",
             "probe",
+            "help",
             "completion");
 
     private static final Pattern DESTRUCTIVE_OPTION =
