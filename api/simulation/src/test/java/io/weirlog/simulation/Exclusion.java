@@ -39,7 +39,7 @@ record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ing
                     "safe founding",
                     Set.of(Variation.SAFE_DEFAULTS),
                     Set.of(Operation.RISING_LEVEL),
-                    "the safe defaults need the highest feature level"),
+                    "the safe defaults are set when the cluster is founded"),
             new Exclusion(
                     "founded trash",
                     Set.of(Variation.MISTAKES),

@@ -68,6 +68,30 @@ class FeatureTest {
                         Feature.SCHEMAS,
                         Feature.COMMITS_LOCATE_EPOCHS),
                 featuresOf(4));
+        assertEquals(
+                List.of(
+                        Feature.LENIENT_RULES,
+                        Feature.ASSIGNOR_ABSTENTIONS,
+                        Feature.STORED_MEMBERS,
+                        Feature.VISIBLE_MATCHES,
+                        Feature.LATE_ACKNOWLEDGEMENTS,
+                        Feature.DELAYS_IN_BACKUPS,
+                        Feature.PLAIN_FILE_NAMES,
+                        Feature.SAFE_DEFAULTS,
+                        Feature.TRASH,
+                        Feature.FURTHER_SETTINGS,
+                        Feature.FULL_LEADERS_HAND_OVER,
+                        Feature.LINKS_ARE_JUDGED,
+                        Feature.WORKERS_RESUME,
+                        Feature.DELETED_LETTERS,
+                        Feature.EXPLAINED_CUTS,
+                        Feature.UNIQUE_EPOCHS,
+                        Feature.COPIES_ARE_ELECTED,
+                        Feature.SUBJECT_RIGHTS,
+                        Feature.SCHEMA_QUOTAS,
+                        Feature.SCHEMA_METADATA,
+                        Feature.SCHEMAS_AS_WRITTEN),
+                featuresOf(5));
     }
 
     @Test

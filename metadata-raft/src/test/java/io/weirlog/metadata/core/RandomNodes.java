@@ -51,6 +51,6 @@ final class RandomNodes {
     FeatureRange features() {
         return random.nextInt(10) == 0
                 ? new FeatureRange(random.nextInt(3), random.nextInt(4))
-                : new FeatureRange(1, 5);
+                : FeatureRange.SUPPORTED;
     }
 }

@@ -80,9 +80,10 @@ class SettingChecksTest {
                 problems(change, lasting, temporary));
     }
 
-    /// The list has the run-time keys of 0.4.0, and never changes. A later key needs a level in [SettingChecks].
+    /// The lists have the run-time keys of 0.4.0 and 0.5.0, and never change. A later key needs a level in
+    /// [SettingChecks].
     @Test
-    void levelFourTakesOnlyTheKeysThatItsVersionCanRestore() {
+    void aReleasedLevelTakesOnlyTheKeysThatItsVersionCanRestore() {
         var laterDefaults = TopicConfigs.keys().values().stream()
                 .filter(config -> config.since() > 4)
                 .map(config -> ConfigKeys.TOPIC_DEFAULTS_PREFIX + config.name());
@@ -114,6 +115,18 @@ class SettingChecksTest {
                         "scrub.interval",
                         "slow.request.ms"),
                 takenAt(4, keys));
+        assertEquals(
+                List.of(
+                        "cluster.defaults",
+                        "cluster.name",
+                        "group.disconnect.removal.enable",
+                        "kafka.recompression.enable",
+                        "queue.long.retries.enable",
+                        "schemas.compatibility.strict",
+                        "trash.keep.ms"),
+                takenAt(5, keys).stream()
+                        .filter(key -> !takenAt(4, keys).contains(key))
+                        .toList());
         assertEquals(keys, takenAt(FeatureRange.SUPPORTED.max(), keys));
     }
 
