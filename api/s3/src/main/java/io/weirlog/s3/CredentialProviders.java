@@ -26,8 +26,9 @@ import software.amazon.awssdk.services.sts.model.AssumeRoleWithWebIdentityReques
 /// Creates the provider for the one configured source of credentials. No message repeats a value that it read.
 final class CredentialProviders {
     private static final int FILE_BYTES_MAX = 64 * 1024;
-    private static final Pattern ASSIGNMENT =
-            Pattern.compile("(?im)^\\h*(?:export\\h+)?(aws_\\w+)\\h*=\\h*([\"']?)(.*?)\\2\\h*$");
+    /// A comment begins with `#` or `;` after a blank, in profiles and in shells, or directly after a closing quote.
+    private static final Pattern ASSIGNMENT = Pattern.compile(
+            "(?im)^\\h*(?:export\\h+)?(aws_\\w+)\\h*=\\h*([\"']?)(.*?)\\2\\h*(?:(?<=[\\h\"'])[#;].*)?$");
 
     private CredentialProviders() {}
 

@@ -261,6 +261,11 @@ class S3StoreTest {
             Files.writeString(file, "export AWS_ACCESS_KEY_ID='second'\nexport AWS_SECRET_ACCESS_KEY=hush");
             store.delete("a");
             assertTrue(logins.getLast().contains("Credential=second/"));
+            for (var commented : List.of("a#b # old", "a#b\t; old", "'a#b' # it's old", "\"a#b\";")) {
+                Files.writeString(file, "aws_access_key_id = " + commented + "\naws_secret_access_key = hush");
+                store.delete("a");
+                assertTrue(logins.getLast().contains("Credential=a#b/"), commented);
+            }
             for (var malformed : List.of("hush", first + first)) {
                 Files.writeString(file, malformed);
                 assertFalse(fails(Kind.REFUSED, () -> store.delete("a")).contains("hush"));

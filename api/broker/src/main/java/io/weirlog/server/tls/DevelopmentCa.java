@@ -117,7 +117,12 @@ public final class DevelopmentCa {
 
     /// Signs a node's certificate for keys of any type.
     public Issued node(String name, List<String> hosts, Validity validity, KeyPair keys) {
-        return issue(name, CertificateWriter.Use.NODE, hosts, List.of(IdentityPattern.NODE_URI), validity, keys);
+        return node(name, hosts, List.of(IdentityPattern.NODE_URI), validity, keys);
+    }
+
+    /// @param marks the URIs by which other nodes recognise it
+    public Issued node(String name, List<String> hosts, List<String> marks, Validity validity, KeyPair keys) {
+        return issue(name, CertificateWriter.Use.NODE, hosts, marks, validity, keys);
     }
 
     private Issued issue(
@@ -133,7 +138,7 @@ public final class DevelopmentCa {
                 CertificateWriter.sign(request, CertificateWriter.Issuer.of(certificate, key)), keys.getPrivate());
     }
 
-    private static KeyPair newKeys() {
+    public static KeyPair newKeys() {
         try {
             var generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"));
@@ -143,7 +148,7 @@ public final class DevelopmentCa {
         }
     }
 
-    private static String pem(X509Certificate certificate) {
+    public static String pem(X509Certificate certificate) {
         try {
             return Pem.certificate(certificate.getEncoded());
         } catch (GeneralSecurityException e) {

@@ -2,6 +2,7 @@ package io.weirlog.cli.cluster;
 
 import io.weirlog.cli.change.CheckChangeCommand;
 import io.weirlog.cli.setup.ClusterInitCommand;
+import io.weirlog.cli.setup.ClusterPackCommand;
 import io.weirlog.cli.setup.ClusterUnpackCommand;
 import picocli.CommandLine.Command;
 
@@ -11,6 +12,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             ClusterInitCommand.class,
             ClusterUnpackCommand.class,
+            ClusterPackCommand.class,
             ClusterInfoCommand.class,
             ClusterHealthCommand.class,
             CheckChangeCommand.class,

@@ -14,13 +14,21 @@ final class AdminEnvironment {
 
     /// @param config any node's, because all nodes of a plan have the same ports
     static String text(Stream<String> hosts, NodeConfig config, Path authorities, Path token) {
-        var network = config.network();
-        var brokers = hosts.distinct()
-                .map(host -> HostAndPort.fromParts(host, network.clientPort()).toString())
-                .collect(Collectors.joining(","));
-        return export("WEIRLOG_BOOTSTRAP_SERVER", brokers)
-                + (network.tls().isPresent() ? export("WEIRLOG_TLS_CA", absolute(authorities)) : "")
+        return export("WEIRLOG_BOOTSTRAP_SERVER", brokers(hosts, config))
+                + (config.network().tls().isPresent() ? export("WEIRLOG_TLS_CA", absolute(authorities)) : "")
                 + export("WEIRLOG_TOKEN_FILE", absolute(token));
+    }
+
+    /// Returns the further lines for a cluster that demands a certificate of each client.
+    static String certificate(Path certificate, Path key) {
+        return export("WEIRLOG_TLS_CERTIFICATE", absolute(certificate)) + export("WEIRLOG_TLS_KEY", absolute(key));
+    }
+
+    static String brokers(Stream<String> hosts, NodeConfig config) {
+        return hosts.distinct()
+                .map(host -> HostAndPort.fromParts(host, config.network().clientPort())
+                        .toString())
+                .collect(Collectors.joining(","));
     }
 
     private static String absolute(Path file) {

@@ -5,18 +5,14 @@ import io.weirlog.server.tls.DevelopmentCa;
 import io.weirlog.tls.Pem;
 import io.weirlog.tls.TlsFileException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// An authority and the certificates that it has issued, as the PEM files `NAME.crt` and `NAME.key`.
@@ -26,10 +22,7 @@ public record CertificateFolder(Path path, FileOutput output) {
     /// Matches a host name, an IP address or a client's name. The name is also used as a file name.
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9:*][A-Za-z0-9:._-]{0,252}");
 
-    private static final Pattern CERTIFICATE =
-            Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----");
-
-    private static final List<String> OWN_MACHINE = List.of("localhost", "127.0.0.1", "::1");
+    static final List<String> OWN_MACHINE = List.of("localhost", "127.0.0.1", "::1");
     private static final int DAYS_MAX = 3650;
 
     /// Splits a list of names at its commas.
@@ -56,7 +49,7 @@ public record CertificateFolder(Path path, FileOutput output) {
     /// Returns the folder's authority, and creates one with this name if its certificate is missing.
     public DevelopmentCa authority(String name) throws IOException, CommandFailed {
         if (!Files.exists(certificate(AUTHORITY))) {
-            var made = DevelopmentCa.create(name, validFor(DAYS_MAX));
+            var made = newAuthority(name);
             output.secret(key(AUTHORITY), made.keyPem());
             output.plain(certificate(AUTHORITY), made.certificatePem());
             return made;
@@ -68,32 +61,28 @@ public record CertificateFolder(Path path, FileOutput output) {
         }
     }
 
-    /// Returns the certificates in `ca.crt`. Some tools put the authority's key into that file too, and it is left out.
-    byte[] authorities() throws IOException {
-        return CERTIFICATE
-                .matcher(Files.readString(certificate(AUTHORITY), StandardCharsets.ISO_8859_1))
-                .results()
-                .map(block -> block.group() + "\n")
-                .collect(Collectors.joining())
-                .getBytes(StandardCharsets.ISO_8859_1);
+    static DevelopmentCa newAuthority(String name) {
+        return DevelopmentCa.create(name, validFor(DAYS_MAX));
     }
 
     /// Writes a new key and a certificate for a node. The files are named after its first host.
     public void issueNode(DevelopmentCa authority, List<String> hosts, DevelopmentCa.Validity validity)
-            throws IOException {
+            throws IOException, CommandFailed {
         write(hosts.getFirst(), authority.node(hosts.getFirst(), withOwnMachine(hosts), validity));
     }
 
-    /// Replaces a node's certificate, which may have expired, and keeps its key.
-    void renewNode(DevelopmentCa authority, List<String> hosts, DevelopmentCa.Validity validity)
+    /// Gives a node a new certificate. It keeps its key if it has one, even if its certificate has expired.
+    void certifyNode(DevelopmentCa authority, List<String> hosts, List<String> marks, DevelopmentCa.Validity validity)
             throws IOException, CommandFailed {
         var name = hosts.getFirst();
-        var former = read(name).getFirst();
+        if (!hasKey(name)) {
+            write(name, authority.node(name, withOwnMachine(hosts), marks, validity, DevelopmentCa.newKeys()));
+            return;
+        }
+        var former = read(name).first();
         try {
             var keys = new KeyPair(former.getPublicKey(), Pem.privateKey(key(name), Files.readAllBytes(key(name))));
-            output.plain(
-                    certificate(name),
-                    authority.node(name, withOwnMachine(hosts), validity, keys).certificatePem());
+            writeCertificate(name, authority.node(name, withOwnMachine(hosts), marks, validity, keys));
         } catch (TlsFileException e) {
             throw new CommandFailed(String.valueOf(e.getMessage()), e);
         }
@@ -109,37 +98,30 @@ public record CertificateFolder(Path path, FileOutput output) {
 
     /// Refuses a `ca.crt` that lacks the signer of this certificate.
     void checkTrusted(String name) throws IOException, CommandFailed {
-        var signed = read(name).getFirst();
-        if (read(AUTHORITY).stream().noneMatch(authority -> hasSigned(authority, signed))) {
+        if (read(AUTHORITY).above(read(name).first()).isEmpty()) {
             throw new CommandFailed(certificate(AUTHORITY) + " lacks the authority that has signed " + certificate(name)
                     + ": keep its certificate there, after the new one, until all nodes are renewed");
         }
     }
 
-    private static boolean hasSigned(X509Certificate authority, X509Certificate certificate) {
-        try {
-            certificate.verify(authority.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException _) {
-            return false;
-        }
-    }
-
-    private List<X509Certificate> read(String name) throws IOException, CommandFailed {
-        try {
-            return Pem.certificates(certificate(name), Files.readAllBytes(certificate(name)));
-        } catch (TlsFileException e) {
-            throw new CommandFailed(String.valueOf(e.getMessage()), e);
-        }
+    /// Returns the certificates in a file. Some tools put the authority's key into `ca.crt` too, and it is left out.
+    Authorities read(String name) throws IOException, CommandFailed {
+        return Authorities.parse(certificate(name), Files.readAllBytes(certificate(name)));
     }
 
     private static List<String> withOwnMachine(List<String> hosts) {
         return Stream.concat(hosts.stream(), OWN_MACHINE.stream()).distinct().toList();
     }
 
-    public void write(String name, DevelopmentCa.Issued issued) throws IOException {
+    public void write(String name, DevelopmentCa.Issued issued) throws IOException, CommandFailed {
         output.secret(key(name), issued.keyPem());
-        output.plain(certificate(name), issued.certificatePem());
+        writeCertificate(name, issued);
+    }
+
+    /// A peer that trusts only a company's root needs the authorities between that root and the certificate.
+    private void writeCertificate(String name, DevelopmentCa.Issued issued) throws IOException, CommandFailed {
+        var chain = read(AUTHORITY).intermediatesOf(issued.certificate());
+        output.plain(certificate(name), issued.certificatePem() + chain.pem());
     }
 
     boolean hasKey(String name) {

@@ -2,10 +2,12 @@ package io.weirlog.cli.setup;
 
 import io.weirlog.cli.support.BaseCommand;
 import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.TextTable;
 import io.weirlog.common.SafeText;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.tls.DevelopmentCa;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,12 +28,15 @@ import picocli.CommandLine.Parameters;
             "Write a bundle for each node of a cluster: a private file that sets the node up with TLS,"
                     + " logins and the safe defaults.",
             "The output folder stores all arguments for later runs. Run the command again to add nodes,"
-                    + " change configuration keys or renew the certificates. The command never replaces a"
-                    + " private key or a token. It contacts no node."
+                    + " change configuration keys or renew the certificates. The command prints each value that it"
+                    + " changes, and never replaces a token or a node's private key. Only --rebuild contacts nodes."
         })
 public final class ClusterInitCommand extends BaseCommand {
     /// Base64 and the node's own files must still fit into a bundle.
     private static final int FILES_BYTES_MAX = SetupJson.BYTES_MAX / 2;
+
+    /// Apple's systems refuse a server's certificate that is valid for longer, whoever has signed it.
+    private static final int DAYS_ACCEPTED_MAX = 825;
 
     @Parameters(
             paramLabel = "NAME=RACK",
@@ -80,6 +85,36 @@ public final class ClusterInitCommand extends BaseCommand {
             description = "Forget a node, and delete its private key. May be repeated.")
     private List<String> removed = List.of();
 
+    @Option(
+            names = "--controller",
+            paramLabel = "NAME",
+            description = "Make this node a controller. New nodes fill the quorum up to three without this option."
+                    + " May be repeated.")
+    private List<String> controllers = List.of();
+
+    @Option(
+            names = "--no-controller",
+            paramLabel = "NAME",
+            description = "Make this node a plain broker, after controller remove. May be repeated.")
+    private List<String> brokers = List.of();
+
+    @Option(
+            names = "--new-authority",
+            description = "Create a new certificate authority, which the bundles trust beside the old one. Continue"
+                    + " with --renew and then with --drop-old-authority, and install all bundles after each run.")
+    private boolean newAuthority;
+
+    @Option(
+            names = "--drop-old-authority",
+            description = "Stop trusting the authority that --new-authority or --rebuild has replaced.")
+    private boolean dropOldAuthority;
+
+    @Option(
+            names = "--rebuild",
+            description = "Rebuild a lost folder from what cluster pack prints on each node, which the command reads"
+                    + " from standard input. The folder gets a new authority, as with --new-authority.")
+    private boolean rebuild;
+
     @Option(names = "--renew", description = "Give all nodes new certificates for their existing private keys.")
     private boolean renew;
 
@@ -90,14 +125,63 @@ public final class ClusterInitCommand extends BaseCommand {
     public Integer call() throws IOException, CommandFailed {
         var validity = CertificateFolder.validFor(days);
         var written = new HashSet<Path>();
-        var folder = new ClusterFolder(path, new FileOutput(Optional.empty(), written::add));
+        var folder = ClusterFolder.open(path, written::add);
         var before = folder.plan();
-        if (before.isEmpty() && (nodes.isEmpty() || renew || !removed.isEmpty())) {
-            throw usageError(path + " holds no cluster: give its folder with --out, or only the nodes of a new one");
+        checkOptions(before);
+        var installed = rebuild ? Optional.of(InstalledNodes.read(streams().in())) : Optional.<InstalledNodes>empty();
+        var start = installed.isPresent()
+                ? installed.get().plan(streams()::report)
+                : before.orElseGet(() -> ClusterPlan.empty(folder.newClusterId()));
+        var machines = nodes.stream().map(this::machine).toList();
+        var plan = changed(start, machines);
+        var review = new PlanReview(start, plan);
+        var named = machines.stream().map(ClusterPlan.Machine::name).toList();
+        var doubt = review.otherCluster(named);
+        if (doubt.isPresent()
+                && streams().isInteractive()
+                && !Confirmation.ask(streams(), path + ": " + doubt.get() + ". Continue?")) {
+            throw new CommandFailed("nothing was changed: give another cluster its own folder with --out");
         }
-        var plan = before.orElseGet(() -> ClusterPlan.empty(folder.newClusterId()))
-                .without(removed)
-                .with(nodes.stream().map(this::machine).toList())
+        folder.write(
+                before, plan, new ClusterFolder.Request(validity, renew, newAuthority, dropOldAuthority, installed));
+
+        doubt.ifPresent(text -> streams()
+                .report(text + ". If you meant another cluster, undo it with " + review.undo(named)
+                        + ", and give that cluster its own folder with --out"));
+        review.warnings().forEach(streams()::report);
+        warnOfCertificates(folder.authorities(), validity, before.isEmpty());
+        var done = before.isPresent() ? "updated" : rebuild ? "rebuilt" : "created";
+        streams().out().println(done + " cluster " + plan.id() + " in " + path);
+        explain(folder, plan, written, before.isPresent() ? review.changes() : List.of());
+        return ExitCode.OK;
+    }
+
+    private void checkOptions(Optional<ClusterPlan> before) throws CommandFailed {
+        boolean changesCluster = renew || newAuthority || dropOldAuthority || !removed.isEmpty();
+        if (rebuild) {
+            if (before.isPresent()) {
+                throw new CommandFailed(path + " holds cluster " + before.get().id()
+                        + " already: move that folder away, or give an empty one with --out");
+            }
+            if (changesCluster || !nodes.isEmpty() || !names.isEmpty()) {
+                throw usageError("--rebuild takes the nodes and certificates as they are: change them in a later run");
+            }
+        } else if (before.isEmpty() && (nodes.isEmpty() || changesCluster)) {
+            throw usageError(path + " holds no cluster: give its folder with --out, or only the nodes of a new one."
+                    + " If the folder is lost, use --rebuild");
+        }
+        if (newAuthority && dropOldAuthority) {
+            throw usageError("--new-authority and --drop-old-authority are separate steps, with --renew between them");
+        }
+        if (controllers.stream().anyMatch(brokers::contains)) {
+            throw usageError("--controller and --no-controller name the same node");
+        }
+    }
+
+    private ClusterPlan changed(ClusterPlan start, List<ClusterPlan.Machine> machines) throws IOException {
+        var plan = start.without(removed)
+                .with(machines, controllers)
+                .withRole(brokers, false)
                 .withNames(names.stream()
                         .flatMap(text -> CertificateFolder.names(text).stream())
                         .toList())
@@ -108,16 +192,28 @@ public final class ClusterInitCommand extends BaseCommand {
         if (plan.files().values().stream().mapToInt(String::length).sum() > FILES_BYTES_MAX) {
             throw usageError("the files for " + String.join(", ", plan.files().keySet()) + " are too large");
         }
-        var authorityExpiry = folder.write(before, plan, validity, renew);
-        if (authorityExpiry.isBefore(validity.validFrom().plus(validity.length()))) {
+        return plan;
+    }
+
+    private void warnOfCertificates(Authorities authorities, DevelopmentCa.Validity validity, boolean isNew) {
+        var expiry = authorities.first().getNotAfter().toInstant();
+        if (expiry.isBefore(validity.validFrom().plus(validity.length()))) {
             streams()
                     .report(
-                            "the authority expires at " + authorityExpiry
+                            "the authority expires at " + expiry
                                     + ", and clients then refuse all its certificates: replace it before, as docs/guides/setup.md describes");
         }
-        streams().out().println((before.isEmpty() ? "created" : "updated") + " cluster " + plan.id() + " in " + path);
-        explain(folder, plan, written);
-        return ExitCode.OK;
+        // A certificate begins some minutes early, and those count.
+        if (days >= DAYS_ACCEPTED_MAX) {
+            streams()
+                    .report("macOS and iOS refuse certificates that are valid for more than " + DAYS_ACCEPTED_MAX
+                            + " days: if clients run there, renew with --days " + (DAYS_ACCEPTED_MAX - 1) + " or less");
+        }
+        if (isNew && !authorities.hasRootOfFirst()) {
+            streams()
+                    .report("ca.crt lacks the root above its authority, so clients that use OpenSSL cannot trust that"
+                            + " file: give them the root's certificate instead");
+        }
     }
 
     private ClusterPlan.Machine machine(String argument) {
@@ -154,7 +250,8 @@ public final class ClusterInitCommand extends BaseCommand {
         return contents;
     }
 
-    private void explain(ClusterFolder folder, ClusterPlan plan, Set<Path> written) {
+    private void explain(ClusterFolder folder, ClusterPlan plan, Set<Path> written, List<String> changes)
+            throws IOException, CommandFailed {
         var table = new TextTable("NODE", "ID", "RACK", "ROLES", "BUNDLE");
         for (var node : plan.nodes()) {
             var bundle = folder.bundle(node);
@@ -168,9 +265,25 @@ public final class ClusterInitCommand extends BaseCommand {
         var out = streams().out();
         out.println(table);
         out.println();
+        if (!changes.isEmpty()) {
+            out.println("Changes:");
+            changes.forEach(change -> out.println("  " + change));
+            out.println();
+        }
         out.println("On each node, in the unpacked tarball:  sudo ./install BUNDLE");
         out.println("For your own commands:                  . " + folder.environment());
         out.println(
                 "Keep the folder private and backed up: it holds the authority's key and the administrator's token.");
+        switch (folder.nextStep(plan)) {
+            case NONE -> {
+                // The authority is not being replaced.
+            }
+            case RENEW ->
+                out.println("The authority is new. Install all bundles, give " + path.resolve("ca.crt")
+                        + " to all clients, and then run cluster init --renew.");
+            case DROP ->
+                out.println("The old authority is still trusted. Install all bundles, and then run"
+                        + " cluster init --drop-old-authority.");
+        }
     }
 }

@@ -2,8 +2,11 @@ package io.weirlog.cli.setup;
 
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.net.HostAndPort;
+import io.weirlog.common.SafeText;
 import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.config.IdentityPattern;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.SecurityKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,17 +33,17 @@ record ClusterPlan(
         Map<String, String> files) {
     static final String FORMAT = "weirlog cluster 1";
 
-    private static final int CONTROLLERS = 3;
+    static final int CONTROLLERS = 3;
 
     /// The user may override these.
-    private static final Map<String, String> DEFAULTS = Map.of(
+    static final Map<String, String> DEFAULTS = Map.of(
             "cluster.defaults", "safe",
             "tls.mode", "on",
             "http.tls", "true",
             "auth.mode", "on",
             "http.records.enable", "true");
 
-    private static final Set<String> OWN_KEYS = Set.of(
+    static final Set<String> OWN_KEYS = Set.of(
             "cluster.id",
             "node.id",
             "roles",
@@ -52,6 +55,9 @@ record ClusterPlan(
             "tls.key",
             "auth.admin.token.file",
             "auth.metrics.token.file");
+
+    private static final Set<String> PLACES =
+            Set.of("data.dir", "data.dirs", "archive.url", "archive.cache.dir", "auth.trail.file");
 
     /// @param hosts the first is advertised, and the others are only in the certificate
     record Machine(List<String> hosts, String rack) {
@@ -87,8 +93,32 @@ record ClusterPlan(
         files = ImmutableSortedMap.copyOf(files);
     }
 
+    /// Only a new cluster demands its own mark, because the certificates of an older one may lack it. Its nodes notice
+    /// new certificates as fast as new tokens, so that the installer need not wait long for them.
     static ClusterPlan empty(String id) {
-        return new ClusterPlan(id, 0, List.of(), List.of(), Map.of(), Map.of());
+        var settings = Map.of(
+                SecurityKeys.TLS_NODE_IDENTITY.name(),
+                "uri:" + markOf(id),
+                SecurityKeys.TLS_RELOAD_INTERVAL.name(),
+                "1s");
+        return new ClusterPlan(id, 0, List.of(), List.of(), settings, Map.of());
+    }
+
+    private static String markOf(String id) {
+        return IdentityPattern.NODE_URI + ":" + id;
+    }
+
+    /// Returns the URIs in every node's certificate.
+    List<String> marks() {
+        return List.of(markOf(id), IdentityPattern.NODE_URI);
+    }
+
+    List<String> nodeNames() {
+        return nodes.stream().map(Node::name).toList();
+    }
+
+    List<Node> controllers() {
+        return nodes.stream().filter(Node::controller).toList();
     }
 
     Optional<Node> node(String name) {
@@ -96,20 +126,41 @@ record ClusterPlan(
     }
 
     ClusterPlan without(List<String> removed) {
-        for (var name : removed) {
+        checkKnown(removed);
+        return leaving(
+                nodes.stream().filter(node -> !removed.contains(node.name())).toList(), removed);
+    }
+
+    /// Gives these nodes the role of a controller, or takes it from them.
+    ClusterPlan withRole(List<String> changed, boolean controller) {
+        checkKnown(changed);
+        return leaving(
+                nodes.stream()
+                        .map(node ->
+                                changed.contains(node.name()) ? new Node(node.id(), node.machine(), controller) : node)
+                        .toList(),
+                changed);
+    }
+
+    private void checkKnown(List<String> given) {
+        for (var name : given) {
             if (node(name).isEmpty()) {
                 throw new IllegalArgumentException("cluster " + id + " has no node " + name);
             }
         }
-        var rest = nodes.stream().filter(node -> !removed.contains(node.name())).toList();
+    }
+
+    private ClusterPlan leaving(List<Node> rest, List<String> changed) {
         if (!rest.isEmpty() && rest.stream().noneMatch(Node::controller)) {
-            throw new IllegalArgumentException("no controller would remain without " + String.join(", ", removed));
+            throw new IllegalArgumentException("no controller would remain without " + String.join(", ", changed));
         }
         return new ClusterPlan(id, lastNodeId, rest, names, settings, files);
     }
 
     /// Adds the new machines, and changes the known ones. A known node keeps its id and its roles.
-    ClusterPlan with(List<Machine> machines) {
+    ///
+    /// @param wanted the known or new nodes that are to be controllers, whatever their number
+    ClusterPlan with(List<Machine> machines, List<String> wanted) {
         var given = new TreeMap<String, Machine>();
         for (var machine : machines) {
             if (given.put(machine.name(), machine) != null) {
@@ -120,13 +171,15 @@ record ClusterPlan(
         nodes.forEach(node ->
                 all.add(new Node(node.id(), given.getOrDefault(node.name(), node.machine()), node.controller())));
         var added = machines.stream().filter(one -> node(one.name()).isEmpty()).toList();
-        var controllers = controllersAmong(all, added);
         int last = lastNodeId;
         for (var machine : added) {
-            all.add(new Node(++last, machine, controllers.contains(machine)));
+            all.add(new Node(++last, machine, false));
         }
         checkDistinct(all);
-        return new ClusterPlan(id, last, all, names, settings, files);
+        var taken = all.stream().filter(node -> node.controller() || wanted.contains(node.name()));
+        var controllers = controllersAmong(taken.toList(), added).stream().map(Machine::name);
+        return new ClusterPlan(id, last, all, names, settings, files)
+                .withRole(Stream.concat(wanted.stream(), controllers).toList(), true);
     }
 
     /// DNS ignores case, and so do some file systems. There two such names would share their key's file.
@@ -142,9 +195,8 @@ record ClusterPlan(
     }
 
     /// Fills the quorum's free places, first from racks that have no controller yet.
-    private static List<Machine> controllersAmong(List<Node> known, List<Machine> added) {
-        var chosen = new ArrayList<>(
-                known.stream().filter(Node::controller).map(Node::machine).toList());
+    private static List<Machine> controllersAmong(List<Node> taken, List<Machine> added) {
+        var chosen = new ArrayList<>(taken.stream().map(Node::machine).toList());
         for (var machine : added) {
             if (chosen.stream().noneMatch(other -> other.rack().equals(machine.rack()))) {
                 chosen.add(machine);
@@ -167,7 +219,7 @@ record ClusterPlan(
         var allFiles = new TreeMap<>(files);
         newSettings.forEach((key, value) -> {
             checkSettable(key);
-            checkAbsolute(key, value);
+            checkPlace(key, value);
             allFiles.remove(key);
             allSettings.put(key, value);
         });
@@ -186,7 +238,11 @@ record ClusterPlan(
         }
     }
 
-    private static void checkAbsolute(String key, String value) {
+    /// The installer reads the places line by line, to let the service write there.
+    private static void checkPlace(String key, String value) {
+        if (PLACES.contains(key) && value.codePoints().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException(key + " has a control character: " + SafeText.quoted(value));
+        }
         boolean isPlace = key.equals(ArchiveKeys.ARCHIVE_URL.name()) || key.equals(NodeKeys.DATA_DIR.name());
         if (isPlace && !value.isEmpty() && !value.startsWith("/") && !value.contains("://")) {
             throw new IllegalArgumentException(key + " must be an absolute path on the nodes, not " + value);
@@ -215,8 +271,7 @@ record ClusterPlan(
 
     /// `HostAndPort` puts an IPv6 address into brackets.
     private String quorum() {
-        return nodes.stream()
-                .filter(Node::controller)
+        return controllers().stream()
                 .map(node -> node.id() + "@" + HostAndPort.fromHost(node.name()))
                 .collect(Collectors.joining(","));
     }

@@ -49,7 +49,8 @@ public final class ClusterUnpackCommand extends BaseCommand {
     @Option(
             names = "--owner",
             paramLabel = "USER",
-            description = "The system user who runs the node. This user" + " becomes the owner of the secret files.")
+            description = "The system user who runs the node. This user"
+                    + " becomes the owner of the secret files. By default they keep their owner.")
     private Optional<String> owner = Optional.empty();
 
     @Option(
@@ -70,12 +71,13 @@ public final class ClusterUnpackCommand extends BaseCommand {
         var folder = new NodeFolder(path, dataDir.orElseGet(() -> path.resolve("data")), bundle);
         var certificate = certificate(bundle);
         checkKey(bundle, certificate);
+        checkMark(bundle, certificate);
         if (!folder.checkOwner() && !anyHost) {
             checkHost(bundle.config().network().advertisedHost().orElseThrow(this::incomplete));
         }
         checkNotOlder(certificate, folder.file(SecurityKeys.TLS_CERTIFICATE.name()));
         if (!dryRun) {
-            folder.write(output(), streams());
+            folder.write(output(folder), streams());
             var expiry = certificate.getNotAfter().toInstant();
             streams().out().println("unpacked " + folder.node() + "; its certificate expires at " + expiry);
             if (owner.isEmpty() && folder.hasSecretOf("root")) {
@@ -136,6 +138,16 @@ public final class ClusterUnpackCommand extends BaseCommand {
         }
     }
 
+    /// An older `cluster init` issues certificates without the mark that a newer folder demands.
+    private static void checkMark(Bundle bundle, X509Certificate certificate) throws CommandFailed {
+        var tls = bundle.config().network().tls();
+        if (tls.isPresent() && tls.get().nodeIdentity().stream().noneMatch(mark -> mark.matches(certificate))) {
+            throw new CommandFailed(
+                    "the bundle's certificate has none of the marks in tls.node.identity, so the other"
+                            + " nodes would refuse it: run weirlog cluster init --renew with this version, or correct that key");
+        }
+    }
+
     /// An older bundle would undo a renewal, and could make a replaced token valid again.
     private static void checkNotOlder(X509Certificate certificate, Path installed) throws IOException, CommandFailed {
         try {
@@ -169,10 +181,10 @@ public final class ClusterUnpackCommand extends BaseCommand {
                 "the bundle is for " + host + ", which is another machine: take this machine's bundle" + remedy);
     }
 
-    private FileOutput output() throws IOException, CommandFailed {
+    private FileOutput output(NodeFolder folder) throws IOException, CommandFailed {
         var output = FileOutput.reportingTo(streams().out());
         if (owner.isEmpty()) {
-            return output;
+            return output.ownedLike(folder.file(SecurityKeys.TLS_KEY.name()));
         }
         try {
             return output.ownedBy(

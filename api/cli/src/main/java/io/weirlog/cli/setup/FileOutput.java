@@ -9,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -27,6 +28,7 @@ import java.util.function.Consumer;
 /// @param written learns of each file that has changed
 public record FileOutput(Optional<UserPrincipal> owner, Consumer<Path> written) {
     private static final String SECRET_MODE = "rw-------";
+    private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
     private static final boolean IS_POSIX =
             FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
 
@@ -39,10 +41,40 @@ public record FileOutput(Optional<UserPrincipal> owner, Consumer<Path> written) 
         return new FileOutput(Optional.of(user), written);
     }
 
-    /// Creates a directory that only the caller can enter. An existing one keeps its mode.
+    /// Returns an output whose secrets belong to the owner of this file. Only root can give files away, and a command
+    /// with `sudo` must not take them from the user who needs them.
+    FileOutput ownedLike(Path existing) throws IOException {
+        return IS_ROOT && Files.exists(existing) ? ownedBy(Files.getOwner(existing)) : this;
+    }
+
+    /// Creates a directory that only its owner can enter. An existing one keeps its mode and its owner.
     static void createPrivateDirectory(Path directory) throws IOException {
-        Files.createDirectories(parentOf(directory));
-        Files.createDirectories(directory, mode("rwx------"));
+        createDirectory(directory.toAbsolutePath().normalize(), "rwx------");
+    }
+
+    private static void createDirectory(Path directory, String permissions) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            createDirectory(directory.resolveSibling(""), "rwxrwxrwx");
+            Files.createDirectories(directory, mode(permissions));
+            giveToOwnerOfDirectory(directory);
+        }
+    }
+
+    static void giveToOwnerOfDirectory(Path file) throws IOException {
+        try {
+            if (IS_ROOT) {
+                setOwner(file, Files.getOwner(parentOf(file)));
+            }
+        } catch (FileSystemException _) {
+            // A container or a network file system may deny root this right, and the file serves root as it is.
+        }
+    }
+
+    /// The directory's owner could have put a link in the file's place.
+    private static void setOwner(Path file, UserPrincipal user) throws IOException {
+        if (!user.equals(Files.getOwner(file, LinkOption.NOFOLLOW_LINKS))) {
+            Files.setAttribute(file, "owner:owner", user, LinkOption.NOFOLLOW_LINKS);
+        }
     }
 
     void plain(Path file, String text) throws IOException {
@@ -69,7 +101,9 @@ public record FileOutput(Optional<UserPrincipal> owner, Consumer<Path> written) 
         var options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         try (var channel = FileChannel.open(temporary, options, mode(isSecret ? SECRET_MODE : "rw-rw-rw-"))) {
             if (isSecret && owner.isPresent()) {
-                Files.setOwner(temporary, owner.get());
+                setOwner(temporary, owner.get());
+            } else if (!isSecret) {
+                giveToOwnerOfDirectory(temporary);
             }
             for (var rest = ByteBuffer.wrap(content); rest.hasRemaining(); ) {
                 channel.write(rest);

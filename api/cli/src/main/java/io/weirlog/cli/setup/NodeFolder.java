@@ -32,10 +32,16 @@ import java.util.stream.Stream;
 /// admin.env          the administrator's connection, for commands on this machine
 /// ```
 final class NodeFolder {
+    static final String CONFIG = "weirlog.yaml";
+    static final String SECRETS = "secrets";
+
     private static final String HEADER = "# From a bundle. Later bundles replace this file until you edit it. ";
 
     /// The `cluster.id` of the installer's example.
     private static final String EXAMPLE_CLUSTER = "my-cluster";
+
+    private static final String LOST_FOLDER = ". If that cluster's folder is lost, rebuild it with"
+            + " weirlog cluster init --rebuild, as docs/guides/setup.md describes";
 
     private static final Pattern PLAIN_YAML = Pattern.compile("(?i)(?!null$)[\\w/][\\w/.,@-]*");
 
@@ -54,8 +60,8 @@ final class NodeFolder {
 
     /// @param dataDir the data directory, unless the bundle names one
     NodeFolder(Path path, Path dataDir, Bundle bundle) {
-        this.configFile = path.resolve("weirlog.yaml").toAbsolutePath().normalize();
-        this.secrets = configFile.resolveSibling("secrets");
+        this.configFile = path.resolve(CONFIG).toAbsolutePath().normalize();
+        this.secrets = configFile.resolveSibling(SECRETS);
         this.bundle = bundle;
         this.settings = bundle.settingsWithFilesIn(secrets);
         settings.putIfAbsent(
@@ -95,7 +101,7 @@ final class NodeFolder {
         if (isExample()) {
             return hasData;
         }
-        refuseUnless(configured(), configFile, "remove that file if its node is not needed");
+        refuseUnless(configured(), configFile, ", or remove that file if its node is not needed");
         return true;
     }
 
@@ -121,7 +127,7 @@ final class NodeFolder {
         if (!owner.equals(node) && NodeDirectory.isFree(dataDir, partitionDirs(), properties)) {
             return false;
         }
-        refuseUnless(owner, dataDir, "give up that node with weirlog disk set-aside " + dataDir);
+        refuseUnless(owner, dataDir, ", or give this one an empty data directory");
         return true;
     }
 
@@ -133,8 +139,10 @@ final class NodeFolder {
 
     private void refuseUnless(Identity found, Path place, String remedy) throws CommandFailed {
         if (!found.equals(node)) {
+            // A lost folder is the usual reason for another id, and the node is then sound.
+            boolean isOtherCluster = !found.clusterId().equals(node.clusterId()) && Files.isDirectory(secrets);
             throw new CommandFailed("the bundle is for " + node + ", but " + place + " belongs to " + found
-                    + ": take this node's bundle, or " + remedy);
+                    + ": take this node's bundle" + (isOtherCluster ? LOST_FOLDER : remedy));
         }
     }
 
@@ -192,11 +200,19 @@ final class NodeFolder {
     private String environment() {
         var config = bundle.config();
         var controllers = config.cluster().controllers().stream().map(NodeConfig.Controller::host);
-        return AdminEnvironment.text(
+        var text = AdminEnvironment.text(
                 Stream.concat(config.network().advertisedHost().stream(), controllers),
                 config,
                 file(SecurityKeys.TLS_CA.name()),
                 file(SecurityKeys.AUTH_ADMIN_TOKEN_FILE.name()));
+        return config.network()
+                        .tls()
+                        .filter(tls -> tls.clientAuth() == NodeConfig.ClientAuth.REQUIRED)
+                        .isEmpty()
+                ? text
+                : text
+                        + AdminEnvironment.certificate(
+                                file(SecurityKeys.TLS_CERTIFICATE.name()), file(SecurityKeys.TLS_KEY.name()));
     }
 
     private String yaml() {

@@ -44,7 +44,8 @@ class ClusterInitTest extends SetupBase {
                 "{archive.url=/mnt/archive, auth.mode=on, broker.rack=b, client.advertised.host=n2,"
                         + " cluster.defaults=safe, controller.quorum=1@n1,2@n2,3@[fd00::3], http.records.enable=true,"
                         + " http.tls=true, kafka.port=9092, node.id=2, roles=broker,controller, schemas.port=8081,"
-                        + " tls.mode=on}",
+                        + " tls.mode=on, tls.node.identity=uri:urn:weirlog:node:" + settings.get("cluster.id")
+                        + ", tls.reload.interval=1s}",
                 Maps.filterKeys(settings, key -> !"cluster.id".equals(key)).toString());
         assertTrue(hosts("n2").containsAll(List.of("n2", "10.0.0.2", "balancer")));
         assertFalse(hosts("n1").contains("10.0.0.2"));
@@ -106,7 +107,7 @@ class ClusterInitTest extends SetupBase {
         succeeds(init("n1=a --days 1"));
         var folder = new CertificateFolder(cluster, new FileOutput(Optional.empty(), _ -> {}));
         var past = new DevelopmentCa.Validity(Instant.now().minus(Duration.ofDays(2)), Duration.ofDays(1));
-        folder.renewNode(folder.authority(""), List.of("n1"), past);
+        folder.certifyNode(folder.authority(""), List.of("n1"), marks(), past);
 
         assertEquals(Set.of("n1.bundle", "n1.crt"), changedBy("--renew"));
         assertTrue(certificate("n1")
@@ -211,6 +212,11 @@ class ClusterInitTest extends SetupBase {
             n1=a --kafka -c client.port=9092   | 9092 is client.port too
             n1=a --file auth.oidc.ca=/no/file  | no such file: /no/file
             n1=a --file auth.oidc.ca=/dev/zero | the files for auth.oidc.ca are too large
+            n1=a --controller n2               | has no node n2
+            n1=a --no-controller n1            | no controller would remain without n1
+            n1=a --new-authority               | holds no cluster
+            n1=a --rebuild                     | change them in a later run
+            --rebuild                          | there is no bundle on standard input
             n1=a --days 0                      | --days must be from 1 to 3650, not 0
             """, quoteCharacter = '"')
     void badInputWritesNothing(String arguments, String message) throws IOException {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weirlog.cli.Console;
 import io.weirlog.common.BrokerId;
@@ -182,6 +183,37 @@ class ClusterUnpackTest extends SetupBase {
     }
 
     @Test
+    void aSoundNodeAdvisesToRebuildALostFolder() throws Exception {
+        succeeds(unpack(FIRST));
+        var data = Files.createDirectories(home.resolve("data"));
+        Files.writeString(data.resolve("node.properties"), "cluster.id=" + plan().id() + "\nnode.id=1\n");
+        Files.move(cluster, root.resolve("lost"));
+        succeeds(init(FIRST + "=a"));
+        refuses("rebuild it with weirlog cluster init --rebuild", () -> unpack(FIRST));
+        assertFalse(unpack(FIRST).err().contains("set-aside"));
+        refuses("already: move that folder away", () -> init("--rebuild"));
+    }
+
+    @Test
+    void aCertificateWithoutTheDemandedMarkIsRefused() throws Exception {
+        var folder = new CertificateFolder(cluster, new FileOutput(Optional.empty(), _ -> {}));
+        folder.issueNode(folder.authority(""), List.of(FIRST), CertificateFolder.validFor(1));
+        succeeds(init(FIRST + "=a"));
+        refuses("has none of the marks in tls.node.identity", () -> unpack(FIRST));
+    }
+
+    @Test
+    void rootLeavesTheSecretsWithTheNodesUser() throws IOException {
+        assumeTrue(user().equals("root"), "only root can give files away");
+        succeeds(unpack(FIRST, "--owner", "nobody"));
+        succeeds(init("--renew"));
+        assertEquals("", succeeds(unpack(FIRST)).err());
+        assertEquals(
+                "nobody",
+                Files.getOwner(home.resolve("secrets/tls.certificate")).getName());
+    }
+
+    @Test
     void aDirectoryThatAnotherNodeHasNotUsedIsTaken() throws Exception {
         var data = home.resolve("data");
         try (var _ = NodeDirectory.open(data, List.of(data), new BrokerId(7), Optional.of("typo"), false)) {
@@ -257,7 +289,7 @@ class ClusterUnpackTest extends SetupBase {
         succeeds(unpack(FIRST));
         var folder = new CertificateFolder(cluster, new FileOutput(Optional.empty(), _ -> {}));
         var past = new DevelopmentCa.Validity(Instant.now().minus(Duration.ofDays(2)), Duration.ofDays(1));
-        folder.renewNode(folder.authority(""), List.of(FIRST), past);
+        folder.certifyNode(folder.authority(""), List.of(FIRST), marks(), past);
         succeeds(init(FIRST + "=a"));
         refuses("the bundle's certificate expired at ", () -> unpack(FIRST));
     }
@@ -266,7 +298,7 @@ class ClusterUnpackTest extends SetupBase {
     void anOlderBundleDoesNotReplaceANewerOne() throws Exception {
         var folder = new CertificateFolder(cluster, new FileOutput(Optional.empty(), _ -> {}));
         var yesterday = new DevelopmentCa.Validity(Instant.now().minus(Duration.ofDays(1)), Duration.ofDays(30));
-        folder.renewNode(folder.authority(""), List.of(FIRST), yesterday);
+        folder.certifyNode(folder.authority(""), List.of(FIRST), marks(), yesterday);
         succeeds(init(FIRST + "=a"));
         var older = Files.readString(cluster.resolve(FIRST + ".bundle"));
         succeeds(unpackInput(older));

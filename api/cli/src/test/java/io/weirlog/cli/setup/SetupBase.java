@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -45,6 +46,14 @@ abstract class SetupBase {
         try (var input = Files.newInputStream(cluster.resolve(node + ".bundle"))) {
             return SetupJson.read(input, node, Bundle.FORMAT, Bundle.class);
         }
+    }
+
+    ClusterPlan plan() throws IOException, CommandFailed {
+        return ClusterFolder.open(cluster, _ -> {}).plan().orElseThrow();
+    }
+
+    List<String> marks() throws IOException, CommandFailed {
+        return plan().marks();
     }
 
     static Map<String, String> contents(Path folder) throws IOException {

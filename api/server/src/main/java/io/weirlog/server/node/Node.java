@@ -58,14 +58,15 @@ public final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
     private static final long LAST_TASKS_SECONDS_MAX = 2;
 
+    private static final Readiness.State.NotReady JOINING = new Readiness.State.NotReady("the node joins the metadata");
+
     private final NodeConfig config;
     private final ResourceStack resources = new ResourceStack();
     private final String clusterId;
     private final NodeMetadata metadata;
     private final InternalListener internal;
     private final Optional<NodeBroker> broker;
-    private final AtomicReference<Readiness> readiness =
-            new AtomicReference<>(() -> new Readiness.State.NotReady("the node joins the metadata"));
+    private final AtomicReference<Readiness> readiness = new AtomicReference<>(() -> JOINING);
     private final AtomicReference<Optional<AccessControl>> access = new AtomicReference<>(Optional.empty());
     private final AtomicReference<Supplier<MetadataImage>> image = new AtomicReference<>(() -> MetadataImage.EMPTY);
     private final NodeHttp http;
@@ -106,8 +107,9 @@ public final class Node implements AutoCloseable {
                             LOG.warn("every user of this machine can read {} ({}): run chmod o= on it", file, key));
             http = resources.opened(new NodeHttp(
                     config, memory, meters, tls, () -> readiness.get().state(), access::get));
-            metadata = resources.opened(
-                    new NodeMetadata(live, identity, tls, directory.metadata(), executor, meters.registry()));
+            metadata = resources.opened(new NodeMetadata(
+                    live, identity, tls, directory.metadata(), executor, meters.registry(), this::waits));
+            readiness.set(() -> JOINING);
             image.set(metadata.feed()::image);
             watch(metadata.failure());
             var offered = new ArrayList<>(metadata.services());
@@ -165,6 +167,11 @@ public final class Node implements AutoCloseable {
             resources.close();
             throw e;
         }
+    }
+
+    /// The installer and an operator ask the probe long before they read the log.
+    private void waits(String why) {
+        readiness.set(() -> new Readiness.State.NotReady(JOINING.why() + ": " + why));
     }
 
     /// A broker has its own watch. A controller without one needs the right time for the trash.

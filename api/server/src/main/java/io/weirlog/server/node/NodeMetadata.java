@@ -64,6 +64,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
@@ -113,7 +114,8 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
             NodeTls tls,
             Path directory,
             Executor executor,
-            MeterRegistry meters)
+            MeterRegistry meters,
+            Consumer<String> waits)
             throws NodeStartException {
         this.liveConfig = liveConfig;
         this.config = liveConfig.started();
@@ -122,7 +124,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         ballast = resources.opened(new Ballast(roots(config), DiskReserve.DISKS));
         startsEmpty = !Files.exists(directory.resolve("raft"));
         var findings = new VoterFindings(System::nanoTime);
-        quorum = new QuorumStart(config, identity, tls, directory, executor)
+        quorum = new QuorumStart(config, identity, tls, directory, executor, waits)
                 .start(meters, findings)
                 .map(resources::opened);
         disks = resources.opened(new DiskWatchdog(config.cluster().liveness().diskTimeoutMillis(), meters));

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,8 +43,9 @@ final class QuorumBootstrap {
     /// Polls the other controllers until their responses allow a decision.
     ///
     /// @param leave asks the quorum to remove this node's lost vote, and returns whether it has done so
+    /// @param waits learns the reason of each round that ends without a decision
     /// @return whether this node forms the quorum with the others; it joins them otherwise
-    boolean awaitForms(VoterCalls calls, BooleanSupplier leave) throws NodeStartException {
+    boolean awaitForms(VoterCalls calls, BooleanSupplier leave, Consumer<String> waits) throws NodeStartException {
         var others = new TreeMap<BrokerId, Endpoint>();
         config.cluster()
                 .controllers()
@@ -81,6 +83,7 @@ final class QuorumBootstrap {
                         }
                     }
                     case BootstrapDecision.Result.Waits(var why) -> {
+                        waits.accept(why);
                         if (System.nanoTime() - reportedNanos >= REPORT_INTERVAL.toNanos()) {
                             reportedNanos = System.nanoTime();
                             LOG.warn("{}{}", why, founders.troubles());

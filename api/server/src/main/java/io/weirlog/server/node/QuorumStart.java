@@ -24,12 +24,21 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Starts this node's member of the metadata quorum, if it is a controller. Rejects a configuration that would silently
 /// drop a voter or bootstrap the quorum a second time.
-record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path directory, Executor executor) {
+///
+/// @param waits learns why a controller without metadata cannot start yet
+record QuorumStart(
+        NodeConfig config,
+        NodeIdentity identity,
+        NodeTls tls,
+        Path directory,
+        Executor executor,
+        Consumer<String> waits) {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumStart.class);
 
     /// @param meters the registry for metadata metrics
@@ -102,7 +111,7 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
     private boolean awaitForms() throws NodeStartException {
         try (var connections = new NodeConnections(tls, executor)) {
             var voter = new ReturningVoter(new VoterCalls(identity, connections), directory, others());
-            return new QuorumBootstrap(config, tls, executor).awaitForms(voter.calls(), voter::tryToLeave);
+            return new QuorumBootstrap(config, tls, executor).awaitForms(voter.calls(), voter::tryToLeave, waits);
         }
     }
 

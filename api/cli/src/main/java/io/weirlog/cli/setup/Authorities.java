@@ -1,0 +1,95 @@
+package io.weirlog.cli.setup;
+
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.server.tls.DevelopmentCa;
+import io.weirlog.tls.Pem;
+import io.weirlog.tls.TlsFileException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// The certificates of a file such as `ca.crt`. The first belongs to the authority that signs.
+record Authorities(List<X509Certificate> certificates) {
+    Authorities {
+        certificates = certificates.stream().distinct().toList();
+    }
+
+    /// Returns no certificates for a missing file.
+    static Authorities read(Path file) throws IOException, CommandFailed {
+        return Files.exists(file) ? parse(file, Files.readAllBytes(file)) : new Authorities(List.of());
+    }
+
+    /// @param file names the content in errors
+    static Authorities parse(Path file, byte[] content) throws CommandFailed {
+        try {
+            return new Authorities(Pem.certificates(file, content));
+        } catch (TlsFileException e) {
+            throw new CommandFailed(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    X509Certificate first() {
+        return certificates.getFirst();
+    }
+
+    Authorities with(List<X509Certificate> more) {
+        var all = new ArrayList<>(certificates);
+        all.addAll(more);
+        return new Authorities(all);
+    }
+
+    Authorities without(List<X509Certificate> others) {
+        return new Authorities(
+                certificates.stream().filter(one -> !others.contains(one)).toList());
+    }
+
+    /// Returns the certificate's signer, that one's signer and so on, as far as they are here. A root is its own
+    /// signer.
+    List<X509Certificate> above(X509Certificate certificate) {
+        var chain = new ArrayList<X509Certificate>();
+        for (var next = signerOf(certificate);
+                next.isPresent() && !chain.contains(next.get());
+                next = signerOf(next.get())) {
+            chain.add(next.get());
+        }
+        return chain;
+    }
+
+    /// Returns the first certificate and those above it.
+    Authorities signing() {
+        return new Authorities(List.of(first())).with(above(first()));
+    }
+
+    /// Returns the authorities that a peer needs to get from this certificate to a root.
+    Authorities intermediatesOf(X509Certificate certificate) {
+        return new Authorities(
+                above(certificate).stream().filter(one -> !hasSigned(one, one)).toList());
+    }
+
+    boolean hasRootOfFirst() {
+        return above(first()).stream().anyMatch(one -> hasSigned(one, one));
+    }
+
+    private Optional<X509Certificate> signerOf(X509Certificate certificate) {
+        return certificates.stream().filter(one -> hasSigned(one, certificate)).findFirst();
+    }
+
+    static boolean hasSigned(X509Certificate authority, X509Certificate certificate) {
+        try {
+            certificate.verify(authority.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException _) {
+            return false;
+        }
+    }
+
+    String pem() {
+        return certificates.stream().map(DevelopmentCa::pem).collect(Collectors.joining());
+    }
+}

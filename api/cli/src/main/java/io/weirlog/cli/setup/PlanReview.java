@@ -1,0 +1,154 @@
+package io.weirlog.cli.setup;
+
+import io.weirlog.common.SafeText;
+import io.weirlog.server.config.ArchiveKeys;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/// What one run of `cluster init` changes, and what looks like a mistake.
+///
+/// @param before a plan without nodes for a new cluster
+record PlanReview(ClusterPlan before, ClusterPlan after) {
+    private static final String ARCHIVE = ArchiveKeys.ARCHIVE_URL.name();
+    private static final String BACKUP_DEFAULT = "topic.defaults.remote.storage.enable";
+
+    /// Returns one line for each changed value.
+    List<String> changes() {
+        var lines = new ArrayList<String>();
+        removed().forEach(name -> lines.add(name + ": removed"));
+        for (var node : after.nodes()) {
+            var former = before.node(node.name()).filter(old -> old.id() == node.id());
+            if (former.isEmpty()) {
+                lines.add(node.name() + ": added");
+            } else {
+                compare(lines, valuesOf(former.get()), valuesOf(node), key -> node.name() + " " + key);
+            }
+        }
+        compare(lines, namesOf(before), namesOf(after), Function.identity());
+        compare(lines, before.settings(), after.settings(), Function.identity());
+        for (var key : keysThatDiffer(before.files(), after.files())) {
+            lines.add(key + (after.files().containsKey(key) ? ": a new file" : ": file removed"));
+        }
+        return lines;
+    }
+
+    private List<String> removed() {
+        return before.nodes().stream()
+                .filter(node -> after.nodes().stream().noneMatch(kept -> kept.id() == node.id()))
+                .map(ClusterPlan.Node::name)
+                .toList();
+    }
+
+    private static Map<String, String> valuesOf(ClusterPlan.Node node) {
+        var machine = node.machine();
+        return Map.of("names", String.join(",", machine.hosts()), "rack", machine.rack(), "roles", node.roles());
+    }
+
+    private static Map<String, String> namesOf(ClusterPlan plan) {
+        return plan.names().isEmpty() ? Map.of() : Map.of("names in all certificates", String.join(",", plan.names()));
+    }
+
+    private static void compare(
+            List<String> lines, Map<String, String> was, Map<String, String> is, Function<String, String> title) {
+        for (var key : keysThatDiffer(was, is)) {
+            lines.add(SafeText.ofLines(title.apply(key) + ": " + was.getOrDefault(key, "not set") + " -> "
+                    + is.getOrDefault(key, "not set")));
+        }
+    }
+
+    private static List<String> keysThatDiffer(Map<String, String> was, Map<String, String> is) {
+        var keys = new TreeSet<>(was.keySet());
+        keys.addAll(is.keySet());
+        return keys.stream()
+                .filter(key -> !Objects.equals(was.get(key), is.get(key)))
+                .toList();
+    }
+
+    /// Says why the run seems to be meant for another cluster: it names only unknown nodes, and another archive.
+    ///
+    /// @param named the nodes in the run's arguments
+    Optional<String> otherCluster(List<String> named) {
+        var archive = before.settings().get(ARCHIVE);
+        boolean movesArchive =
+                archive != null && !archive.equals(after.settings().getOrDefault(ARCHIVE, archive));
+        if (!movesArchive
+                || named.isEmpty()
+                || named.stream().anyMatch(name -> before.node(name).isPresent())) {
+            return Optional.empty();
+        }
+        return Optional.of("this adds %s to cluster %s, and moves the archive of all its nodes from %s to %s"
+                .formatted(
+                        String.join(", ", named),
+                        before.id(),
+                        archive,
+                        after.settings().get(ARCHIVE)));
+    }
+
+    /// Returns the options that take back what [#otherCluster] describes.
+    String undo(List<String> named) {
+        return named.stream().map(name -> "--remove " + name + " ").collect(Collectors.joining()) + "--archive "
+                + before.settings().get(ARCHIVE);
+    }
+
+    List<String> warnings() {
+        var warnings = new ArrayList<String>();
+        for (var node : after.nodes()) {
+            if (node.machine().rack().contains("=")) {
+                warnings.add(node.name() + " is one node in the rack '"
+                        + node.machine().rack()
+                        + "': to get several nodes, repeat the command with spaces between them");
+            }
+            if (!isHostName(node.name())) {
+                warnings.add(node.name() + " is no valid host name, so TLS clients refuse the node and it cannot become"
+                        + " ready: replace it with --remove " + node.name()
+                        + " and its IP address, or a name of letters, digits, hyphens and dots");
+            }
+        }
+        if (!removed().isEmpty()) {
+            warnings.add("the certificate and the tokens on " + String.join(", ", removed()) + " stay valid: if others"
+                    + " can read those disks, replace the tokens and the authority (--new-authority), as"
+                    + " docs/guides/setup.md describes");
+        }
+        fewControllers().ifPresent(warnings::add);
+        var backsUp = after.settings().get(BACKUP_DEFAULT);
+        if (after.settings().containsKey(ARCHIVE)) {
+            if (backsUp == null) {
+                warnings.add("new topics get no backup in the archive: add -c " + BACKUP_DEFAULT + "=true");
+            }
+        } else if (Boolean.parseBoolean(backsUp)) {
+            warnings.add("no topic can be created, because " + BACKUP_DEFAULT + " needs an archive: add --archive");
+        }
+        return warnings;
+    }
+
+    /// gRPC applies this rule, and checks the certificate of any other name against the IP address instead.
+    private static boolean isHostName(String name) {
+        try {
+            return new URI(null, name, null, null).getHost() != null;
+        } catch (URISyntaxException _) {
+            return false;
+        }
+    }
+
+    /// A cluster that has never had more than one or two nodes is that small on purpose.
+    private Optional<String> fewControllers() {
+        int count = after.controllers().size();
+        var broker = after.nodes().stream().filter(node -> !node.controller()).findFirst();
+        if (count >= ClusterPlan.CONTROLLERS
+                || (broker.isEmpty() && count >= before.controllers().size())) {
+            return Optional.empty();
+        }
+        return Optional.of((count == 1 ? "only one controller remains" : "only two controllers remain")
+                + ", and the cluster needs three to survive the loss of one: "
+                + broker.map(node -> "run weirlog cluster init --controller " + node.name())
+                        .orElse("add a node"));
+    }
+}
