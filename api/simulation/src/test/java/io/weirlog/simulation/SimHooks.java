@@ -56,6 +56,12 @@ public final class SimHooks {
         return SimDevices.DISK_BYTES;
     }
 
+    /// A simulated disk withholds no free blocks.
+    @Replaces(File.class)
+    public static long getFreeSpace(File directory) {
+        return 0;
+    }
+
     /// Each data directory is a device of its own.
     @Replaces(Files.class)
     public static Object getAttribute(Path directory, String name, LinkOption... options) {

@@ -128,12 +128,22 @@ public final class LocalLoad implements AutoCloseable {
         for (var sharing : byDevice.values()) {
             for (var room : sharing) {
                 Optional.ofNullable(disks.get(room.folder().toString()))
-                        .ifPresent(disk -> disk.setTotalBytes(
-                                        room.folder().toFile().getTotalSpace() / sharing.size())
+                        .ifPresent(disk -> disk.setTotalBytes(sizeBytes(room) / sharing.size())
                                 .setFreeBytes((room.usableBytes() - reserve.reserveBytes()) / sharing.size()));
             }
         }
         return disks;
+    }
+
+    private static long sizeBytes(DiskReserve.Room room) {
+        var folder = room.folder().toFile();
+        return sizeBytes(folder.getTotalSpace(), folder.getFreeSpace(), room.usableBytes());
+    }
+
+    /// Leaves out the free blocks that the file system withholds, as `df` does. They would count as used, and a disk
+    /// with many of them would seem full while it is nearly empty.
+    static long sizeBytes(long totalBytes, long unallocatedBytes, long usableBytes) {
+        return totalBytes - Math.max(0, unallocatedBytes - usableBytes);
     }
 
     /// A directory whose device is unknown counts as a file system of its own.
