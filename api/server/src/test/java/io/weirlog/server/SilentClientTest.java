@@ -1,6 +1,7 @@
 package io.weirlog.server;
 
 import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.GroupOptions;
 import io.weirlog.client.WeirlogClient;
@@ -8,10 +9,16 @@ import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.testing.FreePorts;
 import io.weirlog.testing.LossyProxy;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,11 +27,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(180)
 class SilentClientTest {
-    /// With the default timeout, the broker would close the connection later than this.
-    private static final Duration BEFORE_THE_DEFAULT = Duration.ofSeconds(25);
+    private static final Path MANUAL = Path.of("../../docs/guides/failover.md");
+    private static final Duration LATE_MAX = Duration.ofSeconds(2);
+    /// The preface of HTTP/2, and an empty SETTINGS frame.
+    private static final String GREETING = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0";
 
     @Test
-    void aFrozenMemberLeavesItsGroupAfterTheConfiguredSilence(@TempDir Path folder) throws Exception {
+    void aFrozenMemberLeavesItsGroupAfterTheDocumentedTime(@TempDir Path folder) throws Exception {
         var loopback = InetAddress.getLoopbackAddress();
         var port = FreePorts.next();
         try (var node = NodeSetup.in(folder)
@@ -45,9 +54,14 @@ class SilentClientTest {
                     return !member.assignment().isEmpty();
                 });
                 proxy.freeze();
+                var documented = documentedFor("3s");
+                var measured = timeUntilClosed(node.clientPort());
+                assertTrue(
+                        measured.compareTo(documented) >= 0 && measured.compareTo(documented.plus(LATE_MAX)) < 0,
+                        measured::toString);
                 await(
                         () -> "the group is empty",
-                        BEFORE_THE_DEFAULT,
+                        LATE_MAX.multipliedBy(2),
                         () -> node.client()
                                 .groups()
                                 .describe("billing")
@@ -57,5 +71,21 @@ class SilentClientTest {
                 client.close(Duration.ZERO);
             }
         }
+    }
+
+    private static Duration documentedFor(String setting) throws IOException {
+        var row = Pattern.compile("(?m)^\\| `" + setting + "` \\| (\\d+) s \\|").matcher(Files.readString(MANUAL));
+        assertTrue(row.find(), "the manual has no time for " + setting);
+        return Duration.ofSeconds(Long.parseLong(row.group(1)));
+    }
+
+    private static Duration timeUntilClosed(int port) throws IOException {
+        long beganNanos = System.nanoTime();
+        try (var silent = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            silent.setSoTimeout(60_000);
+            silent.getOutputStream().write(GREETING.getBytes(StandardCharsets.US_ASCII));
+            silent.getInputStream().transferTo(OutputStream.nullOutputStream());
+        }
+        return Duration.ofNanos(System.nanoTime() - beganNanos);
     }
 }

@@ -159,7 +159,8 @@ public final class RequestKeys {
             "30s",
             "How long a gRPC client may be silent before the broker closes its connection. The client then leaves"
                     + " its groups, and the leases of its jobs are no longer extended. The broker pings a silent"
-                    + " client after a third of this time.");
+                    + " client after a third of this time, but no sooner than after 10s, and waits two thirds of it for"
+                    + " the answer. So values below 30s take longer: 3s closes the connection after 12s.");
     public static final ConfigKey<Duration> SHUTDOWN_GRACE = KEYS.key(
             "shutdown.grace",
             ConfigTypes.duration(Duration.ZERO, Duration.ofHours(1)),

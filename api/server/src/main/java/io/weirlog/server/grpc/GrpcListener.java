@@ -72,6 +72,7 @@ public final class GrpcListener implements ClientListener {
             throws IOException {
         this.streams = streams;
         // The answer to a ping gets most of the time, because a slow link must first deliver the data ahead of it.
+        // gRPC pings no sooner than after 10 s, which lengthens every timeout below 30 s.
         var silenceMillis = limits.clients().silenceMax().toMillis();
         var builder = threads.serve(NettyServerBuilder.forAddress(address, security))
                 // gRPC finds the method and cancels the context on this executor, so context listeners must not block.
