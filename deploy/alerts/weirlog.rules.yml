@@ -152,11 +152,11 @@ groups:
           runbook: docs/runbooks/disk-hangs.md
 
       - alert: WeirlogPartitionsFailed
-        expr: weirlog_partitions_failed > 0
+        expr: weirlog_partitions_failed > 0 or weirlog_partitions_unreadable > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $value }} replicas on node {{ $labels.node }} are out of service'
+          summary: '{{ $value }} replicas on node {{ $labels.node }} are out of service or cannot be read'
           explain: 'weirlog explain broker {{ $labels.node }}'
           runbook: docs/runbooks/disk-failed.md
 
@@ -243,6 +243,36 @@ groups:
           summary: 'node {{ $labels.node }} still has {{ $value }} partitions to open, and opens none'
           explain: 'weirlog explain broker {{ $labels.node }}'
           runbook: docs/runbooks/disk-hangs.md#a-start-makes-no-progress
+
+  - name: weirlog-tls
+    rules:
+      # A node sets the second metric a month before the end, or later for a short-lived certificate.
+      - alert: WeirlogCertificateEndsSoon
+        expr: weirlog_tls_certificate_expiry_seconds and weirlog_tls_certificate_renewal_due > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'the certificate "{{ $labels.certificate }}" of node {{ $labels.node }} has {{ $value | humanizeDuration }} left'
+          explain: weirlog explain cluster
+          runbook: docs/runbooks/certificates.md
+
+      - alert: WeirlogCertificateNotTakenIntoUse
+        expr: increase(weirlog_tls_reloads_total{result="failed"}[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: 'node {{ $labels.node }} cannot use its changed TLS files, and keeps the former ones'
+          description: The node's log gives the reason.
+          explain: weirlog explain cluster
+          runbook: docs/runbooks/certificates.md
+
+      - alert: WeirlogAcceptsPlainText
+        expr: weirlog_tls_mode{mode=~"allow|prefer"} > 0
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: 'node {{ $labels.node }} has accepted plain text beside TLS for a day'
+          explain: weirlog explain cluster
+          runbook: docs/runbooks/certificates.md
 
   - name: weirlog-replication
     rules:

@@ -416,6 +416,80 @@ zabbix_export:
               parameters: ['weirlog_partitions_leading', value, '']
               error_handler: DISCARD_VALUE
           tags: [{tag: component, value: partitions}]
+        - uuid: c9f96f61edc048ed80251a70872bb9bb
+          name: 'Certificates that are due for renewal'
+          key: weirlog.tls.due
+          type: DEPENDENT
+          delay: '0'
+          value_type: FLOAT
+          master_item: {key: weirlog.metrics}
+          preprocessing:
+            - type: PROMETHEUS_PATTERN
+              parameters: ['weirlog_tls_certificate_renewal_due', function, 'sum']
+              error_handler: CUSTOM_VALUE
+              error_handler_params: '0'
+          tags: [{tag: component, value: tls}]
+          triggers:
+            - uuid: 68b82856148e43f290329cd146095ecf
+              name: 'Weirlog: a TLS certificate is near its end'
+              expression: 'min(/Weirlog by HTTP/weirlog.tls.due,5m)>0'
+              priority: WARNING
+              description: 'To see the cause: weirlog explain cluster. What to do: docs/runbooks/certificates.md'
+              tags: [{tag: alert, value: WeirlogCertificateEndsSoon}]
+        - uuid: ea8b4efd3e4046d98c632dbb8b63b6ad
+          name: 'Changes of TLS files that cannot be used'
+          key: weirlog.tls.reloads.failed
+          type: DEPENDENT
+          delay: '0'
+          value_type: FLOAT
+          master_item: {key: weirlog.metrics}
+          preprocessing:
+            - type: PROMETHEUS_PATTERN
+              parameters: ['weirlog_tls_reloads_total{result="failed"}', function, 'sum']
+              error_handler: CUSTOM_VALUE
+              error_handler_params: '0'
+            - {type: SIMPLE_CHANGE, parameters: ['']}
+          tags: [{tag: component, value: tls}]
+          triggers:
+            - uuid: 5d8becbe0dfe48a4a17da4d249ba7d41
+              name: 'Weirlog: the node cannot use its changed TLS files'
+              expression: 'sum(/Weirlog by HTTP/weirlog.tls.reloads.failed,1h)>0'
+              priority: WARNING
+              description: 'To see the cause: weirlog explain cluster. What to do: docs/runbooks/certificates.md'
+              tags: [{tag: alert, value: WeirlogCertificateNotTakenIntoUse}]
+        - uuid: addbb5fe6ddc498ea3a07dd649997968
+          name: 'Accepts plain text beside TLS'
+          key: weirlog.tls.transitional
+          type: DEPENDENT
+          delay: '0'
+          value_type: FLOAT
+          master_item: {key: weirlog.metrics}
+          preprocessing:
+            - type: PROMETHEUS_PATTERN
+              parameters: ['weirlog_tls_mode{mode=~"allow|prefer"}', function, 'sum']
+              error_handler: CUSTOM_VALUE
+              error_handler_params: '0'
+          tags: [{tag: component, value: tls}]
+          triggers:
+            - uuid: 498d8f09826649ffb4605f9d4f6e4b74
+              name: 'Weirlog: the node has accepted plain text beside TLS for a day'
+              expression: 'min(/Weirlog by HTTP/weirlog.tls.transitional,1d)>0'
+              priority: WARNING
+              description: 'To see the cause: weirlog explain cluster. What to do: docs/runbooks/certificates.md'
+              tags: [{tag: alert, value: WeirlogAcceptsPlainText}]
+        - uuid: 93825ce40818423b84fd0505a4b031a3
+          name: 'Replicas whose reads fail'
+          key: weirlog.partitions.unreadable
+          type: DEPENDENT
+          delay: '0'
+          value_type: FLOAT
+          master_item: {key: weirlog.metrics}
+          preprocessing:
+            - type: PROMETHEUS_PATTERN
+              parameters: ['weirlog_partitions_unreadable', function, 'sum']
+              error_handler: CUSTOM_VALUE
+              error_handler_params: '0'
+          tags: [{tag: component, value: partitions}]
         - uuid: 7a7ab6a46241425f81a49e2860a52828
           name: 'Replicas out of service'
           key: weirlog.partitions.failed
@@ -430,8 +504,8 @@ zabbix_export:
           tags: [{tag: component, value: partitions}]
           triggers:
             - uuid: dea64e64b22d4b61a3cc497865c18f6b
-              name: 'Weirlog: replicas on this node are out of service'
-              expression: 'min(/Weirlog by HTTP/weirlog.partitions.failed,1m)>0'
+              name: 'Weirlog: replicas on this node are out of service or cannot be read'
+              expression: 'min(/Weirlog by HTTP/weirlog.partitions.failed,1m)>0 or min(/Weirlog by HTTP/weirlog.partitions.unreadable,1m)>0'
               priority: HIGH
               description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk-failed.md'
               tags: [{tag: alert, value: WeirlogPartitionsFailed}]

@@ -324,6 +324,54 @@ tests:
       - expr: 'count(ALERTS{alertname="WeirlogPartitionsFailed",alertstate="firing"})'
         eval_time: 3m
         exp_samples: [{labels: '{}', value: 1}]
+  # Reads of a partition fail.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_partitions_failed{instance="i1",node="1"}', values: '0x11'}
+      - {series: 'weirlog_partitions_unreadable{instance="i1",node="1"}', values: '0 1x10'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogPartitionsFailed",alertstate="firing"})'
+        eval_time: 1m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogPartitionsFailed",alertstate="firing"})'
+        eval_time: 3m
+        exp_samples: [{labels: '{}', value: 1}]
+  # The authority becomes due. The node's short-lived certificate is not due yet.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_tls_certificate_expiry_seconds{certificate="authority",instance="i1",node="1"}', values: '2592030-60x20'}
+      - {series: 'weirlog_tls_certificate_renewal_due{certificate="authority",instance="i1",node="1"}', values: '0 1x20'}
+      - {series: 'weirlog_tls_certificate_expiry_seconds{certificate="node",instance="i1",node="1"}', values: '86400-60x20'}
+      - {series: 'weirlog_tls_certificate_renewal_due{certificate="node",instance="i1",node="1"}', values: '0x21'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogCertificateEndsSoon",alertstate="firing"})'
+        eval_time: 5m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogCertificateEndsSoon",alertstate="firing"})'
+        eval_time: 7m
+        exp_samples: [{labels: '{}', value: 1}]
+  # A new certificate does not match its key.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_tls_reloads_total{instance="i1",node="1",result="failed"}', values: '0 0 1x10'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogCertificateNotTakenIntoUse",alertstate="firing"})'
+        eval_time: 1m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogCertificateNotTakenIntoUse",alertstate="firing"})'
+        eval_time: 3m
+        exp_samples: [{labels: '{}', value: 1}]
+  # The change to TLS stops halfway.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_tls_mode{instance="i1",mode="allow",node="1"}', values: '1x1450'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogAcceptsPlainText",alertstate="firing"})'
+        eval_time: 1439m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogAcceptsPlainText",alertstate="firing"})'
+        eval_time: 1441m
+        exp_samples: [{labels: '{}', value: 1}]
   # No replica has a good copy of a damaged batch.
   - interval: 1m
     input_series:

@@ -47,6 +47,7 @@ class DevArchiveTest {
                     .getLast()
                     .matches(" *0 +0 +1000 .*"));
             assertTrue(Files.isDirectory(folder.resolve("weirlog-archive")));
+            Command.run("topic", "create", "local", "-b", address).success();
             assertEquals("the archive is shown", ConsoleTest.browse("archive.js", node, folder));
         }
     }

@@ -69,6 +69,7 @@ public final class ReplicaManager implements AutoCloseable {
     private final HostServices services;
     private final ReplicationStats stats;
     private final TopicTraffic traffic = new TopicTraffic();
+    private final ReadFailures readFailures;
     private final FollowerStreams followers;
     private final HostedPartitions hosted;
     private final ReplicaDisks disks;
@@ -131,6 +132,7 @@ public final class ReplicaManager implements AutoCloseable {
         var janitor = execution.timer();
         var ticks = execution.timer();
         var hosts = new ConcurrentHashMap<TopicPartition, PartitionHost>();
+        this.readFailures = new ReadFailures(clock::nanoTime, hosts::containsKey);
         this.disks = new ReplicaDisks(storage, config, clock, execution, hosts.values(), failure::complete);
         this.hosted = new HostedPartitions(hosts, config, clock, execution, failure::complete);
         this.logs = new PartitionLogs(self, disks, config, clock, execution, janitor);
@@ -272,6 +274,11 @@ public final class ReplicaManager implements AutoCloseable {
     /// Returns the counters of client writes and reads. The code that serves a request updates them.
     public TopicTraffic traffic() {
         return traffic;
+    }
+
+    /// Returns the failed reads of clients. The code that serves a request updates them.
+    public ReadFailures readFailures() {
+        return readFailures;
     }
 
     /// Returns the unused flow-control credit of each follower's stream, in bytes.

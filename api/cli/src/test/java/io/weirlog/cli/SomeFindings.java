@@ -83,6 +83,11 @@ final class SomeFindings {
                 new ClusterFinding.Silent(BROKER, CONTACTS),
                 new ClusterFinding.LinkLate(new BrokerId(7), BROKER, "node-1:7172", true, 9_000, "Connection refused"),
                 new ClusterFinding.Demoted(BROKER),
+                new ClusterFinding.OutOfService(
+                        BROKER, Optional.empty(), 5, List.of(new Contact(BROKER, "n:1", "", true))),
+                new ClusterFinding.CertificateEnds(Optional.empty(), false, List.of(BROKER), Instant.EPOCH, false),
+                new ClusterFinding.ReadsFail(
+                        BROKER, List.of(partition), "java.io.IOException: Operation not permitted"),
                 new ArchiveFinding.StoreFails(BROKER, "the bucket does not exist", Optional.empty()),
                 new ArchiveFinding.Behind(topic, 1, Duration.ofHours(1), ""),
                 new ArchiveFinding.FolderTaken("another history has written to the folder"),

@@ -1,62 +1,63 @@
 package io.weirlog.server;
 
-import static io.weirlog.server.fixture.Refusals.refusal;
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.stub.StreamObserver;
-import io.weirlog.common.BrokerId;
-import io.weirlog.server.fixture.Loopback;
-import io.weirlog.server.grpc.admin.QuorumApi;
-import io.weirlog.v1.AddControllerRequest;
-import io.weirlog.v1.DescribeQuorumRequest;
-import io.weirlog.v1.DescribeQuorumResponse;
-import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.QuorumServiceGrpc;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
+import io.weirlog.v1.ClusterSubject;
+import io.weirlog.v1.ExplainRequest;
+import io.weirlog.v1.ExplainServiceGrpc;
 import io.weirlog.v1.RemoveControllerRequest;
-import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
-import org.junit.jupiter.api.Assertions;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
-/// A node forwards calls to the last active controller, which has started again with an empty disk.
+/// A controller's machine is replaced, and the node starts with an empty disk.
+@Tag("slow")
+@Timeout(180)
 class EmptyControllerTest {
+    private static final String REMEDY = "weirlog controller remove 3";
+
     @Test
-    void theClientIsToldToTryAgain() throws IOException {
-        var empty = Loopback.serve(
-                new QuorumServiceGrpc.QuorumServiceImplBase() {
-                    @Override
-                    public void describeQuorum(
-                            DescribeQuorumRequest request, StreamObserver<DescribeQuorumResponse> answer) {
-                        answer.onNext(
-                                DescribeQuorumResponse.newBuilder().setNodeId(3).build());
-                        answer.onCompleted();
-                    }
-                }.bindService());
-        var toEmpty = Loopback.channel(empty.getPort());
-        var api = new QuorumApi(
-                new BrokerId(1),
-                Optional.empty(),
-                Assertions::fail,
-                _ -> Assertions.fail(),
-                () -> Optional.of(QuorumServiceGrpc.newStub(toEmpty)));
-        var node = Loopback.serve(api.definition());
-        var toNode = Loopback.channel(node.getPort());
-        try {
-            var quorum = QuorumServiceGrpc.newBlockingStub(toNode);
-            var add = AddControllerRequest.newBuilder()
-                    .setNodeId(4)
-                    .setAddress("node-4:7173")
-                    .build();
-            var remove = RemoveControllerRequest.newBuilder().setNodeId(3).build();
-            var retriable = ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE;
-            assertEquals(retriable, refusal(() -> quorum.describeQuorum(DescribeQuorumRequest.getDefaultInstance())));
-            assertEquals(retriable, refusal(() -> quorum.addController(add)));
-            assertEquals(retriable, refusal(() -> quorum.removeController(remove)));
-        } finally {
-            toNode.shutdownNow();
-            toEmpty.shutdownNow();
-            node.shutdownNow();
-            empty.shutdownNow();
+    void explainAndHealthNameTheRemedy(@TempDir Path folder) throws Exception {
+        try (var cluster = TestCluster.ofThree(folder, "orders", 1)) {
+            cluster.stop(3);
+            Files.move(folder.resolve("node-3"), folder.resolve("lost"));
+            var started = CompletableFuture.runAsync(() -> cluster.start(3), Thread::startVirtualThread);
+            var node = cluster.node(1);
+            try {
+                await(() -> explained(node), () -> explained(node).contains(REMEDY));
+                var text = explained(node);
+                assertFalse(text.contains("evacuate") || text.contains("unregister") || text.contains("version"), text);
+                var problems = node.client().admin().health().problems().toString();
+                assertTrue(problems.contains(REMEDY), problems);
+                assertEquals(
+                        Optional.empty(),
+                        node.client().admin().describeNodes().getLast().version());
+            } finally {
+                var _ = node.quorum()
+                        .removeController(RemoveControllerRequest.newBuilder()
+                                .setNodeId(3)
+                                .build());
+                started.get(2, TimeUnit.MINUTES);
+            }
+            assertFalse(explained(node).contains(REMEDY));
         }
+    }
+
+    private static String explained(TestNode node) {
+        var request = ExplainRequest.newBuilder().setCluster(ClusterSubject.getDefaultInstance());
+        return ExplainServiceGrpc.newBlockingStub(node.channel)
+                .explain(request.build())
+                .toString();
     }
 }

@@ -10,6 +10,7 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.QueueSettings;
 import io.weirlog.client.SeekTo;
 import io.weirlog.client.StartAt;
+import io.weirlog.deploy.Command;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
@@ -182,6 +183,25 @@ class NodeAlertsTest implements Watched {
         cluster.stop(NODE);
         Files.writeString(partition("large").resolveSibling("scrub-checkpoint"), "version=0\nbegan=1\nposition=a 0\n");
         cluster.start(NODE, List.of());
+    }
+
+    @Fires({"WeirlogCertificateEndsSoon", "WeirlogCertificateNotTakenIntoUse", "WeirlogAcceptsPlainText"})
+    void theChangeToTlsIsForgottenAndARenewalFails() throws Exception {
+        var tls = folder.resolve("tls");
+        var host = cluster.internalAddress(NODE).split(":", 2)[0];
+        Command.run("tls", "init", tls.toString(), "--node", host, "--days", "29")
+                .success();
+        cluster.restart(
+                NODE,
+                List.of(
+                        "env",
+                        "WEIRLOG_TLS_MODE=allow",
+                        "WEIRLOG_TLS_RELOAD_INTERVAL=1s",
+                        "WEIRLOG_TLS_CA=" + tls.resolve("ca.crt"),
+                        "WEIRLOG_TLS_CERTIFICATE=" + tls.resolve(host + ".crt"),
+                        "WEIRLOG_TLS_KEY=" + tls.resolve(host + ".key")));
+        prometheus().awaitValue("weirlog_tls_reloads_total");
+        Files.writeString(tls.resolve(host + ".key"), "no key");
     }
 
     @Fires("WeirlogSchemaRegistryFills")

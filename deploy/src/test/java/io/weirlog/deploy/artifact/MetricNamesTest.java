@@ -51,6 +51,8 @@ class MetricNamesTest {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
+        var tls = folder.resolve("tls");
+        Command.run("tls", "init", tls.toString(), "--node", "127.0.0.1").success();
         cluster = Run.weirlog(
                 "dev",
                 "--nodes",
@@ -67,6 +69,14 @@ class MetricNamesTest {
                 "kafka.port=0",
                 "-c",
                 "auth.mode=observe",
+                "-c",
+                "tls.mode=allow",
+                "-c",
+                "tls.ca=" + tls.resolve("ca.crt"),
+                "-c",
+                "tls.certificate=" + tls.resolve("127.0.0.1.crt"),
+                "-c",
+                "tls.key=" + tls.resolve("127.0.0.1.key"),
                 "-c",
                 "metrics.group.lag.interval=1s");
         var ready = cluster.line(line -> line.startsWith("ready "));

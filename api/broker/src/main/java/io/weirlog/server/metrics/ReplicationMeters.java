@@ -93,6 +93,10 @@ public final class ReplicationMeters implements AutoCloseable {
                 "weirlog.partitions.unrepairable",
                 "Replicas here with damaged offsets that no other replica has supplied",
                 ReplicaDamage::lost);
+        meters.gauge(
+                "weirlog.partitions.unreadable",
+                "Replicas here whose reads fail, although no damage is known",
+                () -> partitions.readFailures().current().size());
         for (var kind : BadInput.values()) {
             meters.counter(
                     "weirlog.replication.refused",

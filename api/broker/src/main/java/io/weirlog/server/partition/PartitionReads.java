@@ -1,21 +1,27 @@
 package io.weirlog.server.partition;
 
+import com.google.common.base.Ascii;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.common.SafeText;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.CorruptLogException;
+import io.weirlog.log.DamagedLogException;
 import io.weirlog.log.LogClosedException;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.cache.ArchiveReadException;
 import io.weirlog.log.cache.NotCachedException;
+import io.weirlog.log.storage.ColdReadException;
 import io.weirlog.log.storage.SystemLimitException;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.LogRateLimiter;
 import io.weirlog.v1.Leader;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -38,6 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class PartitionReads {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionReads.class);
     private static final int FAILURES_LOGGED_PER_MINUTE_MAX = 10;
+    private static final int REASON_CHARS_MAX = 300;
     /// The longest wait for a lookup's download. A broker that forwards the lookup waits a second longer.
     private static final long ARCHIVE_LOOKUP_MILLIS_MAX = 4_000;
     /// A lookup usually needs one download. The end of an epoch in a formerly compacted log also needs a footer and a
@@ -129,6 +136,9 @@ public final class PartitionReads {
         var provisional = judge(read, view(read.id()));
         if (provisional.outcome() instanceof PartitionReadResult.Data data) {
             partitions.traffic().read(read.id(), data.slice().length());
+            partitions
+                    .readFailures()
+                    .succeeded(read.id(), read.from(), data.slice().nextOffset().value());
         }
         return provisional;
     }
@@ -149,7 +159,25 @@ public final class PartitionReads {
         } catch (LogClosedException e) {
             return refused(new ReadRefusal.NotLeader());
         } catch (IOException e) {
+            remember(read.id(), OptionalLong.of(read.from()), e);
             return refused(unlessLedElsewhere(read.id(), refusal(read.id(), e)));
+        } catch (RuntimeException e) {
+            remember(read.id(), OptionalLong.of(read.from()), e);
+            throw e;
+        }
+    }
+
+    /// Tells the health check of a failure. Damage, the archive and the system's limits have reports of their own, and
+    /// a postponed or interrupted read has not failed.
+    private void remember(TopicPartition id, OptionalLong offset, Exception failure) {
+        if (!(failure instanceof ColdReadException
+                || failure instanceof DamagedLogException
+                || failure instanceof ArchiveReadException
+                || failure instanceof ClosedChannelException
+                || failure instanceof InterruptedIOException
+                || (failure instanceof IOException io && SystemLimitException.isCauseOf(io)))) {
+            var reason = Ascii.truncate(failure.toString(), REASON_CHARS_MAX, "...");
+            partitions.readFailures().failed(id, offset, SafeText.of(reason));
         }
     }
 
@@ -244,6 +272,7 @@ public final class PartitionReads {
         } catch (LogClosedException e) {
             return unlisted(new ReadRefusal.NotLeader());
         } catch (IOException e) {
+            remember(id, OptionalLong.empty(), e);
             return unlisted(refusal(id, e));
         }
     }

@@ -8,8 +8,13 @@ import java.util.stream.Collectors;
 ///
 /// @param address the host and port
 /// @param outcome the last error, or a phrase that says why there is none
-public record Contact(BrokerId node, String address, String outcome) {
+/// @param lacksMetadata whether the node runs, but is a controller that waits because it has no metadata
+public record Contact(BrokerId node, String address, String outcome, boolean lacksMetadata) {
     private static final int NAMED_MAX = 5;
+
+    public Contact(BrokerId node, String address, String outcome) {
+        this(node, address, outcome, false);
+    }
 
     /// Returns the first contacts in parentheses after a space, to end a message; nothing if there is none.
     public static String suffix(List<Contact> contacts) {

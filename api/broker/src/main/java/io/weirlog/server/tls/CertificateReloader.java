@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.internal.v1.DueCertificate;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import io.weirlog.tls.TlsKeys;
@@ -13,6 +14,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -25,8 +27,8 @@ final class CertificateReloader implements AutoCloseable {
     static final String NODE = "node";
 
     private static final Logger LOG = LoggerFactory.getLogger(CertificateReloader.class);
-    private static final Duration RENEWAL_DUE = Duration.ofDays(7);
 
+    private final String listener;
     private final String title;
     private final TlsKeys keys;
     private final InstantSource clock;
@@ -48,13 +50,14 @@ final class CertificateReloader implements AutoCloseable {
     /// @param owner [#NODE], or a listener's name
     CertificateReloader(String owner, TlsKeys keys, Duration interval, InstantSource clock, MeterRegistry meters) {
         this.title = owner.equals(NODE) ? "the node's TLS certificate" : "the TLS certificate of " + owner;
+        this.listener = owner.equals(NODE) ? "" : owner;
         this.keys = keys;
         this.clock = clock;
         this.meters = meters;
         this.changed = reloads("ok");
         this.failed = reloads("failed");
-        expiry(owner, () -> keys.current().own().stream().map(mine -> mine.certificate()));
-        expiry(owner.equals(NODE) ? "authority" : owner + "-authority", () -> keys.current().authorities().stream());
+        expiry(owner, this::chain);
+        expiry(owner.equals(NODE) ? "authority" : owner + "-authority", this::authorities);
         logged = logLifetime();
         var _ = Scheduler.every(interval, timer, "tls-reload", this::look);
     }
@@ -74,6 +77,38 @@ final class CertificateReloader implements AutoCloseable {
                 .baseUnit("seconds")
                 .tag("certificate", certificate)
                 .register(meters));
+        own.add(Gauge.builder(
+                        "weirlog.tls.certificate.renewal.due",
+                        () -> dueEnd(certificates.get()).isPresent() ? 1 : 0)
+                .description("1 while the certificate is near its end, or past it")
+                .tag("certificate", certificate)
+                .register(meters));
+    }
+
+    private Stream<X509Certificate> chain() {
+        return keys.current().own().stream().flatMap(mine -> mine.chain().stream());
+    }
+
+    private Stream<X509Certificate> authorities() {
+        return keys.current().authorities().stream();
+    }
+
+    /// Returns the first end of the certificates that are due for renewal.
+    private Optional<Instant> dueEnd(Stream<X509Certificate> certificates) {
+        return certificates
+                .filter(one -> Renewals.isDue(one, clock.instant()))
+                .map(one -> one.getNotAfter().toInstant())
+                .min(Instant::compareTo);
+    }
+
+    Stream<DueCertificate> due() {
+        return Stream.of(false, true)
+                .flatMap(isAuthority -> dueEnd(isAuthority ? authorities() : chain()).stream()
+                        .map(end -> DueCertificate.newBuilder()
+                                .setListener(listener)
+                                .setAuthority(isAuthority)
+                                .setEndMillis(end.toEpochMilli())
+                                .build()));
     }
 
     private double secondsLeft(Stream<X509Certificate> certificates) {
@@ -104,16 +139,20 @@ final class CertificateReloader implements AutoCloseable {
         }
     }
 
+    private X509Certificate certificate() {
+        return keys.current().own().orElseThrow().certificate();
+    }
+
     private Instant end() {
-        return keys.current().own().orElseThrow().certificate().getNotAfter().toInstant();
+        return certificate().getNotAfter().toInstant();
     }
 
     private Lifetime lifetime() {
-        var left = Duration.between(clock.instant(), end());
-        if (left.isNegative()) {
+        var now = clock.instant();
+        if (now.isAfter(end())) {
             return Lifetime.EXPIRED;
         }
-        return left.compareTo(RENEWAL_DUE) < 0 ? Lifetime.RENEWAL_DUE : Lifetime.VALID;
+        return Renewals.isDue(certificate(), now) ? Lifetime.RENEWAL_DUE : Lifetime.VALID;
     }
 
     private Lifetime logLifetime() {

@@ -13,6 +13,7 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.weirlog.internal.v1.DueCertificate;
 import io.weirlog.metadata.QuorumTls;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.ListenerNames;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.slf4j.Logger;
@@ -247,6 +249,13 @@ public final class NodeTls implements AutoCloseable {
     /// Returns the authorities that the node trusts now; none if TLS is off.
     public List<X509Certificate> authorities() {
         return active.map(tls -> tls.keys().current().authorities()).orElse(List.of());
+    }
+
+    /// Returns the certificates of the node and of its listeners that are near their end, or past it.
+    public List<DueCertificate> dueCertificates() {
+        return Stream.concat(active.map(Active::watch).stream(), listenerWatches.stream())
+                .flatMap(CertificateReloader::due)
+                .toList();
     }
 
     public TlsMode mode() {

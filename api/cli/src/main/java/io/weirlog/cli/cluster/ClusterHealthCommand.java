@@ -69,11 +69,13 @@ final class ClusterHealthCommand extends ClientCommand {
             if (!check.getRemedy().isEmpty()) {
                 lines.add("         " + check.getRemedy());
             }
+            check.getNoticesList().forEach(text -> lines.add("notice   " + check.getName() + ": " + text));
             var entry = new JsonObject();
             entry.addProperty("name", check.getName());
             entry.addProperty("status", status(check));
             entry.addProperty("message", check.getMessage());
             entry.addProperty("remedy", check.getRemedy());
+            entry.add("notices", Json.strings(check.getNoticesList()));
             entries.add(entry);
         }
         lines.addAll(List.of("", ready ? "ready for production" : "not ready for production"));

@@ -3,6 +3,7 @@ package io.weirlog.server.explain;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.status.ArchiveReporter;
 import io.weirlog.server.status.BrokerReports;
 import io.weirlog.v1.BrokerArchiveStatus;
@@ -128,5 +129,23 @@ public final class ArchiveCauses {
                     topic.getVerificationProblem()));
         }
         return findings;
+    }
+
+    /// Returns the checklist's notices about the topics that the archive leaves out, now or in the future.
+    static List<String> gaps(Snapshot snapshot, List<String> unarchived, boolean seesSettings) {
+        var notices = new ArrayList<String>();
+        if (!unarchived.isEmpty()) {
+            notices.add("These topics have no backup: " + FindingTexts.names(unarchived)
+                    + ". Run `weirlog topic alter NAME -c remote.storage.enable=true`.");
+        }
+        var key = ConfigKeys.TOPIC_DEFAULTS_PREFIX + "remote.storage.enable";
+        boolean isOff = snapshot.nodes().values().stream()
+                .flatMap(report -> report.setup().stream())
+                .anyMatch(
+                        setup -> !setup.getSharedSettingsOrDefault(key, "true").equals("true"));
+        if (seesSettings && isOff) {
+            notices.add("New topics get no backup. Run `weirlog config set " + key + "=true`.");
+        }
+        return notices;
     }
 }

@@ -3,8 +3,10 @@ package io.weirlog.server.explain;
 import io.weirlog.common.BrokerId;
 import io.weirlog.v1.ProductionCheck;
 import io.weirlog.v1.ProductionStatus;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /// Collects the findings of one production check. A failure outranks an unknown result, and either prevents a pass.
@@ -12,6 +14,7 @@ final class CheckResult {
     private final String name;
     private final Set<String> messages = new LinkedHashSet<>();
     private final Set<String> remedies = new LinkedHashSet<>();
+    private final List<String> notices = new ArrayList<>();
     private boolean failed;
 
     CheckResult(String name) {
@@ -51,8 +54,14 @@ final class CheckResult {
         return unknownIf(!culprits.isEmpty(), message + ": " + FindingTexts.names(names) + ".", remedy);
     }
 
+    /// Adds risks that leave the status alone, because scripts rely on it.
+    CheckResult noting(List<String> risks) {
+        notices.addAll(risks);
+        return this;
+    }
+
     ProductionCheck orPass(String message) {
-        var check = ProductionCheck.newBuilder().setName(name);
+        var check = ProductionCheck.newBuilder().setName(name).addAllNotices(notices);
         if (messages.isEmpty()) {
             return check.setStatus(ProductionStatus.PRODUCTION_STATUS_PASS)
                     .setMessage(message)

@@ -10,10 +10,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Diagnoses the problems of brokers and controllers.
@@ -36,6 +38,7 @@ public final class ClusterCauses {
         reports.forEach(report -> findings.addAll(failed(report)));
         reports.forEach(report -> findings.addAll(late(report)));
         reports.forEach(report -> findings.addAll(full(report)));
+        findings.addAll(failingReads(snapshot, _ -> true));
         findings.addAll(LinkCauses.of(snapshot));
         reports.forEach(report -> loading(report, now).ifPresent(findings::add));
         reports.forEach(report -> findings.addAll(VitalCauses.of(report)));
@@ -59,6 +62,7 @@ public final class ClusterCauses {
                         voters.silent(), voters.all().size(), snapshot.contactsOfVoters(voters.silent())))
                 .ifPresent(findings::add);
         VitalCauses.versions(snapshot.nodes()).ifPresent(findings::add);
+        findings.addAll(TlsCauses.certificates(snapshot, now));
         TlsCauses.of(snapshot).ifPresent(findings::add);
         return findings;
     }
@@ -130,7 +134,9 @@ public final class ClusterCauses {
             case ClusterFinding.NoActiveController _,
                     ClusterFinding.SilentControllers _,
                     ClusterFinding.VersionsDiffer _,
+                    ClusterFinding.CertificateEnds _,
                     ClusterFinding.PlaintextAccepted _ -> Optional.empty();
+            case ClusterFinding.ReadsFail one -> Optional.of(one.broker());
             case ClusterFinding.DirectoryFills one -> Optional.of(one.broker());
             case ClusterFinding.OpenFilesNearLimit one -> Optional.of(one.broker());
             case ClusterFinding.HeapNearlyFull one -> Optional.of(one.broker());
@@ -151,6 +157,26 @@ public final class ClusterCauses {
             case ClusterFinding.Needed one -> Optional.of(one.broker());
             case ClusterFinding.VoteNeeded(var broker, var _, var _) -> Optional.of(broker);
         };
+    }
+
+    /// Returns a finding for each broker that cannot read some of the selected partitions.
+    static List<ClusterFinding> failingReads(Snapshot snapshot, Predicate<PartitionName> selected) {
+        var findings = new ArrayList<ClusterFinding>();
+        for (var report : snapshot.answers().reports()) {
+            var reasons = new LinkedHashMap<PartitionName, String>();
+            report.clients()
+                    .getUnreadableList()
+                    .forEach(
+                            one -> reasons.put(new PartitionName(one.getTopic(), one.getPartition()), one.getReason()));
+            reasons.keySet().removeIf(selected.negate());
+            if (!reasons.isEmpty()) {
+                findings.add(new ClusterFinding.ReadsFail(
+                        report.broker(),
+                        List.copyOf(reasons.keySet()),
+                        reasons.firstEntry().getValue()));
+            }
+        }
+        return findings;
     }
 
     private static List<ClusterFinding> failed(BrokerReport report) {

@@ -6,6 +6,7 @@ import io.weirlog.replication.directory.DirectoryAdvice;
 import io.weirlog.server.config.TlsMode;
 import io.weirlog.server.peer.Contact;
 import io.weirlog.server.status.Vitals;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -95,6 +96,15 @@ public sealed interface ClusterFinding extends Finding {
     /// @param connections the counts of open plain-text connections at these nodes, by listener
     record PlaintextAccepted(Map<TlsMode, List<BrokerId>> nodes, Map<String, Integer> connections)
             implements ClusterFinding {}
+
+    /// @param listener the Kafka listener whose own file has the certificate; empty for the nodes' files
+    /// @param end the first end on any of the nodes
+    record CertificateEnds(
+            Optional<String> listener, boolean isAuthority, List<BrokerId> nodes, Instant end, boolean hasEnded)
+            implements ClusterFinding {}
+
+    /// @param reason the error of the first partition
+    record ReadsFail(BrokerId broker, List<PartitionName> partitions, String reason) implements ClusterFinding {}
 
     /// The broker should not be stopped.
     ///

@@ -5,6 +5,7 @@ import io.weirlog.replication.directory.DirectoryAdvice;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.config.Units;
 import io.weirlog.server.peer.Contact;
+import io.weirlog.server.status.EmptyControllers;
 import io.weirlog.server.status.Vitals;
 import io.weirlog.v1.FindingKind;
 import java.time.Duration;
@@ -34,28 +35,32 @@ final class ClusterTexts {
                         List.of(Commands.weirlog("controller list")),
                         Map.of());
             case ClusterFinding.SilentControllers(var silent, var all, var contacts) ->
-                new FindingText(
-                        FindingKind.FINDING_KIND_SILENT_CONTROLLERS,
-                        silent.size() + " of " + all + " controllers are unreachable or far behind: "
-                                + FindingTexts.names(silent) + ".",
-                        "They are stopped or cut off from the active controller, or their disks are slow"
-                                + Contact.suffix(contacts) + ".",
-                        "Start them again, or replace them. If one runs with an empty disk or an older copy, its"
-                                + " log says what it needs. Without a majority"
-                                + " the metadata cannot be changed.",
-                        List.of(Commands.weirlog("controller list")),
-                        Map.of());
-            case ClusterFinding.OutOfService one -> outOfService(one);
+                unlessEmpty(
+                        contacts,
+                        new FindingText(
+                                FindingKind.FINDING_KIND_SILENT_CONTROLLERS,
+                                silent.size() + " of " + all + " controllers are unreachable or far behind: "
+                                        + FindingTexts.names(silent) + ".",
+                                "They are stopped or cut off from the active controller, or their disks are slow"
+                                        + Contact.suffix(contacts) + ".",
+                                "Start them again, or replace them. If one runs with an empty disk or an older copy, its"
+                                        + " log says what it needs. Without a majority"
+                                        + " the metadata cannot be changed.",
+                                List.of(Commands.weirlog("controller list")),
+                                Map.of()));
+            case ClusterFinding.OutOfService one -> unlessEmpty(one.contacts(), outOfService(one));
             case ClusterFinding.Silent(var broker, var contacts) ->
-                new FindingText(
-                        FindingKind.FINDING_KIND_BROKER_SILENT,
-                        "Broker " + broker + " is not fenced, but does not answer other brokers.",
-                        "It hangs or is overloaded, or the network between the brokers is down"
-                                + Contact.suffix(contacts) + ".",
-                        "Check firewalls and internal.advertised.host, then its log and its CPU load. If it hangs,"
-                                + " save the output of `jcmd PID Thread.print`, and restart it.",
-                        List.of(Commands.weirlog("broker describe", broker)),
-                        about(broker));
+                unlessEmpty(
+                        contacts,
+                        new FindingText(
+                                FindingKind.FINDING_KIND_BROKER_SILENT,
+                                "Broker " + broker + " is not fenced, but does not answer other brokers.",
+                                "It hangs or is overloaded, or the network between the brokers is down"
+                                        + Contact.suffix(contacts) + ".",
+                                "Check firewalls and internal.advertised.host, then its log and its CPU load. If it hangs,"
+                                        + " save the output of `jcmd PID Thread.print`, and restart it.",
+                                List.of(Commands.weirlog("broker describe", broker)),
+                                about(broker)));
             case ClusterFinding.DirectoryFailed one
             when one.advice().isPresent() ->
                 withRemedy(one.broker(), one.advice().get());
@@ -156,7 +161,9 @@ final class ClusterTexts {
                         "Finish the upgrade, or roll it back.",
                         List.of(Commands.weirlog("cluster upgrade --dry-run")),
                         Map.of());
-            case ClusterFinding.PlaintextAccepted one -> plaintext(one);
+            case ClusterFinding.PlaintextAccepted one -> TlsCauses.text(one);
+            case ClusterFinding.CertificateEnds one -> TlsCauses.text(one);
+            case ClusterFinding.ReadsFail one -> DamageTexts.of(one);
             case ClusterFinding.Needed needed -> needed(needed);
             case ClusterFinding.VoteNeeded(var broker, var silent, var contacts) ->
                 new FindingText(
@@ -172,23 +179,20 @@ final class ClusterTexts {
         };
     }
 
-    private static FindingText plaintext(ClusterFinding.PlaintextAccepted one) {
-        var modes = one.nodes().entrySet().stream()
-                .map(entry -> entry.getKey().value() + " on " + FindingTexts.names(entry.getValue()))
-                .collect(Collectors.joining("; "));
-        var open = one.connections().entrySet().stream()
-                .map(entry -> entry.getKey() + " " + entry.getValue())
-                .collect(Collectors.joining(", "));
+    /// Replaces the advice about a missing node if that node runs with an empty disk. It needs no evacuation.
+    private static FindingText unlessEmpty(List<Contact> contacts, FindingText usual) {
+        var empty = EmptyControllers.among(contacts);
+        if (empty.isEmpty()) {
+            return usual;
+        }
+        var node = empty.getFirst();
         return new FindingText(
-                FindingKind.FINDING_KIND_PLAINTEXT_ACCEPTED,
-                "Nodes still accept plain text, because tls.mode is " + modes + ".",
-                open.isEmpty()
-                        ? "No open connection uses it."
-                        : "Open connections in plain text, by port: " + open + ".",
-                "Move all clients to TLS, set tls.mode to prefer on all nodes, and then to on. The log of each node"
-                        + " names the addresses that connect in plain text.",
-                List.of(),
-                Map.of());
+                usual.kind(),
+                usual.what(),
+                "Node " + node + " runs, but has lost its metadata. It must not vote with an empty disk, so it waits.",
+                EmptyControllers.remedy(node),
+                List.of(Commands.weirlog("controller list")),
+                usual.about());
     }
 
     /// @param pathAndReason the path, a colon and the reason

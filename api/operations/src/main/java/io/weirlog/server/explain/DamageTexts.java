@@ -7,11 +7,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// The texts of findings about damaged replicas.
+/// The texts of findings about damaged and unreadable replicas.
 public final class DamageTexts {
     private static final int RANGES_NAMED_MAX = 5;
 
     private DamageTexts() {}
+
+    static FindingText of(ClusterFinding.ReadsFail one) {
+        return new FindingText(
+                FindingKind.FINDING_KIND_READS_FAIL,
+                "Broker " + one.broker() + " cannot read " + FindingTexts.names(one.partitions()) + ".",
+                "No damage is known, but a read has failed with " + one.reason() + ".",
+                "The broker's log has the whole error. Check the kernel log, and the limits of the service or the"
+                        + " container. Remove the cause, and restart the broker.",
+                List.of(Commands.weirlog("broker describe", one.broker())),
+                Map.of("broker_id", one.broker().toString()));
+    }
+
+    /// Returns a line for the health check, with the cause and the remedy.
+    public static String line(ClusterFinding.ReadsFail one) {
+        var text = of(one);
+        return "broker " + one.broker() + ": " + text.cause() + " " + text.remedy();
+    }
 
     static FindingText of(PartitionFinding.Damaged one) {
         var partition = one.partition();

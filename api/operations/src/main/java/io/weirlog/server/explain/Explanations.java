@@ -122,6 +122,8 @@ public final class Explanations {
         partitions(snapshot, with(looked, failed)).stream()
                 .filter(finding -> !isAtWork(finding, now))
                 .forEach(findings::add);
+        findings.addAll(
+                ClusterCauses.failingReads(snapshot, name -> name.topic().equals(topic.name())));
         findings.addAll(LinkCauses.ofPartitions(snapshot, topic.partitions().stream()));
         findings.addAll(SetupCauses.ofLeaders(snapshot.image(), topic.partitions().stream()));
         findings.addAll(
@@ -149,7 +151,9 @@ public final class Explanations {
         var setup = SetupCauses.ofLeaders(snapshot.image(), snapshot.image().partition(id).stream());
         var unhealed = HealCauses.of(snapshot, replica -> replica.partition().equals(id));
         var links = LinkCauses.ofPartitions(snapshot, snapshot.image().partition(id).stream());
-        var own = partitions(snapshot, List.of(id));
+        var reads =
+                ClusterCauses.failingReads(snapshot, name -> snapshot.name(id).equals(Optional.of(name)));
+        var own = both(partitions(snapshot, List.of(id)), reads);
         return Explanation.of(state(snapshot, id), both(both(own, links), both(unhealed, setup)), 0);
     }
 

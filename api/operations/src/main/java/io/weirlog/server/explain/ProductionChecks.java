@@ -18,6 +18,7 @@ import io.weirlog.v1.BrokerArchiveStatus;
 import io.weirlog.v1.ProductionCheck;
 import io.weirlog.v1.TopicArchiveStatus;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -61,14 +62,14 @@ public final class ProductionChecks {
     }
 
     /// @param hosted the number of replicas on a broker
-    public List<ProductionCheck> run(ToIntFunction<BrokerId> hosted) {
+    public List<ProductionCheck> run(ToIntFunction<BrokerId> hosted, Instant now) {
         return List.of(
                 voters(),
                 racks(),
                 replicas(),
                 minInSync(),
                 logins(),
-                tls(),
+                tls(now),
                 heap(),
                 openFiles(hosted),
                 backup(),
@@ -191,7 +192,7 @@ public final class ProductionChecks {
         return nodes;
     }
 
-    private ProductionCheck tls() {
+    private ProductionCheck tls(Instant now) {
         var nodes = allNodes();
         return withQuorum(ofSettings("tls", nodes))
                 .failFor(
@@ -207,6 +208,7 @@ public final class ProductionChecks {
                         nodesWith(nodes, NodeReport::plaintextListener),
                         "Nodes with a Kafka listener without TLS",
                         "Set the listener's tls.mode=on: see docs/guides/listeners.md.")
+                .noting(TlsCauses.certificateNotices(snapshot, now))
                 .orPass("Each node has tls.mode=on, and TLS on its HTTP port, if any.");
     }
 
@@ -264,9 +266,14 @@ public final class ProductionChecks {
                 .filter(topic -> !ArchiveReporter.isArchived(topic))
                 .map(TopicImage::name)
                 .toList();
-        return result.orPass("The archive was verified " + FindingTexts.time(Duration.ofMillis(ageMillis))
-                + " ago. A restore would lack at most " + FindingTexts.count(atRisk + givenUp, "record")
-                + (others.isEmpty() ? "." : ", and all of these topics: " + FindingTexts.names(others) + "."));
+        var lacking = "at most " + FindingTexts.count(atRisk + givenUp, "record");
+        return result.noting(archived.isEmpty() ? List.of() : ArchiveCauses.gaps(snapshot, others, seesSettings))
+                .orPass("The archive was verified " + FindingTexts.time(Duration.ofMillis(ageMillis))
+                        + " ago. A restore would lack "
+                        + (others.isEmpty()
+                                ? lacking + "."
+                                : "all records of " + FindingTexts.names(others) + ", and " + lacking
+                                        + " of the other topics."));
     }
 
     /// A node of 0.4.0 does not prevent a pass, so a script that runs the checklist can finish a rolling upgrade.

@@ -10,6 +10,7 @@ public final class Severities {
             FindingKind.FINDING_KIND_NO_ACTIVE_CONTROLLER,
             FindingKind.FINDING_KIND_DIRECTORY_FULL,
             FindingKind.FINDING_KIND_TOO_FEW_IN_SYNC,
+            FindingKind.FINDING_KIND_READS_FAIL,
             FindingKind.FINDING_KIND_QUOTA_FULL,
             FindingKind.FINDING_KIND_NO_COORDINATOR,
             FindingKind.FINDING_KIND_QUEUE_PARTITION_UNREADABLE);
@@ -25,6 +26,7 @@ public final class Severities {
     public static FindingSeverity of(Finding finding) {
         var kind = FindingTexts.of(finding).kind();
         if (CRITICAL.contains(kind)
+                || (finding instanceof ClusterFinding.CertificateEnds certificate && certificate.hasEnded())
                 || (finding instanceof PartitionFinding partition && PartitionCauses.isUnserved(partition))
                 || (finding instanceof PartitionFinding.Damaged damaged
                         && !damaged.damage().lost().isEmpty())) {

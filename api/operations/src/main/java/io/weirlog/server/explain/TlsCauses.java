@@ -1,13 +1,21 @@
 package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.internal.v1.DueCertificate;
 import io.weirlog.server.config.TlsMode;
+import io.weirlog.v1.FindingKind;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/// Finds nodes in a transitional `tls.mode`.
+/// Finds and describes nodes in a transitional `tls.mode`, and certificates near their end.
 public final class TlsCauses {
     private TlsCauses() {}
 
@@ -27,10 +35,80 @@ public final class TlsCauses {
                 : Optional.of(new ClusterFinding.PlaintextAccepted(nodes, connections));
     }
 
-    /// Returns the finding as a notice of the health check. A problem would stop every script that waits for a healthy
-    /// cluster between two restarts, and would so block the change of `tls.mode`.
-    public static List<String> notices(Snapshot snapshot) {
-        return of(snapshot).map(FindingTexts::of).map(text -> text.what() + " " + text.cause()).stream()
+    /// Returns one finding for each kind of certificate that is due for renewal on any node.
+    static List<ClusterFinding> certificates(Snapshot snapshot, Instant now) {
+        var kinds = new LinkedHashMap<DueCertificate, Map<BrokerId, Long>>();
+        new TreeMap<>(snapshot.nodes())
+                .forEach((node, report) -> report.setup().stream()
+                        .flatMap(setup -> setup.getDueCertificatesList().stream())
+                        .forEach(due -> kinds.computeIfAbsent(
+                                        due.toBuilder().clearEndMillis().build(), _ -> new TreeMap<>())
+                                .put(node, due.getEndMillis())));
+        var findings = new ArrayList<ClusterFinding>();
+        kinds.forEach((kind, ends) -> {
+            var end = Instant.ofEpochMilli(Collections.min(ends.values()));
+            findings.add(new ClusterFinding.CertificateEnds(
+                    Optional.of(kind.getListener()).filter(name -> !name.isEmpty()),
+                    kind.getAuthority(),
+                    List.copyOf(ends.keySet()),
+                    end,
+                    end.isBefore(now)));
+        });
+        return findings;
+    }
+
+    /// Returns the findings as notices of the health check. A problem would stop every script that waits for a healthy
+    /// cluster between two nodes, and would so block the change of `tls.mode` and the renewal.
+    public static List<String> notices(Snapshot snapshot, Instant now) {
+        var plaintext = of(snapshot).map(FindingTexts::of).map(text -> text.what() + " " + text.cause());
+        return Stream.concat(certificateNotices(snapshot, now).stream(), plaintext.stream())
                 .toList();
+    }
+
+    static List<String> certificateNotices(Snapshot snapshot, Instant now) {
+        return certificates(snapshot, now).stream()
+                .map(FindingTexts::of)
+                .map(text -> text.what() + " " + text.remedy())
+                .toList();
+    }
+
+    static FindingText text(ClusterFinding.CertificateEnds one) {
+        var remedy = one.isAuthority()
+                ? "Replace the authority, or remove it from tls.ca if it signs no certificate in use."
+                : one.listener().isPresent()
+                        ? "Replace the listener's certificate and key."
+                        : "Replace the certificate and its key: for a cluster from bundles, run `weirlog cluster init"
+                                + " --renew` and install them.";
+        return new FindingText(
+                FindingKind.FINDING_KIND_CERTIFICATE_ENDS,
+                "The TLS " + (one.isAuthority() ? "authority" : "certificate") + " of "
+                        + one.listener()
+                                .map(name -> "the listener " + name + " on ")
+                                .orElse("")
+                        + SetupChecks.nodes(one.nodes()) + (one.hasEnded() ? " expired at " : " expires at ")
+                        + one.end() + ".",
+                "New connections that rely on an expired certificate are refused.",
+                remedy + " No restart is needed: see docs/runbooks/certificates.md.",
+                List.of(),
+                Map.of());
+    }
+
+    static FindingText text(ClusterFinding.PlaintextAccepted one) {
+        var modes = one.nodes().entrySet().stream()
+                .map(entry -> entry.getKey().value() + " on " + FindingTexts.names(entry.getValue()))
+                .collect(Collectors.joining("; "));
+        var open = one.connections().entrySet().stream()
+                .map(entry -> entry.getKey() + " " + entry.getValue())
+                .collect(Collectors.joining(", "));
+        return new FindingText(
+                FindingKind.FINDING_KIND_PLAINTEXT_ACCEPTED,
+                "Nodes still accept plain text, because tls.mode is " + modes + ".",
+                open.isEmpty()
+                        ? "No open connection uses it."
+                        : "Open connections in plain text, by port: " + open + ".",
+                "Move all clients to TLS, set tls.mode to prefer on all nodes, and then to on. The log of each node"
+                        + " names the addresses that connect in plain text.",
+                List.of(),
+                Map.of());
     }
 }

@@ -1,5 +1,6 @@
 package io.weirlog.server.health;
 
+import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
@@ -17,6 +18,7 @@ import io.weirlog.server.explain.Since;
 import io.weirlog.server.explain.Snapshot;
 import io.weirlog.server.explain.Voters;
 import io.weirlog.server.peer.Contact;
+import io.weirlog.server.status.EmptyControllers;
 import io.weirlog.v1.HealthProblem;
 import io.weirlog.v1.HealthProblemKind;
 import java.time.Duration;
@@ -57,7 +59,7 @@ public final class ClusterHealth {
                     1,
                     "no active controller: the metadata cannot be changed"
                             + lines(
-                                    contacts(
+                                    health.contacts(
                                             List.copyOf(new TreeMap<>(snapshot.contacts()).values()),
                                             "Start a majority of the controllers, and let them reach each other at raft.port.")));
         }
@@ -66,6 +68,7 @@ public final class ClusterHealth {
                         HealthProblemKind.HEALTH_PROBLEM_KIND_RECOVERY_OPEN, 1, RecoveryTexts.problem(open)));
         health.addLeaderless();
         CutRecords.problem(snapshot).ifPresent(health.problems::add);
+        health.addUnreadable();
         health.addReported();
         health.addLinks();
         health.addReplicas();
@@ -162,11 +165,23 @@ public final class ClusterHealth {
     }
 
     private <F extends ClusterFinding> List<String> found(Class<F> kind, Function<F, String> name) {
-        return findings.stream()
-                .filter(kind::isInstance)
-                .map(kind::cast)
-                .map(name)
-                .toList();
+        return findings(kind).map(name).toList();
+    }
+
+    private <F extends ClusterFinding> Stream<F> findings(Class<F> kind) {
+        return findings.stream().filter(kind::isInstance).map(kind::cast);
+    }
+
+    private void addUnreadable() {
+        var failing = findings(ClusterFinding.ReadsFail.class).toList();
+        add(
+                HealthProblemKind.HEALTH_PROBLEM_KIND_UNREADABLE_PARTITIONS,
+                "partition cannot be read",
+                "partitions cannot be read",
+                failing.stream()
+                        .flatMap(one -> one.partitions().stream().map(name -> name + " on broker " + one.broker()))
+                        .toList(),
+                failing.stream().limit(EXPLAINED_MAX).map(DamageTexts::line).toList());
     }
 
     private void addReplicas() {
@@ -225,11 +240,15 @@ public final class ClusterHealth {
     }
 
     /// Returns the details of a problem with missing nodes: a line for each address, and then the remedy.
-    private static List<String> contacts(List<Contact> contacts, String remedy) {
-        return contacts.isEmpty()
-                ? List.of()
-                : Stream.concat(contacts.stream().limit(EXPLAINED_MAX).map(Contact::toString), Stream.of(remedy))
-                        .toList();
+    private List<String> contacts(List<Contact> contacts, String remedy) {
+        var lines = new ArrayList<String>();
+        contacts.stream().limit(EXPLAINED_MAX).forEach(contact -> lines.add(contact.toString()));
+        var empty = snapshot.hasActiveController() ? EmptyControllers.among(contacts) : List.<BrokerId>of();
+        if (contacts.stream().anyMatch(contact -> !empty.contains(contact.node()))) {
+            lines.add(remedy);
+        }
+        empty.forEach(node -> lines.add(EmptyControllers.remedy(node)));
+        return lines;
     }
 
     private static String lines(List<String> details) {

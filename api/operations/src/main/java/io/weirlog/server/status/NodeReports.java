@@ -1,6 +1,5 @@
 package io.weirlog.server.status;
 
-import com.google.common.collect.Maps;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.common.BrokerId;
@@ -38,8 +37,6 @@ import org.slf4j.LoggerFactory;
 /// newer feature level, and both matter while the nodes still differ.
 public final class NodeReports {
     private static final Logger LOG = LoggerFactory.getLogger(NodeReports.class);
-    /// The only version that does not implement the call.
-    private static final String FIRST = "0.1.0";
 
     private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
     /// A node that is known to be missing gets less time. A refusal or a TLS error usually arrives sooner.
@@ -88,12 +85,23 @@ public final class NodeReports {
         var nodes = addresses(image);
         nodes.keySet().removeIf(whom.negate());
         nodes.values().forEach(connections::retryNow);
-        return collect(nodes, (node, address) -> ask(node, address, false, CONTACT_MAX))
-                .thenApply(reports -> Map.copyOf(Maps.transformEntries(
-                        nodes,
-                        (node, address) -> reports.containsKey(node)
-                                ? new Contact(node, address.toString(), "it answers at this port")
-                                : contact(node, address))));
+        return collect(
+                nodes,
+                (node, address) -> CompletableFuture.supplyAsync(() -> reach(node, address), executor)
+                        .exceptionally(_ -> contact(node, address))
+                        .thenApply(Optional::of));
+    }
+
+    private Contact reach(BrokerId node, Endpoint address) {
+        try {
+            var _ = describe(node, address, false, CONTACT_MAX);
+            return new Contact(node, address.toString(), "it answers at this port");
+        } catch (StatusRuntimeException e) {
+            return e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
+                            && EmptyControllers.isAt(connections.channel(address), node, ANSWER_MAX)
+                    ? new Contact(node, address.toString(), "it runs, but has no metadata", true)
+                    : contact(node, address);
+        }
     }
 
     /// Returns the node's address with the last error of the calls to it.
@@ -133,14 +141,13 @@ public final class NodeReports {
         return nodes;
     }
 
-    private static CompletableFuture<Map<BrokerId, NodeReport>> collect(
-            Map<BrokerId, Endpoint> nodes,
-            BiFunction<BrokerId, Endpoint, CompletableFuture<Optional<NodeReport>>> question) {
-        var answers = new HashMap<BrokerId, CompletableFuture<Optional<NodeReport>>>();
+    private static <T> CompletableFuture<Map<BrokerId, T>> collect(
+            Map<BrokerId, Endpoint> nodes, BiFunction<BrokerId, Endpoint, CompletableFuture<Optional<T>>> question) {
+        var answers = new HashMap<BrokerId, CompletableFuture<Optional<T>>>();
         nodes.forEach((node, address) -> answers.put(node, question.apply(node, address)));
         return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
                 .thenApply(_ -> {
-                    var reports = new TreeMap<BrokerId, NodeReport>();
+                    var reports = new TreeMap<BrokerId, T>();
                     answers.forEach((node, answer) -> answer.join().ifPresent(report -> reports.put(node, report)));
                     return reports;
                 });
@@ -157,29 +164,27 @@ public final class NodeReports {
 
     private Optional<NodeReport> call(BrokerId node, Endpoint address, boolean withSetup, Duration waitMax) {
         long askedNanos = System.nanoTime();
-        if (node.equals(identity.nodeId())) {
-            return Optional.of(report(own.describe(withSetup), askedNanos));
-        }
-        var request = DescribeNodeRequest.newBuilder()
-                .setCaller(identity.callerTo(node))
-                .setWithSetup(withSetup)
-                .build();
         try {
-            return Optional.of(report(
-                    NodeServiceGrpc.newBlockingStub(connections.toBroker(node, address))
-                            .withDeadlineAfter(waitMax.toMillis(), TimeUnit.MILLISECONDS)
-                            .describeNode(request),
-                    askedNanos));
+            return Optional.of(report(describe(node, address, withSetup, waitMax), askedNanos));
         } catch (StatusRuntimeException e) {
-            if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                return Optional.of(NodeReport.ofVersion(FIRST));
-            }
             LOG.debug("node {} does not report its version", node, e);
             return Optional.empty();
         } catch (IllegalStateException e) {
             LOG.debug("this node stops", e);
             return Optional.empty();
         }
+    }
+
+    private DescribeNodeResponse describe(BrokerId node, Endpoint address, boolean withSetup, Duration waitMax) {
+        if (node.equals(identity.nodeId())) {
+            return own.describe(withSetup);
+        }
+        return NodeServiceGrpc.newBlockingStub(connections.toBroker(node, address))
+                .withDeadlineAfter(waitMax.toMillis(), TimeUnit.MILLISECONDS)
+                .describeNode(DescribeNodeRequest.newBuilder()
+                        .setCaller(identity.callerTo(node))
+                        .setWithSetup(withSetup)
+                        .build());
     }
 
     private static NodeReport report(DescribeNodeResponse answer, long askedNanos) {

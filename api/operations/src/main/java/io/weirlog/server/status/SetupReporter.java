@@ -16,7 +16,8 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Describes a node's setup for the health check: its shared settings, its exposed secrets, and its ports for clients.
+/// Describes a node's setup for the health check: its shared settings, its exposed secrets, its ending
+/// certificates, and its ports for clients.
 ///
 /// @param schemas the advertised address of the schema registry, if the node has one
 public record SetupReporter(LiveConfig live, NodeTls tls, TokenFiles tokens, Optional<Endpoint> schemas) {
@@ -25,6 +26,7 @@ public record SetupReporter(LiveConfig live, NodeTls tls, TokenFiles tokens, Opt
         var config = live.current();
         var report = SetupReport.newBuilder()
                 .putAllSharedSettings(SharedSettings.of(config))
+                .addAllDueCertificates(tls.dueCertificates())
                 .addAllReadableSecrets(SecretFiles.readableByAll(config).keySet());
         if (!config.is(Role.BROKER)) {
             return report.build();

@@ -2,6 +2,7 @@ package io.weirlog.server.explain;
 
 import static io.weirlog.server.SomeBrokers.brokerImage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
@@ -30,6 +31,7 @@ import io.weirlog.v1.ProductionCheck;
 import io.weirlog.v1.ProductionStatus;
 import io.weirlog.v1.TopicArchiveStatus;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -66,6 +68,7 @@ class ProductionChecksTest {
     private List<Integer> voters = List.of(1, 2, 3);
     private List<Integer> offsetsReplicas = List.of(1, 2, 3);
     private final Map<Integer, SetupReport.Builder> setups = new HashMap<>();
+    private List<String> unarchived = List.of();
     private boolean seesSettings = true;
     private long used;
     private long limit = GIB;
@@ -196,6 +199,23 @@ class ProductionChecksTest {
     }
 
     @Test
+    void topicsWithoutABackupAreNamedWhateverTheResult() {
+        unarchived = List.of("clicks");
+        setup(1).putSharedSettings("topic.defaults.remote.storage.enable", "false");
+        assertEquals(Map.of(), unmet());
+        var message = check("backup").getMessage();
+        assertTrue(message.endsWith("lack all records of clicks, and at most 0 records of the other topics."), message);
+        archive.setVerifiedPartitions(0);
+        var text = check("backup").toString();
+        assertTrue(text.contains("These topics have no backup: clicks."), text);
+        assertTrue(text.contains("New topics get no backup."), text);
+
+        unarchived = List.of();
+        setup(1).putSharedSettings("topic.defaults.remote.storage.enable", "true");
+        assertFalse(check("backup").toString().contains("no backup"));
+    }
+
+    @Test
     void limitsMustBeKnownAndLeaveRoom() {
         used = GIB - 1;
         assertEquals(Map.of(FAIL, "heap open-files"), unmet());
@@ -298,6 +318,7 @@ class ProductionChecksTest {
         ids.forEach(id -> events.add(new MetadataEvent.BrokerRegistered(broker(id))));
         events.add(created(
                 "orders", List.of(1, 2, 3), Map.of("min.insync.replicas", "2", "remote.storage.enable", "true")));
+        unarchived.forEach(name -> events.add(created(name, List.of(1, 2, 3), Map.of("min.insync.replicas", "2"))));
         events.add(created("__offsets", offsetsReplicas, Map.of()));
         var snapshot = new Snapshot(
                 MetadataImage.of(MetadataState.EMPTY.followed(1, events)),
@@ -311,7 +332,7 @@ class ProductionChecksTest {
                 List.of(),
                 Map.of(),
                 Map.of());
-        return new ProductionChecks(snapshot, _ -> true, seesSettings).run(_ -> 1);
+        return new ProductionChecks(snapshot, _ -> true, seesSettings).run(_ -> 1, Instant.EPOCH);
     }
 
     private static MetadataEvent created(String name, List<Integer> brokers, Map<String, String> configs) {

@@ -41,6 +41,7 @@ import io.weirlog.server.status.NodeReports;
 import io.weirlog.server.status.ReplicaDownloads;
 import io.weirlog.server.status.ReplicaReporter;
 import io.weirlog.server.status.TopicQuotaMonitor;
+import io.weirlog.server.status.UnreadablePartitions;
 import io.weirlog.server.status.UploadFlushes;
 import io.weirlog.server.status.VitalsReader;
 import io.weirlog.server.topic.ExpiringRecords;
@@ -195,6 +196,8 @@ final class StatusServices implements BrokerPart {
                 new ReplicaReporter.Appends(data.refused, broker.monitor.slowest()),
                 () -> ClientTroubles.newBuilder()
                         .addAllLaggingGroups(groups.lagging())
+                        .addAllUnreadable(
+                                UnreadablePartitions.of(broker.partitions.readFailures(), broker.topics.image()))
                         .addAllThrottled(quotas.throttled())
                         .addAllExpired(data.appends.expired().recent(broker.topics.image(), broker.clock.wallMillis()))
                         .build(),

@@ -34,7 +34,7 @@ class CertificateReloaderTest {
                             return now.get();
                         },
                         new SimpleMeterRegistry())) {
-            now.set(Instant.now());
+            now.set(Instant.now().plus(Duration.ofHours(20)));
             await(() -> levels(logged).contains(Level.WARN));
             now.set(Instant.now().plus(Duration.ofDays(2)));
             await(() -> levels(logged).contains(Level.ERROR));

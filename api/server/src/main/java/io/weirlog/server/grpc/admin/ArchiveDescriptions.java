@@ -2,6 +2,7 @@ package io.weirlog.server.grpc.admin;
 
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.InternalTopics;
 import io.weirlog.server.delay.DelayedTopic;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.security.CallRights;
@@ -46,7 +47,12 @@ record ArchiveDescriptions(TopicLookup topics, BrokerReports reports) {
                     - brokers.stream()
                             .mapToInt(BrokerArchiveStatus::getLedDelayPartitions)
                             .sum();
+            long unarchived = image.topics().stream()
+                    .filter(topic -> !InternalTopics.isInternal(topic.name(), image.featureLevel()))
+                    .filter(topic -> !ArchiveReporter.isArchived(topic) && rights.seesTopic(topic.name()))
+                    .count();
             return DescribeArchiveResponse.newBuilder()
+                    .setUnarchivedTopics((int) unarchived)
                     .setFolder(image.archivePrefix().orElse(""))
                     .addAllBrokers(brokers)
                     .setAtRiskRecords(brokers.stream()

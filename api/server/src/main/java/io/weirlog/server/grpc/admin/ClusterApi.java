@@ -246,7 +246,7 @@ public final class ClusterApi {
                         snapshot,
                         topic -> rights.seesTopic(topic) && rights.seesTopicConfigs(topic),
                         rights.seesSettings())
-                .run(ReplicaCounts.of(snapshot.image())::replicas);
+                .run(ReplicaCounts.of(snapshot.image())::replicas, Instant.now());
     }
 
     private static CheckHealthResponse.Builder health(Snapshot snapshot, List<String> notices) {
@@ -255,7 +255,7 @@ public final class ClusterApi {
                 .addAllNotices(notices)
                 .addAllNotices(CutRecords.notices(snapshot))
                 .addAllNotices(LayoutNotices.ofClocks(snapshot.nodes()))
-                .addAllNotices(TlsCauses.notices(snapshot))
+                .addAllNotices(TlsCauses.notices(snapshot, Instant.now()))
                 .addAllNotices(LayoutNotices.ofListeners(snapshot))
                 .addAllNotices(LayoutNotices.ofFeatureLevel(snapshot.image()))
                 .addAllNotices(StrayNotices.of(snapshot))

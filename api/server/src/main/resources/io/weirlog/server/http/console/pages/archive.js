@@ -10,7 +10,8 @@ import {table} from '../js/table.js';
  *   size_bytes?: string, lag_bytes?: string, lag?: string, problem?: string, losses?: {problem: string}[],
  *   verification_age?: string, verification_problem?: string}} Topic
  * @typedef {{folder?: string, brokers?: {url?: string}[], topics?: Topic[], omitted_topics?: number,
- *   at_risk_records?: string, at_risk_delayed_jobs?: string, at_risk_unknown_partitions?: number}} Archive
+ *   at_risk_records?: string, at_risk_delayed_jobs?: string, at_risk_unknown_partitions?: number,
+ *   unarchived_topics?: number}} Archive
  */
 
 const ROWS_MAX = 20;
@@ -24,8 +25,11 @@ const state = topic => topic.losses?.[0] ? span({class: 'tag bad', title: topic.
       : span({class: 'tag good'}, 'ok');
 
 /** @type {(answer: Archive) => string} */
-const risk = ({at_risk_records: records, at_risk_delayed_jobs: delayed, at_risk_unknown_partitions: unknown}) =>
-  `a restore would lack at most ${plural(number(records), 'record')}`
+const risk = ({at_risk_records: records, at_risk_delayed_jobs: delayed, at_risk_unknown_partitions: unknown,
+  unarchived_topics: unarchived}) =>
+  (unarchived ? `a restore would lack all records of ${plural(unarchived, 'topic')} without a backup, and of the others`
+    : 'a restore would lack')
+  + ` at most ${plural(number(records), 'record')}`
   + (number(delayed) > 0 ? `, including ${plural(number(delayed), 'delayed job')}` : '')
   + (unknown ? `, and an unknown number in ${plural(unknown, 'partition')}` : '');
 
@@ -33,7 +37,9 @@ const risk = ({at_risk_records: records, at_risk_delayed_jobs: delayed, at_risk_
 const overview = ({folder, brokers = [], topics = [], omitted_topics: omitted = 0, ...rest}) => folder && section(
   h2('Archive'),
   div({class: 'summary'}, span(brokers.find(one => one.url)?.url), span(`folder ${folder}`),
-    span(plural(topics.length + omitted, 'archived topic')), rest.at_risk_records && span(risk(rest))),
+    span(plural(topics.length + omitted, 'archived topic')),
+    rest.unarchived_topics ? span({class: 'tag warn'}, `${plural(rest.unarchived_topics, 'topic')} without a backup`) : null,
+    rest.at_risk_records && span(risk(rest))),
   topics.length > 0 && table({
     label: 'Archive', rows: topics.slice(0, ROWS_MAX), key: one => one.topic,
     columns: [
