@@ -67,6 +67,11 @@ public enum Tool {
             "git and the history of this repository",
             "git cat-file -e " + Released.V0_1_0.commit() + " && git cat-file -e " + Released.LATEST.commit()),
     SYSTEMD_ANALYZE("systemd-analyze (systemd)", "command -v systemd-analyze"),
+    SYSTEMD(
+            "systemd, and the right to run it in namespaces and a cgroup (root, cgroup v2, iproute2 and procps)",
+            "test -x /lib/systemd/systemd && command -v pgrep && command -v ip"
+                    + " && test -w \"$(findmnt -n -t cgroup2 -o TARGET | head -n 1)/cgroup.procs\""
+                    + " && unshare --net --mount --pid --cgroup --fork --mount-proc true"),
     MOUNTS("the right to mount (root, and unshare)", "unshare --mount true"),
     LOOP_DEVICES(
             "loop devices, and the right to mount and freeze them (root, util-linux, e2fsprogs and perl)",
@@ -101,6 +106,6 @@ public enum Tool {
 
     /// Whether it can be installed. A container may have no loop devices or cgroups, whatever is installed in it.
     boolean isInstallable() {
-        return this != LOOP_DEVICES && this != KUBERNETES;
+        return this != LOOP_DEVICES && this != SYSTEMD && this != KUBERNETES;
     }
 }

@@ -11,11 +11,20 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /// Weirlog with a runtime of its own: image and archive are made of the same one, because making it takes long.
-final class Bundle {
+public final class Bundle {
     /// Other tests run beside the build.
     static final long BUILD_SECONDS = 400;
 
     private Bundle() {}
+
+    /// Returns the tarball of this build. The folder of the same name beside it has its contents.
+    public static Path tarball() throws InterruptedException {
+        var built = Repository.ROOT.resolve("deploy/target/tarball");
+        makeOnce("tarball", () -> script("deploy/tarball/build", built));
+        var unpack = "t=weirlog-%s-linux-$(uname -m) && rm -rf $t && tar xzf $t.tar.gz && echo $t.tar.gz";
+        var name = makeOnce("unpacked", () -> Run.shell(unpack.formatted(Settings.version()), built));
+        return built.resolve(name.getLast());
+    }
 
     /// Runs a script that makes something of the bundle.
     static Run script(String script, Path argument) throws InterruptedException {

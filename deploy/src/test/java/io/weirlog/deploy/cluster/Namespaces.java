@@ -26,7 +26,12 @@ public final class Namespaces implements AutoCloseable {
     }
 
     public static Namespaces create(int hosts) {
-        var namespaces = new Namespaces(Networks.claim(), hosts);
+        return create(Networks.claim(), hosts);
+    }
+
+    /// @param net a number that this JVM has claimed, and that no other of its hosts use at present
+    public static Namespaces create(int net, int hosts) {
+        var namespaces = new Namespaces(net, hosts);
         namespaces.close();
         namespaces.build();
         return namespaces;

@@ -1,4 +1,4 @@
-package io.weirlog.deploy.artifact;
+package io.weirlog.deploy.installed;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -33,26 +33,26 @@ import org.junit.jupiter.api.io.TempDir;
 /// root.
 @Tag("long")
 @Timeout(1_200)
-@Needs({Tool.NETWORK_NAMESPACES, Tool.MOUNTS, Tool.SYSTEMD_ANALYZE})
+@Needs(Tool.SYSTEMD)
 class SetupPageTest {
     private static final Path PAGE = Repository.ROOT.resolve("docs/guides/setup.md");
     private static final int COMMANDS_MAX = 12;
     private static final int NODES = 4;
     private static final int HANDSHAKE_MILLIS = 30_000;
-    private static final String RELEASE = "weirlog-" + Settings.version() + "-linux-$(uname -m)";
     private static final String CHECK = "weirlog cluster health --production";
 
-    private final SetupHosts hosts;
+    private final SystemdHosts hosts;
 
-    SetupPageTest(@TempDir Path folder) {
-        hosts = new SetupHosts(folder, NODES);
+    SetupPageTest(@TempDir Path folder) throws IOException, InterruptedException {
+        hosts = new SystemdHosts(folder, NODES);
     }
 
     @Test
     void theClusterIsReadyForProductionAndGrowsAndRenewsWithoutAFailedWrite() throws Exception {
         try (hosts) {
-            hosts.create();
-            fetchTarball();
+            for (var id = 1; id <= NODES; id++) {
+                hosts.powerOn(id);
+            }
 
             var commands = commandsOf("## Three nodes");
             int count = commands.stream().mapToInt(SetupPageTest::commandsIn).sum();
@@ -69,12 +69,6 @@ class SetupPageTest {
         }
     }
 
-    private void fetchTarball() throws InterruptedException {
-        var built = Repository.ROOT.resolve("deploy/target/tarball");
-        Bundle.makeOnce("tarball", () -> Bundle.script("deploy/tarball/build", built));
-        hosts.run("ln -s '" + built + "'/" + RELEASE + ".tar.gz .");
-    }
-
     /// The page names the tarball for x86-64.
     private static List<String> commandsOf(String heading) throws IOException {
         return Repository.shellCommands(PAGE, heading).stream()
@@ -84,7 +78,7 @@ class SetupPageTest {
 
     /// A loop counts once for each machine.
     private static int commandsIn(String line) {
-        var machines = line.startsWith("for ") ? Documents.match("^for n in ([^;]+); do [^;&|]+; done$", line) : "one";
+        var machines = line.startsWith("for ") ? line.replaceAll("^for n in ([^;]+); do [^;&|]+; done$", "$1") : "one";
         return machines.split(" ").length;
     }
 
@@ -140,7 +134,7 @@ class SetupPageTest {
         hosts.run("weirlog cluster init node-1=a node-2=b node-3=c --out other");
         hosts.run("ssh node-1 touch before");
         for (var bundle : List.of("cluster/node-2.bundle", "other/node-1.bundle")) {
-            try (var install = hosts.start("ssh node-1 sudo " + RELEASE + "/install - < " + bundle)) {
+            try (var install = hosts.start("ssh node-1 sudo " + hosts.release() + "/install - < " + bundle)) {
                 assertEquals(1, install.exitCode(), install::output);
                 assertTrue(install.output().contains(" belongs to node 1 of cluster cluster-"), install::output);
             }
@@ -149,7 +143,7 @@ class SetupPageTest {
     }
 
     private void renew() throws Exception {
-        var processes = hosts.processes();
+        var processes = processes();
         var former = presentedBy(1);
         for (var command : commandsOf("## Renewing certificates")) {
             hosts.run(command.replace(" node-4;", ";"));
@@ -161,7 +155,11 @@ class SetupPageTest {
                 return presentedBy(node).equals(issuedTo(node));
             });
         }
-        assertEquals(processes, hosts.processes(), "no node was started again");
+        assertEquals(processes, processes(), "no node was started again");
+    }
+
+    private List<String> processes() throws InterruptedException {
+        return hosts.run("for n in node-1 node-2 node-3; do ssh $n sudo systemctl show -p MainPID weirlog; done");
     }
 
     private Certificate issuedTo(int node) throws Exception {
@@ -173,7 +171,7 @@ class SetupPageTest {
         var keys = TlsKeys.open(TlsFiles.trusting(hosts.desk().resolve("cluster/ca.crt")));
         var context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {keys.trustManager()}, null);
-        try (var socket = (SSLSocket) context.getSocketFactory().createSocket(hosts.address(node), 7180)) {
+        try (var socket = (SSLSocket) context.getSocketFactory().createSocket(SystemdHosts.name(node), 7180)) {
             socket.setSoTimeout(HANDSHAKE_MILLIS);
             socket.startHandshake();
             return socket.getSession().getPeerCertificates()[0];
@@ -186,7 +184,7 @@ class SetupPageTest {
         var holders = "grep -rlsF " + token + " %s | xargs stat -c '%%a %%U %%n'";
         assertEquals(
                 List.of("600 weirlog /etc/weirlog/secrets/auth.admin.token.file"),
-                hosts.run("ssh node-1 sudo \"" + holders.formatted("/etc /var/lib/service.log") + "\""));
+                hosts.run("ssh node-1 sudo \"" + holders.formatted("/etc /run/log") + "\""));
         assertEquals(
                 List.of("600 ann weirlog/secrets/auth.admin.token.file"),
                 hosts.run("ssh node-4 \"" + holders.formatted("weirlog") + "\""));
