@@ -7,16 +7,18 @@ import io.weirlog.kafka.auth.SaslExchange.Proof;
 import io.weirlog.server.security.Authenticator;
 import io.weirlog.server.security.Authenticator.Login;
 import io.weirlog.server.security.LoginRefused;
+import io.weirlog.server.security.LoginRefused.Cause;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// The mechanisms that log in with a single message.
 ///
 /// ```
-/// PLAIN        [authzid] 0x00 user 0x00 password                                              (RFC 4616)
+/// PLAIN        [authzid] 0x00 user 0x00 (password | token)                                    (RFC 4616)
 /// OAUTHBEARER  "n," ["a=" authzid] "," 0x01 "auth=Bearer " token 0x01 {key=value 0x01} 0x01   (RFC 7628)
 /// ```
 ///
@@ -27,6 +29,9 @@ final class SaslMessages {
     private static final String ACTS_AS = "a=";
     private static final String AUTH = "auth=";
     private static final String SCHEME = "bearer ";
+
+    /// Matches Weirlog's tokens, its session tokens and JWTs.
+    private static final Pattern TOKEN_START = Pattern.compile("wl[ts]_|eyJ");
 
     private SaslMessages() {}
 
@@ -40,12 +45,34 @@ final class SaslMessages {
                 throw new MalformedLoginException("a PLAIN login is a user and a password, each after a zero byte");
             }
             password = Arrays.copyOfRange(chars, passwordAt, chars.length);
-            var login = logins.password(new String(chars, userAt, passwordAt - 1 - userAt), password);
-            return Proof.byPassword(checked(login, new String(chars, 0, userAt - 1)));
+            var proof = tokenOrPassword(new String(chars, userAt, passwordAt - 1 - userAt), password, logins);
+            checked(proof.login(), new String(chars, 0, userAt - 1));
+            return proof;
         } finally {
             Arrays.fill(chars, NUL);
             Arrays.fill(password, NUL);
         }
+    }
+
+    /// Many tools can pass a token only as a password. Tokens are tried first, because that check is the cheaper one.
+    /// A password may look like a token, so the text's form decides only which refusal the client sees.
+    private static Proof tokenOrPassword(String user, char[] secret, Authenticator logins) throws LoginRefused {
+        var text = new String(secret);
+        Login login;
+        try {
+            login = logins.token(text);
+        } catch (LoginRefused asToken) {
+            try {
+                return Proof.byPassword(logins.password(user, secret));
+            } catch (LoginRefused asPassword) {
+                var isToken = TOKEN_START.matcher(text).lookingAt() && asPassword.why() == Cause.CREDENTIALS;
+                throw isToken ? asToken : asPassword;
+            }
+        }
+        if (!login.user().name().equals(user)) {
+            throw new LoginRefused("the token belongs to '" + login.user().name() + "': give that name as the user");
+        }
+        return byToken(login, text, logins);
     }
 
     static Proof token(byte[] message, Authenticator logins) throws LoginRefused {
@@ -68,6 +95,10 @@ final class SaslMessages {
                 .orElseThrow(() -> new MalformedLoginException("an OAUTHBEARER login has 'auth=Bearer' and a token"));
         var actsAs = header.get(1).isEmpty() ? "" : header.get(1).substring(ACTS_AS.length());
         var login = checked(logins.token(token), actsAs.replace("=2C", ",").replace("=3D", "="));
+        return byToken(login, token, logins);
+    }
+
+    private static Proof byToken(Login login, String token, Authenticator logins) {
         // Only the admin token never expires.
         return login.expiresAt().isEmpty() ? Proof.byFileToken(login, token, logins) : Proof.byToken(login, token);
     }
