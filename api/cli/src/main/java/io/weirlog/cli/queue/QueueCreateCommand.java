@@ -1,6 +1,10 @@
 package io.weirlog.cli.queue;
 
 import io.weirlog.cli.support.IfNotExists;
+import io.weirlog.client.Admin;
+import io.weirlog.client.TopicConfig;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.v1.ErrorReason;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -11,7 +15,8 @@ import picocli.CommandLine.Mixin;
         description = {
             "Create a queue.",
             "Without --topic, the queue takes its jobs from the topic with the same name as the queue."
-                    + " The command creates that topic if it is missing."
+                    + " The command creates that topic if it is missing. With the safe defaults, the new topic"
+                    + " deletes finished jobs, also for its other readers."
         })
 final class QueueCreateCommand extends NamedQueueCommand {
     @Mixin
@@ -32,7 +37,29 @@ final class QueueCreateCommand extends NamedQueueCommand {
                     () -> (created.isPresent() ? "created " : "kept the existing ")
                             + QueueOutput.title(queue.description()),
                     () -> QueueOutput.json(queue));
+            streams().out().flush();
+            queue.description().summary().topics().keySet().forEach(topic -> noteDeletion(client.admin(), topic));
         }
         return ExitCode.OK;
+    }
+
+    /// The notice goes to standard error, because scripts read the output.
+    private void noteDeletion(Admin admin, String topic) {
+        try {
+            admin.describeTopic(topic).configs().stream()
+                    .filter(config -> config.key().equals(TopicConfigs.RETENTION_QUEUE))
+                    .map(TopicConfig::value)
+                    .filter(owner -> !owner.isEmpty())
+                    .forEach(owner -> streams().report("notice: " + deletion(topic, owner)));
+        } catch (WeirlogException e) {
+            warn("cannot tell whether topic " + topic + " deletes finished jobs: " + e.getMessage());
+        }
+    }
+
+    private String deletion(String topic, String owner) {
+        return (owner.equals(name)
+                        ? "finished jobs are deleted from topic " + topic + ", also for its other readers"
+                        : "jobs are deleted from topic " + topic + " as soon as queue " + owner + " has finished them")
+                + "; to keep them: weirlog topic alter " + topic + " -c retention.queue=";
     }
 }
