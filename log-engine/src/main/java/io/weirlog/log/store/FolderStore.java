@@ -25,6 +25,9 @@ import java.util.UUID;
 /// A put writes and syncs a file in `.incoming`, renames it, and syncs the directories above it (L7). The root must
 /// exist, like a bucket. Calls have no deadline: they take as long as the file system does.
 public final class FolderStore implements ObjectStore {
+    /// The first put creates this directory, and all later ones must be able to write there.
+    public static final String INCOMING = ".incoming";
+
     private static final int PAGE_ENTRIES_MAX = 1000;
     private static final int CHUNK_BYTES = 256 * 1024;
     private static final int RENAME_ATTEMPTS_MAX = 8;
@@ -37,7 +40,7 @@ public final class FolderStore implements ObjectStore {
     public FolderStore(Storage storage, Path root) {
         this.storage = storage;
         this.root = root.toAbsolutePath();
-        this.incoming = this.root.resolve(".incoming");
+        this.incoming = this.root.resolve(INCOMING);
     }
 
     @Override

@@ -33,7 +33,7 @@ public final class RaftLogRepair {
     /// @param dryRun whether to only report what would be truncated
     /// @throws MetadataFilesException if this log must not be cut; nothing was changed
     public static Result repair(Path folder, boolean dryRun) throws IOException, MetadataFilesException {
-        return StoppedNode.change(folder, metadata -> {
+        return StoppedNode.change(folder, dryRun, metadata -> {
             var files = MetadataFiles.open(metadata);
             if (cutTornEnd(metadata, files, true) instanceof Result.Cut) {
                 checkAlone(files);

@@ -37,7 +37,7 @@ public final class SoleVoter {
     /// @param dryRun whether to only report the result, without changing anything
     /// @throws MetadataFilesException if the voter cannot continue alone; nothing was changed
     public static Result make(Path folder, boolean dryRun) throws IOException, MetadataFilesException {
-        return StoppedNode.change(folder, metadata -> make(metadata, MetadataFiles.open(metadata), dryRun));
+        return StoppedNode.change(folder, dryRun, metadata -> make(metadata, MetadataFiles.open(metadata), dryRun));
     }
 
     private static Result make(Path metadata, MetadataFiles files, boolean dryRun)

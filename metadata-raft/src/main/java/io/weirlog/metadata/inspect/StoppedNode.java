@@ -1,11 +1,13 @@
 package io.weirlog.metadata.inspect;
 
 import io.weirlog.common.DirectoryLock;
+import io.weirlog.common.DirectoryOwner;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.quorum.MetadataQuorum;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Properties;
 
 /// Keeps a node from starting while its metadata are changed.
@@ -20,7 +22,7 @@ final class StoppedNode {
 
     /// @param folder a node's data folder, or the metadata folder in it
     /// @throws MetadataFilesException if there are no metadata, or the node runs
-    static <T> T change(Path folder, Change<T> change) throws IOException, MetadataFilesException {
+    static <T> T change(Path folder, boolean dryRun, Change<T> change) throws IOException, MetadataFilesException {
         var metadata = Files.isDirectory(folder.resolve("metadata")) ? folder.resolve("metadata") : folder;
         var lockFile = metadata.resolve("lock");
         if (!Files.exists(lockFile)) {
@@ -28,11 +30,26 @@ final class StoppedNode {
         }
         var home = metadata.toAbsolutePath().normalize();
         checkOwner(metadata, home.resolveSibling("node.properties"));
+        var owned = dryRun ? change : keepingOwner(lockFile, change);
         // Also take the node's lock, because a starting node locks the metadata only after asking other controllers.
         var nodeLock = home.resolveSibling("node.lock");
         return Files.exists(nodeLock)
-                ? locked(nodeLock, metadata, _ -> locked(lockFile, metadata, change))
-                : locked(lockFile, metadata, change);
+                ? locked(nodeLock, metadata, _ -> locked(lockFile, metadata, owned))
+                : locked(lockFile, metadata, owned);
+    }
+
+    /// A change that fails halfway has created files too.
+    private static <T> Change<T> keepingOwner(Path lockFile, Change<T> change) {
+        return metadata -> {
+            var owner = DirectoryOwner.of(List.of(lockFile));
+            try {
+                return change.make(metadata);
+            } finally {
+                if (owner.isPresent()) {
+                    owner.get().giveTree(metadata.toRealPath());
+                }
+            }
+        };
     }
 
     /// Rejects the metadata of another cluster or node, with which this node would refuse to start.

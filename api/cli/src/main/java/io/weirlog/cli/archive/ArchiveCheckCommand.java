@@ -3,11 +3,15 @@ package io.weirlog.cli.archive;
 import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.OutputCommand;
+import io.weirlog.log.store.FolderStore;
 import io.weirlog.log.store.ObjectKeys;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreException;
+import io.weirlog.log.store.StoreLocation;
 import io.weirlog.server.store.ClusterMarker;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
@@ -32,7 +36,10 @@ final class ArchiveCheckCommand extends OutputCommand {
         var location = options.location();
         var unusable = location.url() + " cannot hold an archive: ";
         try (var store = location.open()) {
+            var incoming = missingIncoming(location);
             var steps = StoreCheck.run(store);
+            // The nodes could not write to a directory of this user's. If it is not empty, they have made it meanwhile.
+            incoming.ifPresent(created -> created.toFile().delete());
             print(COLUMNS, steps);
             if (store.keptDeletedVersion()) {
                 streams()
@@ -49,6 +56,12 @@ final class ArchiveCheckCommand extends OutputCommand {
             throw new CommandFailed(unusable + e.getMessage(), e);
         }
         return ExitCode.OK;
+    }
+
+    private static Optional<Path> missingIncoming(StoreLocation location) {
+        return location instanceof StoreLocation.Folder(var root)
+                ? Optional.of(root.resolve(FolderStore.INCOMING)).filter(Files::notExists)
+                : Optional.empty();
     }
 
     /// Only the cluster's metadata tell which marker the brokers need, and a new store has none. So this is no step

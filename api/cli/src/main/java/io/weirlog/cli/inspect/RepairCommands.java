@@ -13,7 +13,8 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// The steps of the manual's repairs that move, copy or delete files. They run on the node's machine, as its user.
+/// The steps of the manual's repairs that move, copy or delete files. They run on the node's machine, as its user
+/// or as root.
 public final class RepairCommands {
     private RepairCommands() {}
 
@@ -41,7 +42,13 @@ public final class RepairCommands {
 
         @Override
         public Integer call() throws IOException {
+            var wasEmpty = SetAside.isEmptyDataDirectory(path);
             streams().out().println("moved to " + SetAside.move(path));
+            if (wasEmpty) {
+                streams()
+                        .report("notice: " + path + " was empty already; files that were set aside before keep"
+                                + " their earlier name");
+            }
             return ExitCode.OK;
         }
     }

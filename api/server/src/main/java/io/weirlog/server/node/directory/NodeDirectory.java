@@ -2,6 +2,7 @@ package io.weirlog.server.node.directory;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.DirectoryLock;
+import io.weirlog.common.DirectoryOwner;
 import io.weirlog.metadata.codec.AtomicFile;
 import io.weirlog.server.NodeStartException;
 import java.io.IOException;
@@ -31,6 +32,7 @@ public final class NodeDirectory implements AutoCloseable {
     private static final String FORMAT_VERSION = "1";
     private static final String PROPERTIES = "node.properties";
     private static final String LOCK = "node.lock";
+    private static final String SERVICE_USER = "weirlog";
 
     private final Path root;
     private final DirectoryLock lock;
@@ -50,6 +52,7 @@ public final class NodeDirectory implements AutoCloseable {
     public static NodeDirectory open(
             Path root, List<Path> dataDirs, BrokerId nodeId, Optional<String> wantedClusterId, boolean makesCluster)
             throws NodeStartException {
+        requireOwner(root);
         var lock = openLock(root);
         try {
             if (!lock.tryAcquire()) {
@@ -68,6 +71,25 @@ public final class NodeDirectory implements AutoCloseable {
         } catch (NodeStartException e) {
             lock.close();
             throw e;
+        }
+    }
+
+    /// Refuses to let root run a node in the directory of another user's node, which could not use the new files.
+    /// Root may begin in another user's new directory, as containers do, unless that user is the service's.
+    public static void requireOwner(Path root) throws NodeStartException {
+        var lock = root.resolve(LOCK);
+        try {
+            var owner = DirectoryOwner.of(List.of(lock, root))
+                    .filter(user -> Files.exists(lock) || user.name().equals(SERVICE_USER));
+            if (owner.isPresent()) {
+                throw new NodeStartException("data directory " + root + " belongs to the user "
+                        + owner.get().name()
+                        + ", whose node could not use root's files: start its service, or put "
+                        + owner.get().sudo()
+                        + " before the command. To run the node as root for good, first run: chown -R 0:0 " + root);
+            }
+        } catch (IOException e) {
+            throw new NodeStartException("cannot use data directory " + root + ": " + e, e);
         }
     }
 

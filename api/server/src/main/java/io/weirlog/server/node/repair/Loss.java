@@ -55,6 +55,7 @@ public enum Loss {
                 .mapToLong(Long::parseLong)
                 .reduce(first, Math::max);
         SmallFiles.replace(STORAGE, file, "0\n" + start + "\n");
+        NodeFiles.giveToNode(log);
         return log + " begins at offset " + start;
     }
 

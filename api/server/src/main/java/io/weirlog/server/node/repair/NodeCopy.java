@@ -3,6 +3,7 @@ package io.weirlog.server.node.repair;
 import static io.weirlog.server.node.repair.NodeFiles.STORAGE;
 
 import io.weirlog.common.DirectoryLock;
+import io.weirlog.common.DirectoryOwner;
 import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.server.node.directory.UnfinishedRepair;
@@ -10,10 +11,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /// Copies files of stopped nodes, and overwrites nothing. A copy gets its name once it is whole and durable.
 public final class NodeCopy {
@@ -32,10 +35,22 @@ public final class NodeCopy {
             throw new IOException(target + " is within " + source);
         }
         boolean fills = exists && NodeFiles.isDataDirectory(from);
+        var owner = ownerOfCopy(source.toAbsolutePath().normalize(), to);
+        if (owner.isPresent()) {
+            requireOwnLinks(source);
+        }
         if (fills && isEmpty(to)) {
             // A new volume has no lock files yet, so nothing would keep a node from starting on it.
             for (var name : NodeFiles.LOCKS) {
                 new DirectoryLock(to.resolve(name)).close();
+            }
+            if (owner.isPresent()) {
+                for (var name : NodeFiles.LOCKS) {
+                    owner.get().give(to.resolve(name));
+                }
+                if (DirectoryOwner.of(List.of(to)).isEmpty()) {
+                    owner.get().give(to);
+                }
             }
         }
         // The given paths count too, because a symbolic link may lead out of a node's directory.
@@ -57,6 +72,9 @@ public final class NodeCopy {
                     var parent = fills ? to : SmallFiles.directoryOf(to);
                     var staged = NodeFiles.unusedName(parent, "copy");
                     copyTree(from, staged);
+                    if (owner.isPresent()) {
+                        owner.get().giveTree(staged);
+                    }
                     if (fills) {
                         var whole = Files.move(staged, to.resolve(UnfinishedRepair.NAME));
                         STORAGE.syncDirectory(to);
@@ -71,6 +89,33 @@ public final class NodeCopy {
                     STORAGE.syncDirectory(parent);
                     return to;
                 });
+    }
+
+    /// The node at the target decides, or else the target's owner. A new place, such as a volume that root has just
+    /// mounted, gets the owner of the original. If that is root, the directory above the target decides.
+    private static Optional<DirectoryOwner> ownerOfCopy(Path from, Path to) throws IOException {
+        var ofTarget = NodeFiles.ownerOf(to);
+        if (ofTarget.isPresent() || NodeFiles.dataDirectoryOf(to).isPresent()) {
+            return ofTarget;
+        }
+        var ofOriginal = NodeFiles.ownerOf(from);
+        return ofOriginal.isPresent() ? ofOriginal : DirectoryOwner.of(List.of(to, SmallFiles.directoryOf(to)));
+    }
+
+    /// The copy follows links and changes hands. So a user's link must not lead to a file that only root may read.
+    private static void requireOwnLinks(Path path) throws IOException {
+        if (Files.isSymbolicLink(path)) {
+            var maker = Files.getAttribute(path, "unix:uid", LinkOption.NOFOLLOW_LINKS);
+            if (!maker.equals(0) && !maker.equals(Files.getAttribute(path, "unix:uid"))) {
+                throw new IOException(path + " links to another user's files: run the command as the user of that"
+                        + " link, or give the link to root with `chown -h`");
+            }
+        }
+        if (Files.isDirectory(path)) {
+            for (var name : NodeFiles.contentOf(path)) {
+                requireOwnLinks(path.resolve(name));
+            }
+        }
     }
 
     private static boolean isEmpty(Path directory) throws IOException {
@@ -109,6 +154,7 @@ public final class NodeCopy {
             }
             out.syncData();
         }
+        NodeFiles.giveToNode(to);
         if (unreadable > 0) {
             Files.createLink(NodeFiles.unusedName(parent, NodeFiles.nameOf(file)), file);
         }

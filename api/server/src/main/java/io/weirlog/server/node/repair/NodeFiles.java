@@ -1,6 +1,7 @@
 package io.weirlog.server.node.repair;
 
 import io.weirlog.common.DirectoryLock;
+import io.weirlog.common.DirectoryOwner;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.server.node.directory.Ballast;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -54,13 +56,32 @@ final class NodeFiles {
 
     /// Returns the path relative to the nearest directory of a node: empty text for that directory itself.
     static String placeOf(Path path) throws IOException {
-        return upwards(path)
-                .filter(directory -> !nameOf(directory).matches(REMOVED))
-                .filter(NodeFiles::isDataDirectory)
-                .findFirst()
+        return dataDirectoryOf(path)
                 .orElseThrow(() -> new IOException(path + " is in no data directory"))
                 .relativize(path)
                 .toString();
+    }
+
+    static Optional<Path> dataDirectoryOf(Path path) {
+        return upwards(path)
+                .filter(directory -> !nameOf(directory).matches(REMOVED))
+                .filter(NodeFiles::isDataDirectory)
+                .findFirst();
+    }
+
+    /// Returns the user who must get the files that root creates at this path.
+    static Optional<DirectoryOwner> ownerOf(Path path) throws IOException {
+        var top = dataDirectoryOf(path).orElse(path);
+        return DirectoryOwner.of(
+                Stream.concat(LOCKS.stream().map(top::resolve), Stream.of(top)).toList());
+    }
+
+    /// Gives what a repair has created to the user of the node in whose directory it is.
+    static void giveToNode(Path created) throws IOException {
+        var owner = ownerOf(created);
+        if (owner.isPresent()) {
+            owner.get().giveTree(created);
+        }
     }
 
     static boolean isDataDirectory(Path directory) {

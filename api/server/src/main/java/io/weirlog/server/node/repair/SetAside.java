@@ -37,9 +37,16 @@ public final class SetAside {
         });
     }
 
+    public static boolean isEmptyDataDirectory(Path path) throws IOException {
+        return NodeFiles.isDataDirectory(path)
+                && NodeFiles.contentOf(path).isEmpty()
+                && !Files.exists(path.resolve(UnfinishedRepair.NAME));
+    }
+
     /// Also reunites the entries that an interrupted repair has left in two places.
     private static Path moveAll(Path root) throws IOException {
         var staged = Files.createDirectories(root.resolve(UnfinishedRepair.NAME));
+        NodeFiles.giveToNode(staged);
         STORAGE.syncDirectory(root);
         try {
             NodeFiles.moveContent(root, staged);
