@@ -86,7 +86,7 @@ class InstalledClusterTest {
         cluster.awaitSuccess("topic create source -p 1 -r 3");
         hosts.run("weirlog produce source --file source.txt");
         hosts.run("echo correct-horse >password && weirlog user add reader --password-file password");
-        cluster.command("acl add --user reader --read source").success();
+        cluster.command("acl add reader --read source").success();
     }
 
     private void restart() throws InterruptedException {

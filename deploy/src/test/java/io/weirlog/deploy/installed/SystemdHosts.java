@@ -33,16 +33,16 @@ public final class SystemdHosts implements AutoCloseable {
     /// The heap is that of the chart's pods. A test ends before the second compiler pays off.
     private static final String JAVA_OPTIONS = "-Xmx512m -XX:TieredStopAtLevel=1";
 
-    /// The arguments are the id of the user `ann`, and the options for the service's JVM.
+    /// The argument has the options for the service's JVM.
     private static final String EMPTY_MACHINE = """
             umask 022
             mkdir -p local/bin journal root && cd root
             mkdir -p etc/systemd/system.conf.d opt var/lib var/tmp home/ann root mnt run dev proc sys tmp
-            chown $1:$1 home/ann && chmod 1777 tmp var/tmp && ln -s /run var/run
-            printf 'root:x:0:0::/root:/bin/sh\\nann:x:%s:%s::/home/ann:/bin/sh\\n' $1 $1 >etc/passwd
-            printf 'root:x:0:\\nann:x:%s:\\n' $1 >etc/group
+            chown 2000:2000 home/ann && chmod 1777 tmp var/tmp && ln -s /run var/run
+            printf 'root:x:0:0::/root:/bin/sh\\nann:x:2000:2000::/home/ann:/bin/sh\\n' >etc/passwd
+            printf 'root:x:0:\\nann:x:2000:\\n' >etc/group
             printf '%s: files\\n' passwd group hosts >etc/nsswitch.conf
-            printf '[Manager]\\nDefaultEnvironment="WEIRLOG_JAVA_OPTS=%s"\\n' "$2" >etc/systemd/system.conf.d/heap.conf
+            printf '[Manager]\\nDefaultEnvironment="WEIRLOG_JAVA_OPTS=%s"\\n' "$1" >etc/systemd/system.conf.d/heap.conf
             tr -d - </proc/sys/kernel/random/uuid >etc/machine-id
             basename "${PWD%/root}" >etc/hostname
             cp -a /etc/ld.so.cache /etc/alternatives /etc/os-release ../../hosts etc/""";
@@ -119,14 +119,13 @@ public final class SystemdHosts implements AutoCloseable {
     public void powerOn(int id, List<String> prefix, List<String> mounts) throws IOException, InterruptedException {
         var machine = folder.resolve(name(id));
         if (Files.notExists(machine)) {
-            // On the last machine ann has the id of the others' service, so that her own node can share their archive.
-            var ann = Integer.toString(id == count && count > 3 ? SERVICE_USER : 2000);
-            succeed(new ProcessBuilder("sh", "-ec", EMPTY_MACHINE, "sh", ann, JAVA_OPTIONS)
+            succeed(new ProcessBuilder("sh", "-ec", EMPTY_MACHINE, "sh", JAVA_OPTIONS)
                     .directory(Files.createDirectory(machine).toFile()));
         }
         var command = new ArrayList<>(network.prefix(id));
         command.addAll(prefix);
-        command.addAll(List.of(SCRIPTS + "/machine", machine.toString(), archive() + ":/mnt/archive"));
+        command.addAll(List.of("unshare", "--mount", SCRIPTS + "/machine"));
+        command.addAll(List.of(machine.toString(), archive() + ":/mnt/archive"));
         command.addAll(mounts);
         var keeper = Run.of(new ProcessBuilder(command));
         running.put(id, keeper);

@@ -10,10 +10,10 @@ import java.util.regex.Pattern;
 /// @param methods a regular expression for the names of the methods to run
 /// @param weight a guess of its time, in relation to other classes
 /// @param needsTheMachine whether its long tests measure time or use all processors
-/// @param builds whether it may have to build a release or an image first
+/// @param builds whether it may have to build a release, a tarball or an image first
 record TestClass(String module, String name, String methods, int weight, boolean needsTheMachine, boolean builds) {
     private static final Pattern SELECTION = Pattern.compile("((.+)/src/test/java/(.+)\\.java)(?:#(.+))?");
-    private static final Pattern BUILDS = Pattern.compile("(?m)^ *@Needs\\(.*(RELEASED_VERSION|KUBERNETES)");
+    private static final Pattern BUILDS = Pattern.compile("(?m)^ *@Needs\\(.*(RELEASED_VERSION|KUBERNETES|SYSTEMD\\b)");
 
     /// @param selection the path of the source, and optionally methods such as `#first+other*`
     static TestClass read(Path root, String selection, Tier tier) throws IOException {
