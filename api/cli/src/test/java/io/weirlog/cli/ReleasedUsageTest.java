@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Scripts and configurations written for a released version go on working: in `released/VERSION`, `usage.txt` is
 /// what [Usage] prints with its classes, and `command-lines.txt` has the commands of its documentation.
 @ParameterizedClass
-@ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0"})
+@ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"})
 class ReleasedUsageTest {
     /// Lines of a release that are gone, and why nobody misses them.
     private static final Map<String, String> GONE = Map.of(
