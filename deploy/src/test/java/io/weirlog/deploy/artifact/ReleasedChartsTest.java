@@ -64,7 +64,14 @@ class ReleasedChartsTest {
                     MONITORED + " --set schemas.enabled=true --set kafka.enabled=true",
                     CANARY,
                     "--set auth.enabled=true --set rbac.create=false",
-                    "--set check.enabled=false"));
+                    "--set check.enabled=false"),
+            "0.5.0",
+            List.of(
+                    MONITORED + " --set clusterDefaults=safe",
+                    MONITORED + OWN_ADMIN + " --set image.tag=0.5.0",
+                    MONITORED + " --set schemas.enabled=true --set kafka.enabled=true",
+                    CANARY + " --set clusterDefaults=compatible",
+                    "--set podLabels.team=streams --set hooks.podLabels.team=jobs"));
 
     @TempDir
     private Path folder;
@@ -84,7 +91,8 @@ class ReleasedChartsTest {
                     released.resolve("values.yaml"),
                     reusing.resolve("values.yaml"),
                     StandardCopyOption.REPLACE_EXISTING);
-            var commands = documented(release.extract("docs/kubernetes.md", files), released);
+            var page = release.compareTo(Released.V0_5_0) < 0 ? "docs/kubernetes.md" : "docs/guides/kubernetes.md";
+            var commands = documented(release.extract(page, files), released);
             commands.addAll(COMBINATIONS.getOrDefault(release.version(), List.of()));
             for (var command : commands) {
                 var name = release.version() + ": " + command;
