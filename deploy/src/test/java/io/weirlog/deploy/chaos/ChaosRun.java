@@ -27,7 +27,6 @@ final class ChaosRun {
     private final PrintStream out;
     private final List<Span> spans = new ArrayList<>();
     private final long startNanos = System.nanoTime();
-    private boolean isSafe;
 
     ChaosRun(Stage stage, Schedule schedule, PrintStream out) {
         this.stage = stage;
@@ -42,11 +41,11 @@ final class ChaosRun {
             say(schedule.nodes() + " nodes and all workloads run");
             watch.sampleResources();
             long endMillis = now() + duration.toMillis();
+            if (schedule.isSafe()) {
+                switchToSafeDefaults(loads);
+            }
             var healed = true;
             for (var number = 1; healed && (number == 1 || now() < endMillis); number++) {
-                if (schedule.isSafe() && !isSafe && !schedule.upgradesNext()) {
-                    switchToSafeDefaults(loads);
-                }
                 healed = take(schedule.next()) && awaitHealing(loads);
                 if (healed && (number % STEPS_PER_RESOURCE_SAMPLE == 0 || now() >= endMillis)) {
                     watch.sampleResources();
@@ -67,7 +66,6 @@ final class ChaosRun {
                 "the cluster has the safe defaults",
                 () -> stage.operator.settings().set(Map.of("cluster.defaults", "safe")));
         loads.noteSafeDefaults();
-        isSafe = true;
         say("the cluster has the safe defaults");
     }
 

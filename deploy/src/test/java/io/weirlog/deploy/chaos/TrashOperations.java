@@ -53,7 +53,6 @@ final class TrashOperations {
 
     void makeAndUndoMistake() throws Exception {
         episode.name(topic.name + " (" + mistake + ")");
-        ensure("the trash is on", this::switchTrashOn);
         topic.create(Map.of("min.insync.replicas", "2"));
         topic.write(LongStream.range(0, RECORDS)
                 .mapToObj(offset -> ProducerRecord.of(topic.name, value(offset)))
@@ -64,13 +63,6 @@ final class TrashOperations {
         ensure("the topics are listed", () -> names.addAll(topics()));
         for (var name : names) {
             new OwnTopic(stage, name).delete();
-        }
-    }
-
-    /// An upgraded cluster has no trash by itself.
-    private void switchTrashOn() {
-        if (operator.trash().list(topic.name).getKeep().getSeconds() == 0) {
-            operator.settings().set(Map.of("trash.keep.ms", "1d"));
         }
     }
 

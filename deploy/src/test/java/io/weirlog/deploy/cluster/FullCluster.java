@@ -145,10 +145,11 @@ public final class FullCluster implements AutoCloseable {
         leftOut.remove(disk);
     }
 
-    /// Starts the three controllers.
+    /// Starts the three controllers, and switches the safe defaults on.
     void start() throws InterruptedException {
         servers.startAll();
         administer();
+        command("config set cluster.defaults=safe cluster.name=full");
     }
 
     /// Stores the user, its rights and quotas, and the cluster's settings.

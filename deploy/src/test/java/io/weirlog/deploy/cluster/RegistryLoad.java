@@ -8,6 +8,7 @@ import io.weirlog.deploy.Records;
 import io.weirlog.v1.CompatibilityLevel;
 import io.weirlog.v1.ListSchemaVersionsRequest;
 import io.weirlog.v1.SchemaDefinition;
+import io.weirlog.v1.SchemaMetadata;
 import io.weirlog.v1.SchemaType;
 import io.weirlog.v1.SchemaVersion;
 import java.nio.ByteBuffer;
@@ -54,7 +55,11 @@ final class RegistryLoad extends SteppedLoad {
     private static SchemaDefinition schema(int number) {
         var name = "Event" + number;
         return switch (number % FORMATS) {
-            case 0 -> schema(SchemaType.SCHEMA_TYPE_AVRO, "{'type': 'record', 'name': '" + name + "', 'fields': []}");
+            case 0 ->
+                schema(SchemaType.SCHEMA_TYPE_AVRO, "{'type': 'record', 'name': '" + name + "', 'fields': []}")
+                        .toBuilder()
+                        .setMetadata(SchemaMetadata.newBuilder().putProperties("step", name))
+                        .build();
             case 1 -> schema(SchemaType.SCHEMA_TYPE_PROTOBUF, "syntax = 'proto3'; message " + name + " {}");
             default -> schema(SchemaType.SCHEMA_TYPE_JSON, "{'title': '" + name + "'}");
         };

@@ -36,6 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// data, back to the release, forward again, and then to the new feature level. All workloads run all the time. No
 /// request fails, and nothing acknowledged is lost, repeated or out of order.
 ///
+/// Each version restores from the trash what the other one has put there.
+///
 /// `-Dweirlog.upgrade.back=10` goes back and forward ten times.
 ///
 /// One node is killed each time, so that each version replays the other's journal. `balance.auto` is on, but has no
@@ -92,6 +94,7 @@ class RollingUpgradeTest {
         // The final read of this topic comes from objects that both versions have uploaded.
         cluster.createTopic(TOPIC, PARTITIONS, Map.of("remote.storage.enable", "true", "local.retention.bytes", "0"));
         var idleQueue = new IdleQueue(cluster);
+        var firstMistakes = new Mistakes(cluster, "first");
         loads.addAll(List.of(
                 new TopicMaker(cluster),
                 new TransactionLoad(cluster),
@@ -112,12 +115,16 @@ class RollingUpgradeTest {
             replace(1);
             tellsWhoHoldsItUp();
             for (int step = 1; step < NODES * (1 + 2 * WAYS_BACK); step++) {
+                var mistakes = new Mistakes(cluster, "step-" + step);
                 replace(1 + step % NODES);
+                mistakes.undo();
             }
             assertEquals(
                     "raised the feature level from " + RELEASE.featureLevel() + " to " + LEVEL,
                     cluster.command("cluster upgrade --yes").getLast());
+            System.out.println("the feature level is " + LEVEL);
             awaitProgress();
+            firstMistakes.undo();
 
             await("enough records are written", () -> workload.history.acks() >= RECORDS_MIN);
             loads.forEach(SteppedLoad::stop);
