@@ -37,6 +37,11 @@ public final class JavaPrograms {
             if (level >= 4) {
                 script.schemas();
             }
+            if (level >= 5) {
+                new TrashProgram(client, results).run();
+                script.trash();
+                script.bundles();
+            }
         }
         return results.lines();
     }

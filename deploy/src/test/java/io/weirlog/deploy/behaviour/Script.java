@@ -64,6 +64,36 @@ record Script(String address, Path folder, EffectiveSettings settings, Results r
         run("schema check script-value ~/int.avsc @", "");
     }
 
+    void trash() throws ReflectiveOperationException {
+        run("topic create script-mistake -p 1 -c retention.ms=30d @", "");
+        run("produce script-mistake @", "ann\nbob\n");
+        run("topic delete script-mistake --yes @", "");
+        run("trash restore script-mistake @", "");
+        run("trash restore script-mistake --yes @", "");
+        read("consume script-mistake --max-records 2 --timeout 1m @");
+        run("trash restore script-missing --yes @", "");
+        run("topic alter script-mistake -c retention.ms=30 @", "");
+        run("topic delete script-mistake -y @", "");
+        run("trash empty script-mistake @", "");
+    }
+
+    /// The folders may gain files.
+    void bundles() throws ReflectiveOperationException {
+        run("cluster init --out ~/cluster localhost=a", "");
+        run("cluster init --out ~/cluster", "");
+        run("cluster init --out ~/nowhere --renew", "");
+        run("cluster unpack ~/cluster/localhost.bundle --to ~/node", "");
+        for (var file : List.of(
+                "cluster/admin.env",
+                "cluster/admin-token",
+                "cluster/metrics-token",
+                "cluster/ca.crt",
+                "cluster/ca.key",
+                "node/weirlog.yaml")) {
+            results.put("script: " + file + " exists", Files.exists(folder.resolve(file)));
+        }
+    }
+
     private void read(String command) throws ReflectiveOperationException {
         results.put(name(command) + ": output", run(command, ""));
     }

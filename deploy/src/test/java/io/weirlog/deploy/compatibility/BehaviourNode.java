@@ -47,7 +47,8 @@ interface BehaviourNode {
         };
     }
 
-    /// This version on the kept data of a release, without their cordon and their registry's compatibility level.
+    /// This version on the kept data of a release, without their cordon, their registry's compatibility level, and the
+    /// settings that change defaults.
     ///
     /// @param raised whether the feature level is raised, or stays that of the release
     static BehaviourNode upgraded(Released release, boolean raised) {
@@ -61,6 +62,10 @@ interface BehaviourNode {
                 disks.cordonedBrokers().forEach(disks::uncordon);
                 if (Feature.SCHEMAS.isIn(release.featureLevel()) && settings.contains(REGISTRY)) {
                     session.client().schemas().setLevel("", CompatibilityLevel.COMPATIBILITY_LEVEL_UNSPECIFIED);
+                }
+                if (Feature.SAFE_DEFAULTS.isIn(release.featureLevel())) {
+                    session.client().settings().unset(KeptDefaults.SETTINGS.keySet());
+                    session.client().settings().unset(KeptTrash.SETTINGS.keySet());
                 }
                 if (raised) {
                     session.client().admin().upgradeCluster(OptionalInt.empty(), false);

@@ -45,6 +45,8 @@ record Exchange(String request, String answer) {
             "id",
             "token",
             "since",
+            "until",
+            "disk_bytes",
             "producer_id",
             "receipt",
             // Sentences for people.

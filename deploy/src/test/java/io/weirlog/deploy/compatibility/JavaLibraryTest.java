@@ -32,18 +32,19 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Programs that were compiled against the latest release run with today's library for programs: beside older versions
-/// of protobuf, and in merged jars.
+/// Programs that were compiled against a release run with today's library for programs: beside older versions of
+/// protobuf, and in merged jars.
 @Timeout(300)
 @Tag("long")
 @Tag("side-by-side")
 @Needs(Tool.RELEASED_VERSION)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JavaLibraryTest {
-    /// The first one writes and reads in a group. The second one builds and reads generated messages.
-    private static final List<Released> PROGRAMS = List.of(Released.V0_1_0, Released.V0_4_0);
+    /// The first one writes and reads in a group. The others build and read generated messages.
+    private static final List<Released> PROGRAMS = List.of(Released.V0_1_0, Released.V0_4_0, Released.V0_5_0);
 
     private final List<ProgramNode> nodes = new ArrayList<>();
     private JavaLibrary library = new JavaLibrary(Path.of(""));
@@ -53,7 +54,7 @@ class JavaLibraryTest {
         library = JavaLibrary.buildIn(folder);
         for (var program : PROGRAMS) {
             var source = ProgramsTest.SOURCES.resolve(program.version()).resolve("Program.java");
-            var released = ProgramsTest.jars(Released.LATEST.home());
+            var released = ProgramsTest.jars((program == Released.V0_1_0 ? Released.LATEST : program).home());
             ClientApiTest.run(
                     "javac",
                     List.of(
@@ -106,9 +107,10 @@ class JavaLibraryTest {
     }
 
     /// Another generator gives the classes other superclasses, whose members [ClientApiTest] does not see.
-    @Test
-    void generatedClassesKeepAllThatCompiledProgramsCanLinkTo() throws Exception {
-        var releasedJars = Stream.of(ProgramsTest.jars(Released.LATEST.home()).split(":"))
+    @ParameterizedTest
+    @EnumSource(from = "V0_4_0")
+    void generatedClassesKeepAllThatCompiledProgramsCanLinkTo(Released release) throws Exception {
+        var releasedJars = Stream.of(ProgramsTest.jars(release.home()).split(":"))
                 .map(Path::of)
                 .toList();
         var lost = new ArrayList<String>();

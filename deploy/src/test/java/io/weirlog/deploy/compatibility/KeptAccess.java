@@ -15,12 +15,19 @@ import io.weirlog.client.ResourceType;
 import io.weirlog.client.TopicListing;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.deploy.Released;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.v1.AccessServiceGrpc;
+import io.weirlog.v1.AclOperation;
+import io.weirlog.v1.AclResourceType;
+import io.weirlog.v1.AlterRulesRequest;
 import io.weirlog.v1.ErrorReason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +54,11 @@ final class KeptAccess {
             AccessRule.allow("shop", WRITE, ResourceType.TOPIC, "packed").from("10.0.0.0/8"),
             AccessRule.allow("shop", WRITE, ResourceType.TRANSACTIONAL_ID, "shop-*"));
 
+    /// Feature level 5 stores these: a rule for a subject whose name no topic can have, and one that no request needs.
+    private static final List<AccessRule> LENIENT_RULES = List.of(
+            AccessRule.allow("dan", READ, ResourceType.TOPIC, "common/money.proto"),
+            AccessRule.allow("dan", WRITE, ResourceType.GROUP, "readers"));
+
     private static final Set<Quota> QUOTAS = Set.of(
             new Quota(
                     new QuotaSubject(Optional.of(Part.named("ann")), Optional.empty()),
@@ -61,8 +73,8 @@ final class KeptAccess {
     private KeptAccess() {}
 
     /// @param folder gets the tokens
-    static void write(WeirlogClient client, Path folder) throws IOException {
-        var access = client.admin().access();
+    static void write(AdminSession session, Path folder) throws IOException {
+        var access = session.client().admin().access();
         access.createUser("ann", FORMER_PASSWORD.toCharArray());
         access.changePassword("ann", PASSWORD.toCharArray());
         access.createUser("bob", PASSWORD.toCharArray());
@@ -74,6 +86,15 @@ final class KeptAccess {
         var withdrawn = List.of(AccessRule.allow("shop", READ, ResourceType.TOPIC, "*"));
         access.alterRules(List.of(), withdrawn, false);
         access.alterRules(withdrawn, RULES, false);
+        access.alterRules(List.of(), LENIENT_RULES.subList(0, 1), false);
+        var lenient = AlterRulesRequest.newBuilder().setLenient(true);
+        lenient.addAddBuilder()
+                .setPrincipal("dan")
+                .setHost("*")
+                .setOperation(AclOperation.ACL_OPERATION_WRITE)
+                .setResourceType(AclResourceType.ACL_RESOURCE_TYPE_GROUP)
+                .setResource("readers");
+        session.call(channel -> AccessServiceGrpc.newBlockingStub(channel).alterRules(lenient.build()));
         QUOTAS.forEach(quota -> access.alterQuota(quota.subject(), quota.limits(), Set.of()));
         access.setRequestPercentage(
                 new QuotaSubject(Optional.of(Part.named("ann")), Optional.empty()), OptionalDouble.of(150));
@@ -107,9 +128,13 @@ final class KeptAccess {
     }
 
     /// Checks the rules and the quotas, that passwords and tokens prove who they did, and that the rules decide.
-    static void goOn(WeirlogClient admin, String address, Path folder) throws IOException {
+    static void goOn(WeirlogClient admin, String address, Path folder, Released release) throws IOException {
+        var rules = new HashSet<>(RULES);
+        if (Feature.LENIENT_RULES.isIn(release.featureLevel())) {
+            rules.addAll(LENIENT_RULES);
+        }
         assertEquals(
-                Set.copyOf(RULES),
+                rules,
                 admin.admin().access().listRules(Optional.empty()).stream()
                         .filter(rule -> rule.role().isEmpty())
                         .collect(Collectors.toSet()));

@@ -12,12 +12,15 @@ import io.weirlog.client.RoleListing;
 import io.weirlog.client.SettingsDescription;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
+import io.weirlog.deploy.Released;
+import io.weirlog.metadata.core.Feature;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Roles, a capacity quota and run-time settings, with some that were changed or removed.
 final class KeptAdministration {
@@ -27,12 +30,28 @@ final class KeptAdministration {
     private static final List<AccessRule> RULES =
             List.of(AccessRule.allowRole(ROLE, AccessOperation.READ, ResourceType.TOPIC, "pack*"));
     private static final CapacitySubject LIMITED = new CapacitySubject.Topics("ord");
-    private static final Map<CapacityKey, Long> LIMITS =
-            Map.of(CapacityKey.PARTITIONS, 50L, CapacityKey.STORED_BYTES, 1L << 30);
     private static final BrokerId FIRST = new BrokerId(1);
     private static final String KEY = "scrub.interval";
 
     private KeptAdministration() {}
+
+    private static Map<CapacityKey, Long> limits(Released release) {
+        var limits = new EnumMap<>(Map.of(CapacityKey.PARTITIONS, 50L, CapacityKey.STORED_BYTES, 1L << 30));
+        if (Feature.SCHEMA_QUOTAS.isIn(release.featureLevel())) {
+            limits.put(CapacityKey.SCHEMA_BYTES, 4L << 20);
+        }
+        return limits;
+    }
+
+    /// Returns the settings of the whole cluster that a restore brings back too.
+    private static Map<String, String> settings(Released release) {
+        var settings = new HashMap<>(Map.of(KEY, "2h"));
+        if (release.compareTo(Released.V0_5_0) >= 0) {
+            settings.putAll(KeptTrash.SETTINGS);
+            settings.putAll(KeptDefaults.SETTINGS);
+        }
+        return settings;
+    }
 
     /// The cordon keeps new replicas off the first broker, so all topics must exist.
     static void write(WeirlogClient client) {
@@ -47,7 +66,7 @@ final class KeptAdministration {
         roles.grant(ROLE, "shop", false);
         roles.revoke(ROLE, "shop", false);
         access.alterRules(List.of(), RULES, false);
-        access.alterCapacityQuota(LIMITED, LIMITS, Set.of(), Optional.empty());
+        access.alterCapacityQuota(LIMITED, limits(Released.LATEST), Set.of(), Optional.empty());
         client.settings().set(Map.of(KEY, "2h", "balance.disk.percent", "70"));
         client.settings().unset(List.of("balance.disk.percent"));
         client.settings().ofNode(FIRST).set(Map.of(KEY, "3h"));
@@ -55,8 +74,12 @@ final class KeptAdministration {
     }
 
     /// Checks everything, and lifts the cordon.
-    static void goOn(WeirlogClient client, String address) {
-        checkClusterWide(client, address, List.of());
+    static void goOn(WeirlogClient client, String address, Released release) {
+        var settings = settings(release);
+        if (Feature.FURTHER_SETTINGS.isIn(release.featureLevel())) {
+            settings.putAll(KeptDefaults.NAME);
+        }
+        checkClusterWide(client, address, release, settings);
         assertEquals(
                 "3h",
                 client.settings()
@@ -70,24 +93,29 @@ final class KeptAdministration {
         client.disks().uncordon(FIRST);
     }
 
-    /// Checks the part that a restore brings back too.
-    ///
-    /// @param added the settings that the restore stores by itself
-    static void checkClusterWide(WeirlogClient client, String address, List<String> added) {
+    /// Checks a new cluster after a restore, which keeps the registry of 0.4.0 as strict as it was.
+    static void checkRestored(WeirlogClient client, String address, Released release) {
+        var settings = settings(release);
+        if (release == Released.V0_4_0) {
+            settings.put("schemas.compatibility.strict", "true");
+        }
+        checkClusterWide(client, address, release, settings);
+    }
+
+    private static void checkClusterWide(
+            WeirlogClient client, String address, Released release, Map<String, String> settings) {
         var access = client.admin().access();
         assertEquals(List.of(new RoleListing(ROLE, 1, 1)), access.roles().list());
         assertEquals(RULES, access.listRoleRules(ROLE));
         assertEquals(List.of("packed"), KeptAccess.topics(KeptAccess.at(address).login(USER, PASSWORD.toCharArray())));
         assertEquals(
-                Map.of(LIMITED, LIMITS),
+                Map.of(LIMITED, limits(release)),
                 access.listCapacityQuotas().stream()
                         .collect(Collectors.toMap(CapacityQuota::subject, CapacityQuota::limits)));
         assertEquals(
-                Stream.concat(added.stream(), Stream.of(KEY + "=2h")).sorted().toList(),
+                settings,
                 client.settings().describe().stored().stream()
                         .filter(stored -> stored.node().isEmpty())
-                        .map(stored -> stored.key() + "=" + stored.value())
-                        .sorted()
-                        .toList());
+                        .collect(Collectors.toMap(stored -> stored.key(), stored -> stored.value())));
     }
 }

@@ -4,6 +4,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weirlog.client.GroupOptions;
 import io.weirlog.client.LeaderElection;
@@ -84,6 +85,7 @@ class KeptDataTest {
     }
 
     private void everythingIsThere(Released writer, int nodeCount) throws Exception {
+        assumeTrue(writer.isKeptAnew() || !Released.LATEST.isKeptAnew(), "it keeps its data");
         release = writer;
         count = nodeCount;
         var archive = release.kept().resolve("nodes-" + count + ".zip");
@@ -120,15 +122,17 @@ class KeptDataTest {
             var client = session.client();
             var address = nodes.awaitAddresses().getFirst();
             KeptArchive.restoreCluster(client);
-            KeptAccess.goOn(client, address, folder);
-            boolean hasRegistry = release.compareTo(Released.V0_4_0) >= 0;
-            KeptAdministration.checkClusterWide(
-                    client, address, hasRegistry ? List.of("schemas.compatibility.strict=true") : List.of());
+            KeptAccess.goOn(client, address, folder, release);
+            KeptAdministration.checkRestored(client, address, release);
             KeptQueue.checkSettings(client);
-            if (hasRegistry) {
+            if (release.compareTo(Released.V0_4_0) >= 0) {
                 KeptArchive.checkCopy(client);
                 KeptQueueControls.checkSettings(client);
                 KeptSchemas.check(client, folder);
+            }
+            if (release.compareTo(Released.V0_5_0) >= 0) {
+                KeptSchemaDetails.check(client);
+                KeptReminders.checkJobs(client);
             }
         }
     }
@@ -157,7 +161,10 @@ class KeptDataTest {
                 KeptTransactions.goOn(session);
             }
             if (has(Feature.ACCESS)) {
-                KeptAccess.goOn(client, addresses.getLast(), folder);
+                KeptAccess.goOn(client, addresses.getLast(), folder, release);
+            }
+            if (has(Feature.TRASH)) {
+                KeptTrash.check(client, folder);
             }
             if (release.compareTo(Released.V0_4_0) >= 0) {
                 KeptArchive.checkCopy(client);
@@ -165,7 +172,7 @@ class KeptDataTest {
             }
             if (release.compareTo(Released.V0_3_0) >= 0) {
                 KeptJournal.check(client);
-                KeptAdministration.goOn(client, addresses.getLast());
+                KeptAdministration.goOn(client, addresses.getLast(), release);
                 KeptArchive.goOn(client);
                 // Three nodes do the remaining work at the release's level.
                 if (count == 1) {
@@ -179,13 +186,23 @@ class KeptDataTest {
             } else if (count == 1) {
                 laterNamesAreStillFree(client);
             }
-            if (release.compareTo(Released.V0_4_0) >= 0) {
-                KeptQueueControls.goOn(client);
-                // One node has raised its feature level since the first check.
-                KeptSchemas.check(client, folder);
-                KeptSchemas.goOn(client, addresses.getLast());
-                new KeptKafkaGroups(host(count)).goOn();
-            }
+            goOnWithLaterFeatures(client, addresses.getLast());
+        }
+    }
+
+    /// One node has raised its feature level by now.
+    private void goOnWithLaterFeatures(WeirlogClient client, String address) throws Exception {
+        if (release.compareTo(Released.V0_4_0) >= 0) {
+            KeptQueueControls.goOn(client);
+            KeptSchemas.check(client, folder);
+            KeptSchemas.goOn(client, address, release);
+            new KeptKafkaGroups(host(count)).goOn();
+        }
+        if (release.compareTo(Released.V0_5_0) >= 0) {
+            KeptSchemaDetails.check(client);
+            KeptReminders.check(client);
+            KeptTrash.goOn(client);
+            KeptDefaults.goOn(client, count);
         }
     }
 
@@ -256,14 +273,20 @@ class KeptDataTest {
                 var client = session.client();
                 KeptData.write(session, count);
                 KeptTransactions.write(session, count);
-                KeptAccess.write(client, folder);
+                KeptTrash.write(client, count);
+                KeptAccess.write(session, folder);
+                KeptSchemaDetails.write(client);
                 KeptSchemas.write(client, count, folder);
                 KeptQueueControls.write(session, count);
                 new KeptKafkaGroups(host(1)).write(client, count);
                 KeptArchive.write(client, nodeFolders());
+                KeptTrash.awaitRetention(client, nodeFolders());
+                KeptReminders.write(client, count);
                 KeptJournal.write(client, nodeFolders());
                 KeptQueue.write(session, count, folder);
+                KeptDefaults.write(client, count);
                 KeptAdministration.write(client);
+                KeptTrash.note(client, folder);
                 Checkpoints.awaitCurrent(client);
                 if (count > 1) {
                     // The last one lags behind when all are killed.
@@ -315,6 +338,9 @@ class KeptDataTest {
         }
         if (has(Feature.KAFKA_GROUPS)) {
             settings.addAll(KeptKafkaGroups.SETTINGS);
+        }
+        if (release.compareTo(Released.V0_5_0) >= 0) {
+            settings.add("disk.ballast=4KiB");
         }
         return settings;
     }

@@ -15,6 +15,7 @@ import io.weirlog.client.Schemas;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.deploy.Command;
+import io.weirlog.deploy.Released;
 import io.weirlog.v1.CompatibilityLevel;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListSchemaVersionsRequest;
@@ -125,7 +126,7 @@ final class KeptSchemas {
         Files.write(folder.resolve(LISTING), list(schemas));
     }
 
-    private static SchemaDefinition schema(SchemaType type, String text) {
+    static SchemaDefinition schema(SchemaType type, String text) {
         return SchemaDefinition.newBuilder()
                 .setType(type)
                 .setText(text.replace('\'', '"'))
@@ -169,7 +170,7 @@ final class KeptSchemas {
     }
 
     /// Decodes the release's records, and checks that its ids and its rules still hold.
-    static void goOn(WeirlogClient client, String address) {
+    static void goOn(WeirlogClient client, String address, Released release) {
         var consume = "consume %s --from earliest --decode value --max-records %d -b %s --token %s"
                 .formatted(TOPIC, FORMATS.size(), address, AdminSession.TOKEN);
         assertEquals(
@@ -179,11 +180,18 @@ final class KeptSchemas {
         var schemas = client.schemas();
         var wider = schema(SCHEMA_TYPE_AVRO, "'double'");
         assertFalse(schemas.check(DRAFTS, wider, OptionalInt.empty()).getCompatible());
-        // Only a stricter rule refuses this change, and a new cluster would accept it.
+        // Only a stricter rule objects to this change. It refuses it in a cluster that 0.4.0 has founded.
         schemas.register("moves", schema(SCHEMA_TYPE_PROTOBUF, "message A {}"));
         var moved = schema(SCHEMA_TYPE_PROTOBUF, "message New {} message A {}");
-        var strict = assertThrows(WeirlogException.class, () -> schemas.register("moves", moved));
-        assertTrue(strict.getMessage().contains("MESSAGE_MOVED"), strict::getMessage);
+        var move = RegisterSchemaRequest.newBuilder()
+                .setSubject("moves")
+                .setSchema(moved)
+                .build();
+        var objection = release == Released.V0_4_0
+                ? assertThrows(WeirlogException.class, () -> schemas.register(move))
+                        .toString()
+                : schemas.register(move).getWarningsList().toString();
+        assertTrue(objection.contains("MESSAGE_MOVED"), objection);
         assertEquals(PURGED_ID, schemas.register("returns", PURGED).getId());
         // A subject also finds its versions by text and by meaning. A new one gets the id only by the fingerprint.
         for (var format : FORMATS) {

@@ -3,6 +3,7 @@ package io.weirlog.deploy.compatibility;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.deploy.Needs;
+import io.weirlog.deploy.Released;
 import io.weirlog.deploy.Tool;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ class LibraryProgramsTest {
     }
 
     private void run(Library library) throws Exception {
-        for (var release : Library.releases()) {
+        for (var release : Released.LATEST.isKeptAnew() ? List.of(Released.LATEST) : Library.releases()) {
             var released = library.of(release, folder);
             var answers = release.kept().resolve("program-" + library.language() + ".txt");
             for (var mode : ProgramNode.MODES) {
