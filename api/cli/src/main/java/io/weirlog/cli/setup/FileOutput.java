@@ -2,6 +2,7 @@ package io.weirlog.cli.setup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.weirlog.common.DirectoryOwner;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
@@ -17,6 +18,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -61,9 +63,15 @@ public record FileOutput(Optional<UserPrincipal> owner, Consumer<Path> written) 
     }
 
     static void giveToOwnerOfDirectory(Path file) throws IOException {
+        giveLike(file, List.of(parentOf(file)));
+    }
+
+    /// Gives the file to the owner of the first model that exists.
+    private static void giveLike(Path file, List<Path> models) throws IOException {
         try {
-            if (IS_ROOT) {
-                setOwner(file, Files.getOwner(parentOf(file)));
+            var user = DirectoryOwner.of(models);
+            if (user.isPresent()) {
+                user.get().give(file);
             }
         } catch (FileSystemException _) {
             // A container or a network file system may deny root this right, and the file serves root as it is.
@@ -102,8 +110,8 @@ public record FileOutput(Optional<UserPrincipal> owner, Consumer<Path> written) 
         try (var channel = FileChannel.open(temporary, options, mode(isSecret ? SECRET_MODE : "rw-rw-rw-"))) {
             if (isSecret && owner.isPresent()) {
                 setOwner(temporary, owner.get());
-            } else if (!isSecret) {
-                giveToOwnerOfDirectory(temporary);
+            } else {
+                giveLike(temporary, isSecret ? List.of(file, parentOf(file)) : List.of(parentOf(file)));
             }
             for (var rest = ByteBuffer.wrap(content); rest.hasRemaining(); ) {
                 channel.write(rest);

@@ -173,6 +173,16 @@ class SudoTest {
     }
 
     @Test
+    void aRenewedKeyKeepsItsOwner() throws IOException {
+        var tls = give(Files.createDirectory(folder.resolve("tls")), OTHER);
+        done("tls init " + tls + " --node localhost");
+        assertAllBelongTo(OTHER, tls);
+        var key = give(tls.resolve("localhost.key"), NODE);
+        done("tls init " + tls + " --node localhost --renew");
+        assertAllBelongTo(NODE, key);
+    }
+
+    @Test
     void aCheckLeavesNothingInTheArchive() throws IOException {
         var archive = give(Files.createDirectory(folder.resolve("archive")), NODE);
         done("archive check --archive " + archive);
