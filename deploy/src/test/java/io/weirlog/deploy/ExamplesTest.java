@@ -74,32 +74,19 @@ class ExamplesTest {
         survives("cpp", "./build tour.cc && target/tour");
     }
 
-    /// Upon the library that the documented command installs, with Java 17 where that is to be had. The library
-    /// goes to a local repository of its own, in which everything else is Maven's.
     @Test
     @Tag("long")
-    void java() throws Exception {
-        var usual = System.getProperty("user.home") + "/.m2/repository";
-        var local = System.getProperty("localRepository", System.getProperty("maven.repo.local", usual));
-        var repository = copies.resolve("repository");
-        Files.createDirectory(repository);
-        var linked = "ln -s LOCAL/* . && rm -f io && mkdir io && ln -s LOCAL/io/* io && rm -f io/weirlog";
-        try (var run = Run.shell(linked.replace("LOCAL", local), repository)) {
-            run.success();
-        }
-        var install = Repository.shellCommands(Repository.ROOT.resolve("docs/guides/client.md"))
-                .getFirst();
-        try (var run = Run.shell(withJava17(install, repository), Repository.ROOT)) {
-            assertEquals(0, run.exitCode(BUILD_SECONDS), run.output());
-        }
-        try (var library = Files.walk(repository.resolve("io/weirlog"))) {
-            var kinds = library.map(file -> file.getFileName().toString())
-                    .filter(name -> name.endsWith(".jar"))
-                    .map(name -> name.replaceAll("^weirlog-client-[0-9.]*[0-9]", ""))
-                    .sorted()
-                    .toList();
-            assertEquals(List.of("-javadoc.jar", "-sources.jar", ".jar"), kinds);
-        }
+    void aCheckoutInstallsTheJavaLibrary(@TempDir Path repository) throws Exception {
+        assertEquals(
+                List.of("-javadoc.jar", "-sources.jar", ".jar"), install("standalone", Repository.ROOT, repository));
+    }
+
+    /// Upon the library that the tarball has, with Java 17 where that is to be had.
+    @Test
+    @Tag("long")
+    void java(@TempDir Path share, @TempDir Path repository) throws Exception {
+        Libraries.packageIn(share);
+        assertEquals(List.of("-sources.jar", ".jar"), install("install-file", share.resolve("java"), repository));
         var home = copies.resolve("java");
         try (var copy = Run.shell("cp -a java " + home, Repository.EXAMPLES)) {
             copy.success();
@@ -114,6 +101,31 @@ class ExamplesTest {
                     .filter(line -> !line.isBlank() && !line.startsWith("WARNING: "))
                     .toList();
             assertEquals(List.of("written to first-0@0", "0 two books"), said);
+        }
+    }
+
+    /// Runs the guide's command that has this word. The library goes to a local repository of its own, in which
+    /// everything else is Maven's. Returns the endings of the installed jars.
+    private static List<String> install(String word, Path folder, Path repository) throws Exception {
+        var usual = System.getProperty("user.home") + "/.m2/repository";
+        var local = System.getProperty("localRepository", System.getProperty("maven.repo.local", usual));
+        var linked = "ln -s LOCAL/* . && rm -f io && mkdir io && ln -s LOCAL/io/* io && rm -f io/weirlog";
+        try (var run = Run.shell(linked.replace("LOCAL", local), repository)) {
+            run.success();
+        }
+        var install = Repository.shellCommands(Repository.ROOT.resolve("docs/guides/client.md")).stream()
+                .filter(command -> command.contains(word))
+                .findFirst()
+                .orElseThrow();
+        try (var run = Run.shell(withJava17(install, repository), folder)) {
+            assertEquals(0, run.exitCode(BUILD_SECONDS), run.output());
+        }
+        try (var library = Files.walk(repository.resolve("io/weirlog"))) {
+            return library.map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(".jar"))
+                    .map(name -> name.replaceAll("^weirlog-client-[0-9.]*[0-9]", ""))
+                    .sorted()
+                    .toList();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.weirlog.deploy.artifact;
 
+import io.weirlog.deploy.Libraries;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
 import java.io.IOException;
@@ -28,6 +29,10 @@ public final class Bundle {
 
     /// Runs a script that makes something of the bundle.
     static Run script(String script, Path argument) throws InterruptedException {
+        if (script.contains("tarball")) {
+            // After a change of their sources the libraries take as long as the bundle, so they get their own deadline.
+            Libraries.packageIn(Repository.ROOT.resolve("deploy/target/clients"));
+        }
         var builder = new ProcessBuilder(Repository.ROOT.resolve(script).toString(), argument.toString());
         builder.environment().put("WEIRLOG_BUNDLE", folder().toString());
         return Run.of(builder);

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The archive runs where it is unpacked, with no Java on the machine, and installs itself.
@@ -73,6 +75,44 @@ class TarballTest {
         assertEquals(
                 "quickstart: 1000 records written, 1000 read back, 0 lost, 0 duplicated",
                 run(weirlog + " quickstart --file lines").getLast());
+    }
+
+    /// The jars in `lib` would not do, because their native code lies beside them.
+    @Test
+    void aProgramReadsEveryCodecOverTlsWithItsJavaLibrary(@TempDir Path own) throws Exception {
+        var tls = own.resolve("tls");
+        var source = Repository.ROOT.resolve("deploy/programs/src/EveryCodec.java");
+        try (var node = node("WEIRLOG_JAVA_OPTS=", withTls(tls, "data.dir=" + own.resolve("data")))) {
+            assertEquals(
+                    List.of("NONE", "GZIP", "SNAPPY", "LZ4", "ZSTD"),
+                    run("'%s/bin/java' --enable-native-access=ALL-UNNAMED -cp '%s/share/java/lib/*' '%s' %s '%s/ca.crt'"
+                            .formatted(System.getProperty("java.home"), home, source, node.awaitReady(), tls)));
+            node.kill();
+        }
+    }
+
+    @Test
+    @Needs({Tool.PYTHON_BUILD, Tool.PYTHON_GRPC})
+    void itHasThePythonLibrary() throws Exception {
+        run("python3 -m pip install -q --no-index --no-deps --no-cache-dir --target site '" + home + "'/"
+                + documented("python", "share/python/\\S+"));
+        run("PYTHONPATH=site python3 -c 'from weirlog import Client'");
+    }
+
+    @Test
+    @Needs(Tool.NODE_LIBRARY)
+    void itHasTheNodeLibrary() throws Exception {
+        run("tar -xzf '" + home + "'/" + documented("node", "share/node/\\S+"));
+        var dependencies = Repository.ROOT.resolve("api/node/node_modules");
+        var load = "NODE_PATH='" + dependencies + "' node -p \"typeof require('./package').Client\"";
+        try (var run = Run.shell(load, folder)) {
+            assertEquals(List.of("function"), run.success());
+        }
+    }
+
+    private static String documented(String guide, String path) {
+        return Documents.match(
+                "(" + path + ")", Documents.text(Repository.ROOT.resolve("docs/guides/" + guide + ".md")));
     }
 
     /// The runtime has only some of Java's modules.
@@ -183,19 +223,23 @@ class TarballTest {
     /// The library lies beside the jars, so no folder need be writable.
     @Test
     void itsNodeEncryptsWithBoringSsl() throws Exception {
-        var tls = folder.resolve("tls");
-        run("'" + home.resolve("bin/weirlog") + "' tls init '" + tls + "' --node 127.0.0.1");
-        try (var node = node(
-                "WEIRLOG_JAVA_OPTS=",
-                "tls.mode=on",
-                "tls.ca=" + tls.resolve("ca.crt"),
-                "tls.certificate=" + tls.resolve("127.0.0.1.crt"),
-                "tls.key=" + tls.resolve("127.0.0.1.key"))) {
+        try (var node = node("WEIRLOG_JAVA_OPTS=", withTls(folder.resolve("tls")))) {
             node.line(line -> line.endsWith("TLS uses BoringSSL for clients and BoringSSL for replication"));
             assertTrue(mapped(node)
                     .contains(home.resolve("native/libnetty_tcnative").toString()));
             node.kill();
         }
+    }
+
+    /// Makes certificates in the folder, and returns a node's settings for them, followed by the others.
+    private String[] withTls(Path tls, String... others) throws InterruptedException {
+        run("'" + home.resolve("bin/weirlog") + "' tls init '" + tls + "' --node 127.0.0.1");
+        var settings = Stream.of(
+                "tls.mode=on",
+                "tls.ca=" + tls.resolve("ca.crt"),
+                "tls.certificate=" + tls.resolve("127.0.0.1.crt"),
+                "tls.key=" + tls.resolve("127.0.0.1.key"));
+        return Stream.concat(settings, Stream.of(others)).toArray(String[]::new);
     }
 
     /// The files that the process has mapped.
@@ -280,18 +324,20 @@ class TarballTest {
     }
 
     /// Those who look for known faults in libraries need their names.
-    @Test
-    void itListsWhatIsInIt() throws Exception {
-        var components = Documents.objects(Documents.json(home.resolve("share/weirlog.cdx.json")), "components");
+    @ParameterizedTest
+    @CsvSource({"share/weirlog.cdx.json, lib", "share/java/lib.cdx.json, share/java/lib"})
+    void itListsWhatIsInIt(String list, String jars) throws Exception {
+        var components = Documents.objects(Documents.json(home.resolve(list)), "components");
         var listed = new TreeSet<String>();
-        for (var component : components.subList(1, components.size())) {
+        for (var component : components) {
             listed.add(Documents.string(component, "name") + "-" + Documents.string(component, "version"));
         }
-        var unlisted = new TreeSet<>(run("ls '" + home.resolve("lib") + "'"));
+        var unlisted = new TreeSet<>(run("ls '" + home.resolve(jars) + "'"));
         unlisted.removeIf(jar -> !jar.endsWith(".jar")
                 || jar.startsWith("weirlog-")
                 || listed.stream().anyMatch(jar::startsWith));
         assertEquals(Set.of(), unlisted);
-        assertTrue(Documents.string(components.getFirst(), "version").startsWith("25"), components::toString);
+        assertEquals(
+                jars.equals("lib"), listed.stream().anyMatch(name -> name.startsWith("java-25")), listed::toString);
     }
 }

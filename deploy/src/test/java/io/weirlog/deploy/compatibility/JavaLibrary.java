@@ -2,24 +2,23 @@ package io.weirlog.deploy.compatibility;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.deploy.Libraries;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
-/// The Java library that programs get, built from a copy of `api/client/standalone`.
+/// The Java library that programs get, as the tarball has it.
 record JavaLibrary(Path folder) {
     static final String OLDEST_PROTOBUF = "3.25.5";
     static final String OLDEST_PROTOBUF_4 = "4.28.2";
@@ -28,28 +27,22 @@ record JavaLibrary(Path folder) {
 
     /// Maven fetches the jars that the local repository lacks, as for a build of a release.
     static JavaLibrary buildIn(Path folder) throws IOException, InterruptedException {
-        Files.createDirectories(folder.resolve(".mvn"));
-        for (var file : List.of("pom.xml", ".mvn/maven.config")) {
-            Files.copy(Repository.ROOT.resolve("api/client/standalone").resolve(file), folder.resolve(file));
+        Libraries.packageIn(folder);
+        for (var protobuf : List.of(OLDEST_PROTOBUF, OLDEST_PROTOBUF_4)) {
+            var builder = new ProcessBuilder(
+                    "./mvnw",
+                    "-B",
+                    "-q",
+                    "--non-recursive",
+                    "dependency:copy",
+                    "-Dartifact=com.google.protobuf:protobuf-java:" + protobuf,
+                    "-DoutputDirectory=" + folder.resolve("older"));
+            builder.environment().putIfAbsent("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+            try (var run = Run.of(builder.directory(Repository.ROOT.toFile()))) {
+                run.success(BUILD_SECONDS);
+            }
         }
-        var plugin = "org.apache.maven.plugins:maven-dependency-plugin:" + version("dependency-plugin");
-        var library = new JavaLibrary(folder);
-        library.maven(
-                "package",
-                "-Dmaven.javadoc.skip",
-                "-Dmaven.source.skip",
-                plugin + ":copy-dependencies",
-                "-DincludeArtifactIds=protobuf-java",
-                plugin + ":copy",
-                "-Dartifact=com.google.protobuf:protobuf-java:" + OLDEST_PROTOBUF_4,
-                "-DoutputDirectory=" + folder.resolve("older"));
-        // A program's build sees neither the profile nor the optional dependencies.
-        library.maven(
-                "-P-oldest-protobuf",
-                plugin + ":copy-dependencies",
-                "-DexcludeGroupIds=io.micrometer,io.opentelemetry",
-                "-DoutputDirectory=" + folder.resolve("lib"));
-        return library;
+        return new JavaLibrary(folder);
     }
 
     /// Returns the version that the root POM gives a library or a plugin.
@@ -60,23 +53,10 @@ record JavaLibrary(Path folder) {
         return found.group(1);
     }
 
-    private void maven(String... arguments) throws InterruptedException {
-        var command = new ArrayList<>(
-                List.of("./mvnw", "-B", "-q", "-f", folder.toString(), "-Dcheckout=" + Repository.ROOT));
-        command.addAll(List.of(arguments));
-        var builder = new ProcessBuilder(command).directory(Repository.ROOT.toFile());
-        builder.environment().putIfAbsent("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
-        try (var run = Run.of(builder)) {
-            run.success(BUILD_SECONDS);
-        }
-    }
-
     /// Returns the library and the dependencies that its POM brings.
     List<Path> jars() throws IOException {
-        try (var own = Files.list(folder.resolve("target"));
-                var others = Files.list(folder.resolve("lib"))) {
-            return Stream.concat(own, others)
-                    .filter(file -> file.toString().endsWith(".jar"))
+        try (var jars = Files.list(folder.resolve("java/lib"))) {
+            return jars.filter(jar -> !jar.getFileName().toString().startsWith("slf4j-simple-"))
                     .sorted()
                     .toList();
         }

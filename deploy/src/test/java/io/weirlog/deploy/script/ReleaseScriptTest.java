@@ -156,12 +156,13 @@ class ReleaseScriptTest {
         assertBuilds("./check all --anew" + release);
     }
 
-    /// The real `./check all` then runs with a pool that only writes a summary, and a release's build fails at npm.
+    /// The real `./check all` then runs with a pool that only writes a summary, and a release's build fails at once.
     private void standInForToolsAndTests() throws Exception {
-        for (var tool : List.of("mvn", "node", "jlink", "python3")) {
+        for (var tool : List.of("mvn", "node", "jlink")) {
             checkout.program("jdk/bin/" + tool, "");
         }
-        checkout.program("jdk/bin/npm", "pwd; exit " + BUILD_FAILED);
+        checkout.program("jdk/bin/npm", "exit 1");
+        checkout.program("deploy/tarball/libraries", "[ \"$1\" = --release ] && pwd && exit " + BUILD_FAILED);
         checkout.program(".ci/pool", """
             cat >/dev/null
             mkdir -p "$2"
