@@ -3,6 +3,7 @@ package io.weirlog.coordinator.queue;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.group.Topics;
+import io.weirlog.coordinator.queue.message.JobList;
 import io.weirlog.coordinator.queue.message.QueueDescription;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
@@ -21,7 +22,13 @@ final class Descriptions {
     private Descriptions() {}
 
     static QueueReply describe(WorkQueue queue, Topics topics) {
-        return new QueueReply.Described(description(queue, topics, holders(queue), hotKey(queue, topics)));
+        return describe(queue, topics, Optional.empty());
+    }
+
+    static QueueReply describe(WorkQueue queue, Topics topics, Optional<JobList.Query> jobs) {
+        return new QueueReply.Described(
+                description(queue, topics, holders(queue), hotKey(queue, topics)),
+                jobs.map(query -> JobListing.list(queue, query, topics)));
     }
 
     static QueueReply list(NavigableMap<String, WorkQueue> queues, QueueRequest.ListQueues list, Topics topics) {

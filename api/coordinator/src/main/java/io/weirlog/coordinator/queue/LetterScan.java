@@ -87,7 +87,7 @@ final class LetterScan {
         return goal;
     }
 
-    private static long firstUnkicked(Source source) {
+    static long firstUnkicked(Source source) {
         return Math.max(source.offset(), source.cursor().kick().end());
     }
 

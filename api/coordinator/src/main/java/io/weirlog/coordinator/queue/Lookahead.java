@@ -49,6 +49,10 @@ final class Lookahead {
         return runs.isEmpty();
     }
 
+    Iterable<Offer.Run> runs() {
+        return runs;
+    }
+
     boolean isLow() {
         return records <= lowRecords;
     }

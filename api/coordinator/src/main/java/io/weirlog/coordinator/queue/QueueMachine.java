@@ -213,7 +213,8 @@ public final class QueueMachine {
                 changes.replyDecided(number, ACCEPTED);
             }
             case QueueRequest.Hold hold -> changes.reply(number, receipts.hold(queue, hold, changes));
-            case QueueRequest.Describe _ -> changes.reply(number, Descriptions.describe(queue, topics));
+            case QueueRequest.Describe(var _, var jobs) ->
+                changes.reply(number, Descriptions.describe(queue, topics, jobs));
             case QueueRequest.DescribeLosses(var name, var topic) ->
                 changes.reply(number, losses.describe(name, topic));
             case QueueRequest.Alter alter -> changes.reply(number, administration.alter(queue, alter, topics, changes));

@@ -186,6 +186,10 @@ final class Source {
         return Optional.ofNullable((suspect ? suspects : ready).firstEntry()).map(Map.Entry::getValue);
     }
 
+    boolean isReady(OpenSlot open) {
+        return readyIndex(open).containsKey(open.start());
+    }
+
     private NavigableMap<Long, OpenSlot> readyIndex(OpenSlot open) {
         return open.slot().isSuspect() ? suspects : ready;
     }

@@ -33,6 +33,10 @@ final class SourcePages {
         return readyJobs > 0;
     }
 
+    boolean isReady(Parked parked) {
+        return (parked.first().attempts() > 0 ? due : unblocked).contains(parked);
+    }
+
     /// @param retries whether to look among retries or among first attempts
     Optional<Parked> firstReady(boolean retries) {
         var ready = retries ? due : unblocked;

@@ -11,7 +11,8 @@ public sealed interface QueueReply {
 
     record Accepted() implements QueueReply {}
 
-    record Described(QueueDescription queue) implements QueueReply {}
+    /// @param jobs present if the request has asked for them
+    record Described(QueueDescription queue, Optional<JobList> jobs) implements QueueReply {}
 
     /// @param queues the descriptions omit holders and hot keys, which would cost a pass over the open records
     record Listed(List<QueueDescription> queues, boolean hasMore) implements QueueReply {}

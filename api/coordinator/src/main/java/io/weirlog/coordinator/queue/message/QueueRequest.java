@@ -43,7 +43,11 @@ public sealed interface QueueRequest {
             implements ToQueue {}
 
     /// Replies [QueueReply.Described].
-    record Describe(String queue) implements ToQueue {}
+    record Describe(String queue, Optional<JobList.Query> jobs) implements ToQueue {
+        public Describe(String queue) {
+            this(queue, Optional.empty());
+        }
+    }
 
     /// Replies [QueueReply.Lost].
     record DescribeLosses(String queue, TopicId topic) implements ToQueue {}

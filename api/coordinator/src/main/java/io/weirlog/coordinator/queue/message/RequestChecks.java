@@ -100,8 +100,9 @@ public final class RequestChecks {
                 lease(take.leaseMillis());
             }
             case QueueRequest.Hold hold -> hold.receipts().forEach(receipt -> settlement(receipt.settle(Verdict.DONE)));
+            case QueueRequest.Describe(var _, var jobs) ->
+                jobs.ifPresent(query -> within("the size of a page", query.jobsMax(), 1, JobList.JOBS_MAX));
             case QueueRequest.Alter _,
-                    QueueRequest.Describe _,
                     QueueRequest.DescribeLosses _,
                     QueueRequest.Withdraw _,
                     QueueRequest.GiveBackAfter _,

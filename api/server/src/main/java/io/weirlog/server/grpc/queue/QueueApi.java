@@ -12,6 +12,7 @@ import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.ConfigQueues;
 import io.weirlog.server.queue.QueueProblems;
 import io.weirlog.server.queue.QueuesTopic;
+import io.weirlog.server.queue.routing.JobLists;
 import io.weirlog.server.queue.routing.QueueNotices;
 import io.weirlog.server.queue.routing.QueueResponses;
 import io.weirlog.server.queue.routing.RetentionNotices;
@@ -157,7 +158,7 @@ public final class QueueApi {
         // Delayed jobs are counted first, so that one that enters its topic meanwhile is not missed.
         return delays.count()
                 .apply(image)
-                .thenCompose(delayed -> queues.measure(request.getQueue())
+                .thenCompose(delayed -> queues.measure(JobLists.visible(request, rights))
                         .thenApply(queue -> QueueResponses.visible(queue, rights))
                         .thenApply(queue -> delayed.map(census -> census.addTo(queue, image))
                                 .orElse(queue)));

@@ -19,9 +19,12 @@ import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.ControlQueueRequest;
 import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.DescribeQueueRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Job;
+import io.weirlog.v1.JobPage;
 import io.weirlog.v1.JobReceipts;
+import io.weirlog.v1.JobState;
 import io.weirlog.v1.KickQueueRequest;
 import io.weirlog.v1.PutRequest;
 import io.weirlog.v1.QueuePosition;
@@ -109,8 +112,18 @@ class QueueRightsTest {
             var seen = queue.describe();
             assertEquals(0, seen.getPartitionsCount() + seen.getSummary().getTopicsCount());
             assertFalse(seen.getSettings().hasDeadTopic());
+            var jobs = DescribeQueueRequest.newBuilder().setQueue("mail");
+            jobs.getJobsBuilder().addTopics("mail").addTopics("dead").addStates(JobState.JOB_STATE_LEASED);
+            assertEquals(
+                    JobPage.getDefaultInstance(),
+                    queue.stub().describeQueue(jobs.build()).getJobs());
 
             node.grant("workers", "eve", rule("eve", AclOperation.ACL_OPERATION_READ, TOPIC, "mail"));
+            assertEquals(1, queue.stub().describeQueue(jobs.build()).getJobs().getJobsCount());
+            jobs.getJobsBuilder().addStatesValue(99);
+            assertEquals(
+                    ErrorReason.ERROR_REASON_INVALID_REQUEST,
+                    refusal(() -> queue.stub().describeQueue(jobs.build())));
             assertEquals(
                     DENIED,
                     refusal(() -> queue.alter(AlterQueueRequest.newBuilder()

@@ -3,6 +3,7 @@ package io.weirlog.server.queue.routing;
 import com.google.protobuf.Duration;
 import io.grpc.Status;
 import io.weirlog.coordinator.queue.message.QueueDescription;
+import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.Totals;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.Uuids;
@@ -46,7 +47,8 @@ public final class QueueResponses {
         return summary.build();
     }
 
-    static DescribeQueueResponse describe(QueueDescription queue, Leader coordinator) {
+    static DescribeQueueResponse describe(QueueReply.Described described, Leader coordinator) {
+        var queue = described.queue();
         var response = DescribeQueueResponse.newBuilder()
                 .setSummary(summary(queue, coordinator))
                 .setSettings(SettingsMessages.encode(queue.settings()))
@@ -65,6 +67,7 @@ public final class QueueResponses {
                         .setPartition(one.partition().partition())
                         .setOffset(one.offset())
                         .setMessage(one.message()));
+        described.jobs().map(JobLists::encode).ifPresent(response::setJobs);
         queue.hotKey()
                 .ifPresent(key -> response.setBlockingJob(BlockingJob.newBuilder()
                         .setTopic(key.topic())

@@ -104,9 +104,10 @@ public final class QueueRpcs {
             DESCRIBE = call(
                     QueueServiceGrpc.getDescribeQueueMethod(),
                     DescribeQueueRequest::getQueue,
-                    message -> new QueueRequest.Describe(message.getQueue()),
-                    (reply, coordinator) ->
-                            QueueResponses.describe(((QueueReply.Described) reply).queue(), coordinator));
+                    message -> new QueueRequest.Describe(
+                            message.getQueue(),
+                            message.hasJobs() ? Optional.of(JobLists.decode(message.getJobs())) : Optional.empty()),
+                    (reply, coordinator) -> QueueResponses.describe((QueueReply.Described) reply, coordinator));
     public static final CoordinatorCall<KickQueueRequest, KickQueueResponse, QueueRequest, QueueReply> KICK = call(
             QueueServiceGrpc.getKickQueueMethod(),
             KickQueueRequest::getQueue,
@@ -206,7 +207,7 @@ public final class QueueRpcs {
     }
 
     private static List<QueueConfigurerRecord> configurers(QueueReply reply) {
-        return reply instanceof QueueReply.Described(var queue) && queue.hasControls()
+        return reply instanceof QueueReply.Described(var queue, var _) && queue.hasControls()
                 ? LetterCodec.values(Maps.toMap(
                         queue.settings().topics().keySet(),
                         topic -> Configurer.of(topic, queue.settings(), queue.user())))

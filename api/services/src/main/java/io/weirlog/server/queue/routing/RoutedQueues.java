@@ -261,7 +261,11 @@ public final class RoutedQueues implements Queues {
 
     @Override
     public CompletableFuture<DescribeQueueResponse> measure(String queue) {
-        return describe(queue).thenCompose(positions::withEnds);
+        return measure(DescribeQueueRequest.newBuilder().setQueue(queue).build());
+    }
+
+    public CompletableFuture<DescribeQueueResponse> measure(DescribeQueueRequest request) {
+        return calls.call(QueueRpcs.DESCRIBE, request).thenCompose(positions::withEnds);
     }
 
     @Override
