@@ -23,12 +23,12 @@ export function trusting(file) {
  *
  * more: further arguments for Chromium
  */
-export async function browse(address, test, more = []) {
+export async function browse(address, test, more = [], timezoneId = 'UTC') {
   const profile = mkdtempSync(join(tmpdir(), 'weirlog-console-'));
   const context = await chromium.launchPersistentContext(profile, {
     executablePath: execFileSync('sh', ['-c', 'command -v chromium'], {encoding: 'utf8'}).trim(),
     headless: true, args: [...ARGUMENTS, ...more], viewport: WIDE, colorScheme: 'light', reducedMotion: 'reduce', locale: 'en-GB',
-    timezoneId: 'UTC',
+    timezoneId,
   });
   const complaints = [];
   const origin = new URL(address).origin;

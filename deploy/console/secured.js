@@ -6,6 +6,7 @@ import {mkdirSync} from 'node:fs';
 import {browse, trusting} from './browser.js';
 import {fiveMinutes} from './five-minutes.js';
 import {person} from './person.js';
+import {sharesItsLogin} from './tabs.js';
 
 const [address, folder, certificate] = process.argv.slice(2);
 mkdirSync(folder, {recursive: true});
@@ -15,19 +16,20 @@ await browse(address, page => assert.rejects(page.goto(address), /ERR_CERT_AUTHO
 
 await browse(address, async (page, complaints) => {
   const {dialog, fill, go, photo, press} = person(page, address, folder);
-  async function logIn(password) {
-    await page.getByLabel('User', {exact: true}).fill('ann');
-    await page.getByLabel('Password', {exact: true}).fill(password);
-    await press('Log in');
+  async function logIn(tab, password) {
+    await tab.getByLabel('User', {exact: true}).fill('ann');
+    await tab.getByLabel('Password', {exact: true}).fill(password);
+    await press('Log in', tab);
   }
 
   await page.goto(address);
-  await logIn('a wrong one');
+  await logIn(page, 'a wrong one');
   await page.getByText('the password is wrong').waitFor();
-  await logIn('two books and a lamp');
+  await logIn(page, 'two books and a lamp');
   await page.getByRole('button', {name: 'Log out'}).waitFor();
   await page.getByRole('link', {name: 'Account of ann'}).waitFor();
   await photo('secured-cluster');
+  await sharesItsLogin(page, logIn, 'two books and a lamp');
 
   await fiveMinutes(page, address, folder);
 

@@ -128,6 +128,10 @@ const seeOnlyWhatIsAllowed = async (page, {go, photo}) => {
     await assertNotOffered(page, ...hidden);
     await photo('member-' + path.replaceAll('/', '-'));
   }
+  // She may describe the queue's topic, but not read it.
+  await go('queues/audit-jobs', 'audit-jobs');
+  assert.equal(await page.getByRole('table', {name: 'Jobs'}).locator('tbody').innerText().then(text => text.replace(/\s+/g, ' ').trim()),
+    'audit-0@0 ready 0');
   await page.goto(`${address}console/#/access`);
   await page.getByText('This page needs the right to DESCRIBE the cluster.').waitFor();
   page.off('response', note);
@@ -232,10 +236,17 @@ const manageTheAccount = async (page, hands) => {
   const {act, go, photo, press} = hands;
   await page.getByRole('link', {name: 'Account of ann'}).click();
   await page.getByText('Your roles: shop.').waitFor();
+  const other = await page.context().newPage();
+  await other.goto(page.url());
+  await other.getByText('Your roles: shop.').waitFor();
   await press('Change your password');
   await act({Password: PASSWORD, 'Repeat it': PASSWORD}, /The old password ends/, 'Change it', /is changed/, 'change-a-password');
   const token = await createToken(hands, {Description: 'the packing service'});
-  await page.getByRole('cell', {name: 'the packing service'}).waitFor();
+  await page.getByRole('row', {name: /the packing service/}).getByText(/\d\d:\d\d UTC/).waitFor();
+  // The other tab has got the new password.
+  await other.reload();
+  await other.getByRole('cell', {name: 'the packing service'}).waitFor();
+  await other.close();
   await photo('member-account');
   await page.setViewportSize(PHONE);
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), 'the account is too wide');

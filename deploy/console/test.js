@@ -248,7 +248,10 @@ await browse(address, async (page, complaints) => {
   await page.getByRole('link', {name: 'mail', exact: true}).click();
   await page.getByText("Queue 'mail' has 1 dead job.").waitFor();
   await page.getByRole('table', {name: 'Busy workers'}).waitFor();
+  await page.getByRole('table', {name: 'Jobs'}).getByText('letter 12').waitFor();
+  await page.setViewportSize({...WIDE, height: 1040});
   await photo('queue');
+  await page.setViewportSize(WIDE);
   await press('Kick dead jobs');
   await act({}, /1 dead job again/, 'Kick them', /1 job kicked/, 'kick-dead-jobs');
   await press('Pause');
@@ -257,8 +260,8 @@ await browse(address, async (page, complaints) => {
   await call('queues/mail/settle', {settlements: [{receipt: held, outcome: 'retry', duration: '1h'}]});
   await press('Retry now');
   await act({}, /All jobs that wait/, 'Retry', /1 job made ready/, 'retry-jobs');
-  await press('Drop a job');
-  await act({Job: 'mail-0@1'}, /counts as gone/, 'Drop it', /mail-0@1 is dropped/, 'drop-a-job');
+  await press('Drop mail-0@1');
+  await act({}, /counts as gone/, 'Drop it', /mail-0@1 is dropped/, 'drop-a-job');
   await page.getByText('1 gone (operator 1)').waitFor();
   await press('Resume');
   await act({}, /get jobs again/, 'Resume it', /mail is resumed/, 'resume-a-queue');

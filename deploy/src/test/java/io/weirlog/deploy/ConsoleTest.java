@@ -61,6 +61,16 @@ class ConsoleTest {
         }
     }
 
+    @Test
+    @Needs(Tool.BROWSER)
+    void jobsAreListedAndTimesNameTheirZone(@TempDir Path folder) throws Exception {
+        var data = folder.resolve("data").toString();
+        try (var node = Run.weirlog("dev", "--data-dir", data, "--port", "0", "-c", "http.records.mask=iban")) {
+            assertEquals("jobs are listed", browse("jobs.js", node, folder.resolve("pictures")));
+            assertEquals("times name their zone", browse("zones.js", node, folder.resolve("pictures")));
+        }
+    }
+
     /// Opens the address that the nodes print.
     ///
     /// @return the last line that the script says

@@ -107,6 +107,7 @@ class SecuredConsoleTest {
             connection.addAll(List.of("-b", printed(node, "ready ")));
             admin("", "topic create orders");
             admin("hello\n", "produce orders");
+            admin("", "queue create orders");
             assertEquals(
                     "nothing is offered that does not work",
                     browse("plain.js", printed(node, "console "), ADMIN_TOKEN));

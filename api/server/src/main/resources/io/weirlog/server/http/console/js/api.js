@@ -1,5 +1,6 @@
 // The broker's HTTP/JSON calls, which docs/guides/shell.md describes for everybody.
 // @ts-nocheck
+import {authorization} from './session.js';
 
 const BASE = '../v1/';
 const SILENCE = 'the broker does not answer: it may be restarting';
@@ -16,31 +17,14 @@ export class Refused extends Error {
   }
 }
 
-// The key of the user's credentials in session storage, which is cleared when the tab closes.
-const LOGIN = 'login';
-
-const text = given => btoa(String.fromCharCode(...new TextEncoder().encode(given)));
-
-/** Stores a token, or a user and password, for all later calls. Without either, it logs out. */
-export function logIn({token, user, password} = {}) {
-  if (token || user) {
-    sessionStorage.setItem(LOGIN, token ? `Bearer ${token}` : `Basic ${text(`${user}:${password}`)}`);
-  } else {
-    sessionStorage.removeItem(LOGIN);
-  }
-}
-
-export const isLoggedIn = () => sessionStorage.getItem(LOGIN) !== null;
-
-export const usesPassword = () => sessionStorage.getItem(LOGIN)?.startsWith('Basic ') ?? false;
-
 let passwordsAccepted = false;
 
 /** Whether a password would stay private: both the browser and the broker see HTTPS, or the same machine. */
 export const takesPasswords = () => isSecureContext && passwordsAccepted;
 
 async function answer(path, options) {
-  const headers = {...options.headers, ...isLoggedIn() && {Authorization: sessionStorage.getItem(LOGIN)}};
+  const login = await authorization();
+  const headers = {...options.headers, ...login && {Authorization: login}};
   const signal = options.signal ?? AbortSignal.timeout(ANSWER_MILLIS_MAX);
   const response = await fetch(BASE + path, {cache: 'no-store', ...options, headers, signal}).catch(() => null);
   // A truncated response, or one from a proxy, must not be mistaken for an empty result.
@@ -55,7 +39,8 @@ async function answer(path, options) {
   if (response.headers.has('Weirlog-Passwords')) {
     passwordsAccepted = response.headers.get('Weirlog-Passwords') === 'accepted';
   }
-  if (response.status === 401) {
+  // Another tab may have replaced the refused login meanwhile.
+  if (response.status === 401 && login === await authorization()) {
     dispatchEvent(new CustomEvent('login', {detail: body?.error}));
   }
   if (!response.ok) {
@@ -113,6 +98,9 @@ export const servesSchemas = () => served.schemas;
 
 /** @returns {boolean} whether the broker hides some fields of records */
 export const masksFields = () => served.masks;
+
+/** Returns a search's `decode`. Masks need the broker's verdict on a record with a schema, even without a registry here. */
+export const decoding = () => served.schemas || served.masks ? 'full' : '';
 
 /** Returns whether the broker offers a call. Pages hide unavailable actions. */
 export const serves = name => served.calls.has(name);

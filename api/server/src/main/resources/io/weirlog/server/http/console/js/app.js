@@ -1,7 +1,7 @@
 // Routes the URL to a page, and holds the shared navigation, colour theme and keyboard shortcuts.
 // @ts-nocheck
 import {Component, a, button, div, h, header, main, nav, p, render, span} from './dom.js';
-import {clusterName, isLoggedIn, learn, learnCluster, logIn, serves, servesSchemas} from './api.js';
+import {clusterName, learn, learnCluster, serves, servesSchemas} from './api.js';
 import {Actions} from './action.js';
 import {problem} from './live.js';
 import {keys, Keys} from './keys.js';
@@ -9,6 +9,7 @@ import {Login} from './login.js';
 import {Outage} from './outage.js';
 import {learnRights, may, userName} from './rights.js';
 import {address} from './route.js';
+import {isLoggedIn, logOut, shareLogin} from './session.js';
 import {account} from '../pages/account.js';
 import {broker} from '../pages/broker.js';
 import {settings} from '../pages/settings.js';
@@ -78,20 +79,23 @@ class App extends Component {
     });
     keys(listed);
     addEventListener('login', event => this.setState({stranger: true, why: event.detail, error: undefined}));
+    // Another tab's login may be another user's, so the page starts anew.
+    addEventListener('session', () => isLoggedIn() ? this.setState({ready: false, stranger: false, error: undefined}, this.begin) : this.leave());
     this.begin();
   }
 
   begin = async () => {
-    try {
-      await learn();
-      await Promise.all([learnRights(), learnCluster()]);
-      this.setState({ready: true, stranger: false, error: undefined});
-    } catch (error) {
-      this.setState({error});
-      if ([0, 429, 503].includes(error.status) && !this.state.stranger) {
-        setTimeout(this.begin, RETRY_MILLIS);
-      }
+    const turn = this.turn = {};
+    const error = await learn().then(() => Promise.all([learnRights(), learnCluster()])).then(() => undefined, failure => failure);
+    if (turn !== this.turn) {
+      return; // The login has changed meanwhile.
     }
+    if (!error) {
+      shareLogin();
+    } else if ([0, 429, 503].includes(error.status) && !this.state.stranger) {
+      setTimeout(() => turn === this.turn && this.begin(), RETRY_MILLIS);
+    }
+    this.setState(error ? {error} : {ready: true, stranger: false, error});
   };
 
   /** Rights and the cluster's name can change during a visit. After a failure the page keeps the known ones. */
@@ -101,9 +105,14 @@ class App extends Component {
     }
   }
 
-  logOut = () => {
-    logIn();
+  leave() {
+    this.turn = undefined;
     this.setState({stranger: true, why: undefined, error: undefined});
+  }
+
+  logOut = () => {
+    logOut();
+    this.leave();
   };
 
   content(page, {at, ready, error, stranger, why}) {
@@ -136,7 +145,7 @@ class App extends Component {
     return div({class: 'app'},
       this.header(page, known),
       main({tabIndex: -1}, known && h(Outage, {at}), this.content(page, state)),
-      h(Actions, {suspended: state.stranger, closed: () => this.refresh(learnRights, learnCluster)}), h(Keys));
+      h(Actions, {suspended: !known, closed: () => this.refresh(learnRights, learnCluster)}), h(Keys));
   }
 }
 

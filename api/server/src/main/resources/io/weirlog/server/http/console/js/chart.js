@@ -1,7 +1,7 @@
 // Charts of the last hour, which the brokers keep.
 import {Component, div, h, p, span, strong} from './dom.js';
 import {rpc} from './api.js';
-import {bytes, count, duration, number} from './format.js';
+import {bytes, clock, count, duration, number, zone} from './format.js';
 import {Live} from './live.js';
 
 /** @typedef {{show: (value: number) => string, ticks: number[], top: number}} Unit `top` is the lowest end of its axis */
@@ -40,9 +40,6 @@ function columnsOf({columns, points = []}, lines) {
   return rows[0].map((_, column) => broken.map(row => Number.isFinite(row[column]) ? row[column] : null));
 }
 
-/** @type {(seconds: number, precise: boolean) => string} */
-const clock = (seconds, precise) => new Date(seconds * 1000).toTimeString().slice(0, precise ? 8 : 5);
-
 /** @param {string} name */
 const colour = name => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
 
@@ -61,7 +58,7 @@ function options({lines, unit}) {
     },
     axes: [
       {...axis, grid: {show: false}, size: 26, gap: 10, space: 100, incrs: TIME_TICKS,
-        values: (_plot, values, _axis, _space, step) => values.map(at => clock(at, step < 60))},
+        values: (_plot, values, _axis, _space, step) => values.map(at => clock(at * 1000, step < 60 ? 'seconds' : 'minutes'))},
       {...axis, size: 76, space: 26, incrs: unit.ticks, values: (_, values) => values.map(unit.show)}],
     series: [{}, ...lines.map((_, i) => ({stroke: colour(`--series-${i + 1}`), fill: colour(`--series-${i + 1}`) + '1a',
       width: 1.75, points: {space: 120}}))],
@@ -110,7 +107,8 @@ class Chart extends Component {
     const {pointed} = this.state;
     const [at, ...values] = data.map(column => column.at(pointed ?? -1) ?? null);
     return div({class: 'chart', role: 'figure', 'aria-label': title, 'data-points': data[0].length},
-      div({class: 'caption'}, span(title, typeof pointed === 'number' && at && ` at ${clock(at, true)}`),
+      div({class: 'caption'},
+        span(title, typeof pointed === 'number' && at ? ` at ${clock(at * 1000, 'seconds')} ${zone(at * 1000)}` : ` (times in ${zone()})`),
         values.map((value, i) => span({class: `series-${i + 1}`}, lines[i].name, ' ', strong(value === null ? '–' : unit.show(value))))),
       div());
   }

@@ -74,17 +74,43 @@ export const age = instant => duration(Math.max(1, (Date.now() - Date.parse(inst
 
 export const ago = instant => age(instant) + ' ago';
 
-const pad = (value, digits = 2) => String(value).padStart(digits, '0');
+// Only the following functions know the browser's time zone. Each time that a page shows or takes goes through them.
 
-/** Formats a time in the browser's time zone, with the year first. */
-export function time(instant) {
-  const at = new Date(instant);
-  if (isNaN(at)) {
-    return String(instant);
-  }
-  return `${at.getFullYear()}-${pad(at.getMonth() + 1)}-${pad(at.getDate())} `
-    + `${pad(at.getHours())}:${pad(at.getMinutes())}:${pad(at.getSeconds())}.${pad(at.getMilliseconds(), 3)}`;
+/** Names the zone by its distance from UTC at that instant, such as "UTC+5:30". Abbreviations such as IST are ambiguous. */
+export function zone(instant = Date.now()) {
+  const ahead = -Math.round(new Date(instant).getTimezoneOffset());
+  const [hours, minutes] = [Math.floor(Math.abs(ahead) / 60), Math.abs(ahead) % 60];
+  return ahead === 0 ? 'UTC' : `UTC${ahead > 0 ? '+' : '-'}${hours}${minutes > 0 ? ':' + String(minutes).padStart(2, '0') : ''}`;
 }
+
+/** Returns the local time in the form 2026-01-31T12:00:00.000, or '' for an invalid one. */
+function local(instant) {
+  const at = new Date(instant);
+  return new Date(at - at.getTimezoneOffset() * 60000).toJSON()?.slice(0, -1) ?? '';
+}
+
+/** The number of characters that each precision cuts from the end of a local time. */
+const CUT = {minutes: 7, seconds: 4, millis: 0};
+
+function cut(instant, precision) {
+  const text = local(instant);
+  return text.slice(0, text.length - CUT[precision]);
+}
+
+/** Formats a time with the year first, and with its zone. The precision is 'minutes', 'seconds' or 'millis'. */
+export const time = (instant, precision = 'millis') =>
+  local(instant) ? `${cut(instant, precision).replace('T', ' ')} ${zone(instant)}` : String(instant);
+
+/** Formats the time of day for a chart, whose caption names the zone. */
+export const clock = (instant, precision) => cut(instant, precision).split('T')[1];
+
+/** Returns the title of a field of the type `datetime-local`. The zone is that of the entered date. */
+export const timeTitle = entered => `Time (${zone(fromField(entered) || undefined)})`;
+
+/** Converts the value of such a field to UTC, or to '' if it is empty. */
+export const fromField = entered => new Date(entered).toJSON() ?? '';
+
+export const toField = instant => cut(instant, 'seconds');
 
 /** Turns a broker's remark into a sentence. It may begin with a config's key, which keeps its case. */
 export const sentence = text => text.replace(/^[a-z](?![a-z]*\.[a-z])/, first => first.toUpperCase()).replace(/\.?$/, '.');

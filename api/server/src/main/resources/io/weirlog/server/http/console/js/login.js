@@ -1,9 +1,10 @@
 // The login form, shown when the broker requires authentication.
 // @ts-nocheck
 import {Component, button, div, form, h1, p, small} from './dom.js';
-import {logIn, takesPasswords} from './api.js';
+import {takesPasswords} from './api.js';
 import {field} from './action.js';
 import {sentence} from './format.js';
+import {logIn} from './session.js';
 
 /** `why` is the broker's refusal. `done` is called once the user has entered credentials for the next calls. */
 export class Login extends Component {
@@ -29,6 +30,6 @@ export class Login extends Component {
         {type: 'password', autocomplete: 'off', autofocus: !passwords}),
       !passwords && p('A login by password needs HTTPS (http.tls), or a browser on the broker’s machine at localhost.'),
       div({class: 'actions'}, button({class: 'main'}, 'Log in')),
-      small({class: 'faint'}, 'The login is kept in this tab only.'));
+      small({class: 'faint'}, 'The login holds in all tabs, until you log out or close the last one.'));
   }
 }

@@ -1,6 +1,7 @@
 // Shows one notice while the console's broker is unreachable, with links to the other brokers' consoles.
 import {Component, a, div, p, strong} from './dom.js';
 import {rpc} from './api.js';
+import {time} from './format.js';
 
 const REFRESH_MILLIS = 300000;
 
@@ -42,7 +43,7 @@ export class Outage extends Component {
     const others = [...this.consoles].filter(([id, url]) => id !== own && /^https?:\/\//.test(url));
     return since && div({class: 'notice bad outage', role: 'alert'},
       strong(`${own === undefined ? 'The broker' : `Broker ${own}`}, which serves this console, does not answer.`),
-      p(`The figures below are from before ${since.toLocaleTimeString()}. The page keeps trying.`),
+      p(`The figures below are from before ${time(since, 'seconds')}. The page keeps trying.`),
       div({class: 'links'}, others.map(([id, url]) => a({href: `${url}console/${location.hash}`}, `Continue at broker ${id}`))));
   }
 }

@@ -1,10 +1,11 @@
 // The user's own roles, password and tokens.
 import {button, code, div, h, h1, h2, header, p, section, span} from '../js/dom.js';
-import {all, serves, usesPassword} from '../js/api.js';
+import {all, serves} from '../js/api.js';
 import {time} from '../js/format.js';
 import {Live} from '../js/live.js';
 import {isSuperUser, userName, userRoles} from '../js/rights.js';
 import {canMakeSecrets} from '../js/secrets.js';
+import {usesPassword} from '../js/session.js';
 import {table} from '../js/table.js';
 import {createToken, revokeToken, setPassword} from './user-actions.js';
 
@@ -19,7 +20,7 @@ export const tokenColumns = revoke => [
   {title: 'Token', cell: one => code(one.id), wide: true},
   {title: 'Description', cell: one => one.description ?? '', class: 'list'},
   {title: 'Expires', wide: true,
-    cell: one => [time(one.expire_time).slice(0, 16), ' ', Date.parse(one.expire_time) < Date.now() && span({class: 'tag warn'}, 'expired')]},
+    cell: one => [time(one.expire_time, 'minutes'), ' ', Date.parse(one.expire_time) < Date.now() && span({class: 'tag warn'}, 'expired')]},
   revoke && {title: '', number: true,
     cell: one => button({type: 'button', 'aria-label': `Revoke token ${one.id}`, onClick: () => revoke(one)}, 'Revoke')},
 ];

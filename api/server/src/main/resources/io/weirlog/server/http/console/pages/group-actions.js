@@ -2,7 +2,7 @@
 // @ts-nocheck
 import {code, div, p} from '../js/dom.js';
 import {rpc} from '../js/api.js';
-import {count, number, plural} from '../js/format.js';
+import {count, fromField, number, plural, timeTitle} from '../js/format.js';
 import {act, choice, field} from '../js/action.js';
 import {table} from '../js/table.js';
 
@@ -14,7 +14,7 @@ const PLACES = [['earliest', 'the beginning'], ['latest', 'the end'], ['time', '
 const target = ({to, at, offset, by}) => ({
   earliest: () => ({position: {earliest: {}}}),
   latest: () => ({position: {latest: {}}}),
-  time: () => ({position: {timestamp: new Date(at).toISOString()}}),
+  time: () => ({position: {timestamp: fromField(at)}}),
   offset: () => ({position: {offset}}),
   shift: () => ({shift_by: by}),
 })[to]();
@@ -58,7 +58,7 @@ export const seek = group => {
       field('Topic', values.topic, topic => set({topic}), {required: true}),
       field('Partition', values.partition, partition => set({partition}), {inputMode: 'numeric', pattern: '[0-9]*', hint: 'Empty: all.'}),
       choice('Go to', values.to, to => set({to}), PLACES),
-      values.to === 'time' && field('Time', values.at, at => set({at}), {type: 'datetime-local', step: 1, required: true}),
+      values.to === 'time' && field(timeTitle(values.at), values.at, at => set({at}), {type: 'datetime-local', step: 1, required: true}),
       values.to === 'offset' && field('Offset', values.offset, offset => set({offset}), {inputMode: 'numeric', pattern: '[0-9]+', required: true}),
       values.to === 'shift' && field('Records', values.by, by => set({by}), {pattern: '-?[0-9]+', required: true,
         hint: 'Negative: back.'})),

@@ -6,6 +6,8 @@ import {number, plural} from '../js/format.js';
 import {unfinishedJobs} from './effects.js';
 
 /** @typedef {(name: string) => void} QueueAction */
+/** @typedef {{topic: string, partition?: number, offset?: number | string}} Position */
+/** @typedef {(name: string, job: Position) => void} JobAction */
 
 /** @param {string} queue */
 export const describe = queue => rpc('QueueService/DescribeQueue', {queue});
@@ -16,14 +18,8 @@ const figuresOf = async queue => (await describe(queue)).summary.figures ?? {};
 /** @type {(queue: string, action: object) => Promise<number>} */
 const control = async (queue, action) => number((await rpc('QueueService/ControlQueue', {queue, ...action})).jobs);
 
-const JOB = '(.+)-([0-9]+)@([0-9]+)';
-const JOB_HINT = 'Topic, partition and offset, such as mail-0@17.';
-
-/** @param {string} job matches JOB, which its field has checked */
-function position(job) {
-  const [, topic, partition, offset] = job.match(JOB) ?? [];
-  return {topic, partition, offset};
-}
+/** @param {Position} job */
+export const jobName = ({topic, partition = 0, offset = 0}) => `${topic}-${partition}@${offset}`;
 
 /** @type {QueueAction} */
 export const pause = name => act({
@@ -46,25 +42,28 @@ export const resume = name => act({
 export const retry = name => act({
   title: `Retry jobs of ${name} now`,
   verb: 'Retry',
-  initial: {job: ''},
-  fields: (values, set) => field('Job', values.job, job => set({job}), {autofocus: true, pattern: JOB, hint: `${JOB_HINT} Empty: all.`}),
-  plan: async ({job}) => {
+  plan: async () => {
     const {waiting, blocked} = await figuresOf(name);
-    return p(job ? `${job} becomes ready if it waits for a retry.`
-      : `All jobs that wait for a retry become ready: ${plural(number(waiting) - number(blocked), 'job')}.`);
+    return p(`All jobs that wait for a retry become ready: ${plural(number(waiting) - number(blocked), 'job')}.`);
   },
-  apply: async ({job}) => `${plural(await control(name, job ? {retry_job: position(job)} : {retry_all: {}}), 'job')} made ready.`,
+  apply: async () => `${plural(await control(name, {retry_all: {}}), 'job')} made ready.`,
 });
 
-/** @type {QueueAction} */
-export const drop = name => act({
+/** @type {JobAction} */
+export const retryJob = (name, job) => act({
+  title: `Retry a job of ${name} now`,
+  verb: 'Retry',
+  plan: async () => p(`${jobName(job)} becomes ready.`),
+  apply: async () => `${jobName(job)} ${await control(name, {retry_job: job}) > 0 ? 'is ready' : 'no longer waits for a retry'}.`,
+});
+
+/** @type {JobAction} */
+export const drop = (name, job) => act({
   title: `Drop a job of ${name}`,
   verb: 'Drop it',
   danger: true,
-  initial: {job: ''},
-  fields: (values, set) => field('Job', values.job, job => set({job}), {autofocus: true, required: true, pattern: JOB, hint: JOB_HINT}),
-  plan: async ({job}) => p({class: 'notice bad'}, `${job} counts as gone, and gets no dead letter. The drop itself deletes no record.`),
-  apply: async ({job}) => await control(name, {drop_job: position(job)}) > 0 ? `${job} is dropped.` : `There is no unfinished job ${job}.`,
+  plan: async () => p({class: 'notice bad'}, `${jobName(job)} counts as gone, and gets no dead letter. The drop itself deletes no record.`),
+  apply: async () => await control(name, {drop_job: job}) > 0 ? `${jobName(job)} is dropped.` : `There is no unfinished job ${jobName(job)}.`,
 });
 
 /** @type {QueueAction} */

@@ -9,7 +9,8 @@ import {page, pager, table} from '../js/table.js';
 import {COUNT, SECONDS, charts} from '../js/chart.js';
 import {why} from '../js/findings.js';
 import {figure} from './cluster.js';
-import {deleteQueue, describe, drop, kick, pause, resume, retry} from './queue-actions.js';
+import {Jobs} from './jobs.js';
+import {deleteQueue, describe, kick, pause, resume, retry} from './queue-actions.js';
 import {jobs, oldest} from './queues.js';
 
 const PAGE = 100;
@@ -66,14 +67,16 @@ class Queue extends Component {
   load = async () => {
     const {name} = this.props;
     const [found, may] = await Promise.all([describe(name), rightsTo('GROUP', [name])]);
-    const dead = found.settings.dead_topic;
-    return {...found, may, readsLetters: Boolean(dead) && (await rightsTo('TOPIC', [dead]))('READ')};
+    const topics = [found.settings.dead_topic, ...(found.summary.topics ?? []).map(one => one.topic)].filter(Boolean);
+    const mayTopic = await rightsTo('TOPIC', topics);
+    return {...found, may, topics, reads: topic => Boolean(topic) && mayTopic('READ', topic)};
   };
 
   action = (method, title, open) => serves(`QueueService/${method}`)
     && button({type: 'button', onClick: () => open(this.props.name)}, title);
 
-  show = ({summary, settings, partitions = [], workers = [], may, readsLetters}) => {
+  show = ({summary, settings, partitions = [], workers = [], may, topics, reads}) => {
+    const readsLetters = reads(settings.dead_topic);
     const {ready, leased, oldest_age: age} = summary.figures ?? {};
     const read = partitions.filter(one => !one.of_dead_topic || number(one.figures?.ready) + number(one.open_jobs) > 0);
     return div(
@@ -81,8 +84,7 @@ class Queue extends Component {
       may('READ') && div({class: 'actions'},
         summary.paused ? this.action('ControlQueue', 'Resume', resume) : this.action('ControlQueue', 'Pause', pause),
         this.action('ControlQueue', 'Retry now', retry),
-        readsLetters && this.action('KickQueue', 'Kick dead jobs', kick),
-        this.action('ControlQueue', 'Drop a job', drop)),
+        readsLetters && this.action('KickQueue', 'Kick dead jobs', kick)),
       settingsLine(settings),
       figures(summary, settings, readsLetters),
       totalsLine(summary.figures),
@@ -90,6 +92,9 @@ class Queue extends Component {
         {title: 'Jobs', unit: COUNT,
           lines: [{name: 'ready', column: 'ready', now: number(ready)}, {name: 'leased', column: 'leased', now: number(leased)}]},
         {title: 'Age of the oldest job', unit: SECONDS, lines: [{name: '', column: 'oldest_seconds', now: seconds(age) ?? 0}]}),
+      // A topic that was created again has other records at the same positions.
+      h(Jobs, {key: [...new Set(partitions.map(one => one.topic_id))].join(),
+        name: this.props.name, settings, topics, reads, figures: summary.figures ?? {}, controls: may('READ')}),
       section(h2('Partitions'),
         table({label: 'Partitions', rows: page(read, this.state.skip, PAGE), key: one => `${one.topic} ${one.partition}`,
           columns: partitionColumns(summary.topics)}),

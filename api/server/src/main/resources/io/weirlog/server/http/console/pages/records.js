@@ -2,8 +2,8 @@
 // @ts-nocheck
 import {Component, a, button, div, form, input, label, link, option, select, span, table, tbody, th, thead, tr}
   from '../js/dom.js';
-import {masksFields, search, servesSchemas} from '../js/api.js';
-import {count, plural} from '../js/format.js';
+import {decoding, search, servesSchemas} from '../js/api.js';
+import {count, fromField, plural, timeTitle, toField} from '../js/format.js';
 import {nothing, problem} from '../js/live.js';
 import {AS_TYPED} from '../js/table.js';
 import {searchLink} from '../js/route.js';
@@ -22,14 +22,8 @@ const AWAY_MILLIS = 20000;
 /** A search pauses after this time, and continues when asked. */
 const SEARCH_MILLIS = 10000;
 
-/** The fields of the form, which are also the parameters in the URL. */
+/** The fields of the form, which are also the parameters in the URL. That has UTC, so links work in any zone. */
 const DEFAULTS = {from: 'newest', at: '', offset: '', partitions: '', key: '', value: '', header: '', isolation: 'read_committed'};
-
-/** @type {(local: string) => string} The form has local time, and the URL has UTC, so that links work in any zone. */
-const instant = local => new Date(local).toJSON() ?? '';
-
-/** @type {(utc: string) => string} */
-const localTime = utc => instant(utc) && instant(Date.parse(utc) - new Date(utc).getTimezoneOffset() * 60000).slice(0, 19);
 
 const size = value => value === null ? 0 : (value.base64 ?? value).length;
 
@@ -75,7 +69,7 @@ export class Records extends Component {
   restore() {
     const given = new URLSearchParams(this.props.query);
     const fields = Object.fromEntries(Object.entries(DEFAULTS).map(([name, value]) => [name, given.get(name) ?? value]));
-    this.setState({...fields, at: localTime(fields.at)}, () => this.find());
+    this.setState({...fields, at: toField(fields.at)}, () => this.find());
   }
 
   componentWillUnmount() {
@@ -85,10 +79,9 @@ export class Records extends Component {
   /** Captures the form's current values. Later edits apply only to the next search. */
   parameters(live) {
     const {from, at, offset, key, value, header, partitions, isolation} = this.state;
-    const start = from === 'time' ? instant(at) : from === 'offset' ? offset : from;
+    const start = from === 'time' ? fromField(at) : from === 'offset' ? offset : from;
     return {from: live ? 'newest' : start, key, value, header, partitions, isolation, match: 'loose', max_records: PAGE,
-      // Masks need the broker's verdict on a record with a schema, even if only other brokers serve the registry.
-      decode: servesSchemas() || masksFields() ? 'full' : ''};
+      decode: decoding()};
   }
 
   /** Starts a new search. A live search continues until it is stopped or replaced. */
@@ -106,7 +99,7 @@ export class Records extends Component {
     event.preventDefault();
     const changed = Object.keys(DEFAULTS).filter(name => this.state[name] !== DEFAULTS[name]);
     const hash = searchLink(this.props.topic.name,
-      {...Object.fromEntries(changed.map(name => [name, this.state[name]])), at: instant(this.state.at)});
+      {...Object.fromEntries(changed.map(name => [name, this.state[name]])), at: fromField(this.state.at)});
     if ((hash.split('?')[1] ?? '') === this.props.query) {
       this.find();
     } else {
@@ -242,7 +235,7 @@ export class Records extends Component {
     return form({class: 'filters', onSubmit: this.submit},
       label(span('Show from'), select({value: from, onChange: event => this.setState({from: event.target.value})},
         ...Object.entries(starts).map(([value, title]) => option({value, selected: value === from}, title)))),
-      from === 'time' && this.text('at', 'Time', {type: 'datetime-local', step: 1, required: true}),
+      from === 'time' && this.text('at', timeTitle(this.state.at), {type: 'datetime-local', step: 1, required: true}),
       from === 'offset' && this.text('offset', 'Offset', {inputMode: 'numeric', pattern: '[0-9]+', required: true, class: 'short'}),
       this.text('partitions', 'Partitions', {placeholder: 'all, or 0,3-5', class: 'short'}),
       this.text('key', 'Key contains', {'data-find': true}),

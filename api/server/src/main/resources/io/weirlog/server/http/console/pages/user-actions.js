@@ -1,11 +1,12 @@
 // Creates users and tokens, and changes passwords.
 import {div, p, strong} from '../js/dom.js';
-import {logIn, rpc, usesPassword} from '../js/api.js';
+import {rpc} from '../js/api.js';
 import {act, durationField, field} from '../js/action.js';
 import {command} from '../js/findings.js';
 import {count, time} from '../js/format.js';
 import {userName} from '../js/rights.js';
 import {newToken, verifiers, worksInAllClients} from '../js/secrets.js';
+import {logIn, shareLogin, usesPassword} from '../js/session.js';
 
 /** @typedef {{id: string, user: string, description?: string, expire_time: string}} Token */
 
@@ -61,6 +62,7 @@ export const setPassword = name => act({
     await rpc(name ? 'AccessService/AlterUser' : 'AccessService/ChangeOwnPassword', {name, verifiers: await verifiers(password)});
     if (!name || (name === userName() && usesPassword())) {
       logIn({user: userName(), password});
+      shareLogin();
     }
     return 'The password is changed.';
   },
@@ -91,7 +93,7 @@ export const createToken = (own = false) => act({
     const {text, sha256} = await newToken();
     const {token} = await rpc(own ? 'AccessService/CreateOwnToken' : 'AccessService/CreateToken',
       {user: own ? undefined : user.trim(), sha256, lifetime, description});
-    return [p(`Copy the token now: nobody can show it again. It expires at ${time(token.expire_time).slice(0, 16)}.`), command(text)];
+    return [p(`Copy the token now: nobody can show it again. It expires at ${time(token.expire_time, 'minutes')}.`), command(text)];
   },
 });
 
