@@ -1,0 +1,165 @@
+package io.weirlog.deploy.artifact;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.deploy.Needs;
+import io.weirlog.deploy.Repository;
+import io.weirlog.deploy.Run;
+import io.weirlog.deploy.Tool;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The installer's own decisions, on a machine whose node and systemd are scripts. They note each call in the file
+/// `calls`, and answer from other files. `SetupPageTest` has the real ones.
+@Needs(Tool.MOUNTS)
+@Timeout(60)
+class InstallScriptTest {
+    private static final String MACHINE = """
+            mkdir -p etc opt local programs weirlog-1-linux/bin weirlog-1-linux/share
+            cp "$0/deploy/tarball/install" weirlog-1-linux/
+            cp -R "$0/deploy/systemd" weirlog-1-linux/share/
+            echo "ann:x:2000:2000::$PWD/ann:/bin/sh" >etc/passwd
+            printf '%s   /etc/weirlog/weirlog.yaml:1\\n' 'node.id 3' 'controller.quorum 3@n3' 'archive.url s3://b' >settings
+            echo '"cluster.id": "orders", "node.id": "3"' >bundle
+            echo 'weirlog: the store has no archive marker' >store
+            echo ready >state
+            cat >weirlog-1-linux/bin/weirlog <<'END'
+            #!/bin/sh
+            cd "$MACHINE" && name=${0##*/} && echo "$name $*" >>calls
+            case "$name $*" in
+            'weirlog server '*) cat settings ;;
+            'weirlog archive '*) cat store >&2 ;;
+            'weirlog broker '*) if [ -e asked ]; then echo 'it can be stopped now'; else touch asked; fi ;;
+            'weirlog cluster unpack '*--dry-run) ;;
+            'weirlog cluster unpack '*) mkdir -p /etc/weirlog/secrets && touch /etc/weirlog/admin.env ;;
+            'weirlog probe '*--alive | 'systemctl is-active '*) [ -e running ] ;;
+            'weirlog probe '*) cat state && grep -qx ready state && { [ -e running ] || [ -e others-run ]; } ;;
+            'systemctl enable '*) touch running ;;
+            'systemctl stop '*) rm running ;;
+            'setpriv '*) shift 5 && exec "$@" ;;
+            'sysctl '*) exit 1 ;;
+            esac
+            END
+            chmod +x weirlog-1-linux/bin/weirlog
+            for name in restorecon setpriv sysctl systemctl systemd-sysusers; do
+                cp weirlog-1-linux/bin/weirlog programs/$name
+            done""";
+
+    private static final String ENTER = """
+            export MACHINE=$PWD PATH=$PWD/programs:$PATH SUDO_USER=ann
+            mount --bind etc /etc; mount --bind opt /opt; mount --bind local /usr/local/bin
+            exec weirlog-1-linux/install "$@" <bundle""";
+
+    private final Path machine;
+
+    InstallScriptTest(@TempDir Path machine) {
+        this.machine = machine;
+    }
+
+    @BeforeEach
+    void createMachine() throws InterruptedException {
+        try (var run = start("sh", "-ec", MACHINE, Repository.ROOT.toString())) {
+            run.success();
+        }
+    }
+
+    private Run start(String... command) {
+        return Run.of(new ProcessBuilder(command).directory(machine.toFile()));
+    }
+
+    private String install(int exitCode, String arguments) throws InterruptedException {
+        try (var run = start(("unshare|--mount|sh|-ec|" + ENTER + "|sh" + arguments.replace(' ', '|')).split("\\|"))) {
+            assertEquals(exitCode, run.exitCode(), run::output);
+            return run.output();
+        }
+    }
+
+    private void write(String file, String text) throws IOException {
+        Files.createDirectories(machine.resolve(file).resolveSibling(""));
+        Files.writeString(machine.resolve(file), text);
+    }
+
+    @Test
+    void aFirstInstallWarnsOnlyOfKeysThatItMayNotSet() throws Exception {
+        assertEquals(
+                List.of(
+                        "install: the keys in /etc/sysctl.d/60-weirlog.conf were not set: in a container, set them on its"
+                                + " machine",
+                        "the node is ready"),
+                install(0, " -").lines().toList());
+    }
+
+    @Test
+    void aStoreWithoutAMarkerIsSuspectBesideAClusterInService() throws Exception {
+        write("others-run", "");
+        assertTrue(install(0, " -").contains("the store has no archive marker"));
+    }
+
+    @Test
+    void aControllerWithoutMetadataGetsItsRemedyAtOnce() throws Exception {
+        var remedy = "this controller has lost its metadata, and must not vote. Run weirlog controller remove 3";
+        write("state", "not ready: the node joins the metadata: " + remedy);
+        assertTrue(install(1, " -").contains("install: the node runs, but " + remedy));
+    }
+
+    @Test
+    void aRestartWaitsUntilTheClusterCanSpareTheNode() throws Exception {
+        write("running", "");
+        install(0, " --restart -");
+        assertEquals(
+                List.of(
+                        "weirlog broker describe 3",
+                        "weirlog broker describe 3",
+                        "systemctl stop weirlog",
+                        "systemctl enable --now weirlog"),
+                Files.readAllLines(machine.resolve("calls")).stream()
+                        .filter(call -> call.matches("\\S+ (broker|stop|enable) .*"))
+                        .toList());
+    }
+
+    @Test
+    void sudoDoesNotInstallAUsersNodeASecondTime() throws Exception {
+        write("ann/weirlog/weirlog.yaml", "cluster.id: orders\nnode.id: 3\n");
+        assertTrue(install(1, " -").contains("already: repeat the command without sudo"));
+        assertFalse(Files.exists(machine.resolve("calls")));
+    }
+
+    @Test
+    void anUpgradeReplacesTheUnitAndAdvisesNoEdit() throws Exception {
+        var unit = "etc/systemd/system/weirlog.service";
+        write(unit, "former");
+        write("etc/weirlog/weirlog.yaml", "# From a bundle.");
+        write("etc/weirlog/secrets/tls.key", "");
+        var output = install(0, "");
+        assertTrue(output.contains("systemctl restart weirlog") && !output.contains("edit"), output);
+        assertEquals(-1, Files.mismatch(machine.resolve(unit), Repository.ROOT.resolve("deploy/systemd/weirlog.service")));
+        assertTrue(Files.exists(machine.resolve("etc/weirlog/admin.env")));
+    }
+
+    @Test
+    @Needs(Tool.SYSTEMD_ANALYZE)
+    void systemdReadsEachDirectoryAsItWasGiven() throws Exception {
+        var odd = "/srv/50%used \"a\" 'b' \\c\\n $d;#&*é\\";
+        write("weirlog.yaml", "data.dir: '" + odd.replace("'", "''") + "'\narchive.url: /mnt/x/../archive\n");
+        try (var node = Run.weirlog("server", "--config", machine + "/weirlog.yaml", "--print-config")) {
+            Files.write(machine.resolve("settings"), node.success());
+        }
+        write("running", "");
+        install(0, " -");
+
+        var units = "etc/systemd/system/";
+        write(units + "weirlog.service", "[Service]\nExecStart=/bin/true\n");
+        try (var systemd = start("sh", "-c", "SYSTEMD_LOG_LEVEL=debug systemd-analyze verify " + units + "weirlog.service")) {
+            var paths = systemd.success().stream().filter(line -> line.contains("ReadWritePaths:")).findFirst();
+            assertEquals("ReadWritePaths: -" + odd + " -/mnt/archive", paths.orElseThrow().strip());
+        }
+    }
+}
