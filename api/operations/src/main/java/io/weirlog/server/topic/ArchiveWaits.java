@@ -1,5 +1,7 @@
 package io.weirlog.server.topic;
 
+import java.util.Map;
+import io.weirlog.metadata.core.Feature;
 import io.grpc.Context;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataImage;
@@ -28,16 +30,35 @@ import org.slf4j.LoggerFactory;
 
 /// Delays topic changes that would lose records which exist only on the disks or only in the archive.
 ///
+/// @param hasStore whether this broker has an `archive.url`
 /// @param executor runs blocking tasks
 public record ArchiveWaits(
         TopicLookup topics,
         UploadFlushes flushes,
         ReplicaDownloads downloads,
         PendingSwitchOffs switchOffs,
+        boolean hasStore,
         Executor executor) {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveWaits.class);
     private static final long WAIT_MILLIS_MAX = 15_000;
     private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    /// Lets a client retry a topic that is archived only by default, while a new cluster claims its folder in the store.
+    /// The metadata machine would refuse it for good, with a config that the client has never heard of.
+    ///
+    /// @param configs those that the metadata would store for the new topic
+    public void beforeCreation(Map<String, String> configs) {
+        if (hasStore
+                && topics.image().archivePrefix().isEmpty()
+                && !configs.containsKey(TopicConfigs.REMOTE_STORAGE_ENABLE)
+                && Feature.ARCHIVE.isIn(topics.image().featureLevel())
+                && TopicConfigs.effective(configs).isArchived()) {
+            throw new ProblemException(ServerProblems.unavailable(
+                    ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,
+                    "new topics are backed up, but the cluster has not reached its store yet: see"
+                            + " `weirlog archive status`, or create the topic with remote.storage.enable=false"));
+        }
+    }
 
     /// Uploads a topic's last records, and completes with the reason if that fails. A deletion goes on in any case:
     /// it may be the way to free the disks while the store is down.
