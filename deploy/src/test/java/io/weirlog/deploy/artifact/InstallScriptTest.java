@@ -140,7 +140,8 @@ class InstallScriptTest {
         write("etc/weirlog/secrets/tls.key", "");
         var output = install(0, "");
         assertTrue(output.contains("systemctl restart weirlog") && !output.contains("edit"), output);
-        assertEquals(-1, Files.mismatch(machine.resolve(unit), Repository.ROOT.resolve("deploy/systemd/weirlog.service")));
+        assertEquals(
+                -1, Files.mismatch(machine.resolve(unit), Repository.ROOT.resolve("deploy/systemd/weirlog.service")));
         assertTrue(Files.exists(machine.resolve("etc/weirlog/admin.env")));
     }
 
@@ -157,9 +158,14 @@ class InstallScriptTest {
 
         var units = "etc/systemd/system/";
         write(units + "weirlog.service", "[Service]\nExecStart=/bin/true\n");
-        try (var systemd = start("sh", "-c", "SYSTEMD_LOG_LEVEL=debug systemd-analyze verify " + units + "weirlog.service")) {
-            var paths = systemd.success().stream().filter(line -> line.contains("ReadWritePaths:")).findFirst();
-            assertEquals("ReadWritePaths: -" + odd + " -/mnt/archive", paths.orElseThrow().strip());
+        try (var systemd =
+                start("sh", "-c", "SYSTEMD_LOG_LEVEL=debug systemd-analyze verify " + units + "weirlog.service")) {
+            var paths = systemd.success().stream()
+                    .filter(line -> line.contains("ReadWritePaths:"))
+                    .findFirst();
+            assertEquals(
+                    "ReadWritePaths: -" + odd + " -/mnt/archive",
+                    paths.orElseThrow().strip());
         }
     }
 }

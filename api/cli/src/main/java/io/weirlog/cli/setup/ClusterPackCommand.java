@@ -2,18 +2,12 @@ package io.weirlog.cli.setup;
 
 import io.weirlog.cli.support.BaseCommand;
 import io.weirlog.cli.support.CommandFailed;
-import io.weirlog.server.config.ConfigOrigin;
-import io.weirlog.server.config.ConfigResult;
-import io.weirlog.server.config.ConfigSources;
-import io.weirlog.server.config.NodeConfigLoader;
 import io.weirlog.server.config.NodeKeys;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -55,12 +49,12 @@ public final class ClusterPackCommand extends BaseCommand {
         }
         var settings = new TreeMap<String, String>();
         var files = new TreeMap<String, String>();
-        for (var setting : settingsIn(file)) {
-            var secret = secrets.resolve(setting.key());
-            if (Files.exists(secret) && setting.value().endsWith("/" + home.relativize(secret))) {
-                files.put(setting.key(), SetupJson.encode(Files.readAllBytes(secret)));
+        for (var setting : NodeFolder.settingsIn(file).entrySet()) {
+            var secret = secrets.resolve(setting.getKey());
+            if (Files.exists(secret) && setting.getValue().endsWith("/" + home.relativize(secret))) {
+                files.put(setting.getKey(), SetupJson.encode(Files.readAllBytes(secret)));
             } else {
-                settings.put(setting.key(), setting.value());
+                settings.put(setting.getKey(), setting.getValue());
             }
         }
         // These come from the way in which this node was installed, and would be wrong for one that is installed
@@ -69,16 +63,5 @@ public final class ClusterPackCommand extends BaseCommand {
             settings.remove(NodeKeys.DATA_DIR.name(), usual.toString());
         }
         return new Bundle(settings, files);
-    }
-
-    private static List<ConfigResult.Setting> settingsIn(Path file) throws CommandFailed {
-        return switch (NodeConfigLoader.load(new ConfigSources(Optional.of(file), Map.of(), List.of(), Map.of()))) {
-            case ConfigResult.Valid valid ->
-                valid.settings().stream()
-                        .filter(setting -> setting.origin() instanceof ConfigOrigin.File)
-                        .toList();
-            case ConfigResult.Invalid(var problems) ->
-                throw new CommandFailed(problems.getFirst().toString());
-        };
     }
 }

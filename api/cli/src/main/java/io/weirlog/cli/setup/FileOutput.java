@@ -54,9 +54,14 @@ public record FileOutput(Optional<UserPrincipal> owner, Consumer<Path> written) 
         createDirectory(directory.toAbsolutePath().normalize(), "rwx------");
     }
 
+    /// Creates a directory and those above it. With `sudo` they go to the user in whose directory they lie.
+    static void createDirectory(Path directory) throws IOException {
+        createDirectory(directory.toAbsolutePath().normalize(), "rwxrwxrwx");
+    }
+
     private static void createDirectory(Path directory, String permissions) throws IOException {
         if (!Files.isDirectory(directory)) {
-            createDirectory(directory.resolveSibling(""), "rwxrwxrwx");
+            createDirectory(directory.resolveSibling(""));
             Files.createDirectories(directory, mode(permissions));
             giveToOwnerOfDirectory(directory);
         }

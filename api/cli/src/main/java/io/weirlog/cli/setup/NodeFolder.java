@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Streams;
 import io.weirlog.common.Crc;
+import io.weirlog.server.config.ConfigOrigin;
+import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.ConfigSources;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.NodeConfigLoader;
@@ -20,6 +22,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The place of a bundle on its node's machine.
@@ -162,7 +165,7 @@ final class NodeFolder {
 
     /// The files come first, so that a configuration never names a missing one.
     void write(FileOutput output, Streams streams) throws IOException, CommandFailed {
-        Files.createDirectories(secrets);
+        FileOutput.createDirectory(secrets);
         for (var file : bundle.files().entrySet()) {
             output.secret(file(file.getKey()), SetupJson.decode(file.getValue()));
         }
@@ -189,11 +192,31 @@ final class NodeFolder {
         } else if (isUnedited) {
             output.plain(configFile, text);
             streams.out().println("the configuration has changed: it applies from the node's next start");
-        } else {
+        } else if (!hasSettingsOfBundle()) {
             var proposal = configFile.resolveSibling("weirlog.yaml.new");
             output.plain(proposal, text);
             streams.report(configFile + " was edited, and stays as it is: take the changes from " + proposal);
         }
+    }
+
+    private boolean hasSettingsOfBundle() {
+        try {
+            return settingsIn(configFile).equals(settings);
+        } catch (CommandFailed _) {
+            return false;
+        }
+    }
+
+    /// Returns the keys that a configuration file sets.
+    static Map<String, String> settingsIn(Path file) throws CommandFailed {
+        return switch (NodeConfigLoader.load(new ConfigSources(Optional.of(file), Map.of(), List.of(), Map.of()))) {
+            case ConfigResult.Valid valid ->
+                valid.settings().stream()
+                        .filter(setting -> setting.origin() instanceof ConfigOrigin.File)
+                        .collect(Collectors.toMap(ConfigResult.Setting::key, ConfigResult.Setting::value));
+            case ConfigResult.Invalid(var problems) ->
+                throw new CommandFailed(problems.getFirst().toString());
+        };
     }
 
     /// Names the controllers too, because this node is often down when somebody types commands on its machine.

@@ -285,6 +285,20 @@ class ClusterUnpackTest extends SetupBase {
     }
 
     @Test
+    void aNodesOwnBundleChangesNothingAlsoAfterAnEdit() throws IOException {
+        succeeds(unpack(FIRST));
+        var pack = new String[] {"cluster", "pack", "--from", home.toString()};
+        assertEquals(
+                Files.readString(cluster.resolve(FIRST + ".bundle")),
+                succeeds(Console.run(pack)).out());
+        Files.writeString(file, "shards: 3\n", StandardOpenOption.APPEND);
+        var before = contents(home);
+        succeeds(unpackInput(succeeds(Console.run(pack)).out()));
+        assertEquals(before, contents(home));
+        refuses("a bundle holds secrets", () -> Console.runAtTerminal("", pack));
+    }
+
+    @Test
     void anExpiredBundleIsRefused() throws Exception {
         succeeds(unpack(FIRST));
         var folder = new CertificateFolder(cluster, new FileOutput(Optional.empty(), _ -> {}));

@@ -1,12 +1,11 @@
 package io.weirlog.server.topic;
 
-import java.util.Map;
-import io.weirlog.metadata.core.Feature;
 import io.grpc.Context;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.SwitchOffRules;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
@@ -21,6 +20,7 @@ import io.weirlog.v1.ErrorReason;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +43,8 @@ public record ArchiveWaits(
     private static final long WAIT_MILLIS_MAX = 15_000;
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-    /// Lets a client retry a topic that is archived only by default, while a new cluster claims its folder in the store.
+    /// Lets a client retry a topic that is archived only by default, while a new cluster claims its folder in the
+    /// store.
     /// The metadata machine would refuse it for good, with a config that the client has never heard of.
     ///
     /// @param configs those that the metadata would store for the new topic

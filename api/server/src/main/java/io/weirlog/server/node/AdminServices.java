@@ -93,7 +93,13 @@ final class AdminServices implements BrokerPart {
                 new EvacuationPlans(brokers, broker.metadata.liveConfig(), broker.executor),
                 new DeleteRecordsCalls(broker.topics, broker.partitions, broker.executor, Optional.of(broker.relay)),
                 new RecordSkips(broker.topics, new LostOffsets(broker.identity, broker.partitions, broker.fanOut)),
-                new ArchiveWaits(broker.topics, status.flushes, status.downloads, switchOffs, broker.config.archive().isPresent(), broker.executor),
+                new ArchiveWaits(
+                        broker.topics,
+                        status.flushes,
+                        status.downloads,
+                        switchOffs,
+                        broker.config.archive().isPresent(),
+                        broker.executor),
                 new DeletionEstimates(broker.identity, broker.fanOut, status.expiring),
                 () -> broker.metadata.liveConfig().current().newTopics(),
                 broker.executor);
