@@ -124,7 +124,8 @@ public final class SystemdHosts implements AutoCloseable {
         }
         var command = new ArrayList<>(network.prefix(id));
         command.addAll(prefix);
-        command.addAll(List.of("unshare", "--mount", SCRIPTS + "/machine"));
+        // In a session of its own, the script outlives a killed test, and can clean up.
+        command.addAll(List.of("setsid", "unshare", "--mount", SCRIPTS + "/machine"));
         command.addAll(List.of(machine.toString(), archive() + ":/mnt/archive"));
         command.addAll(mounts);
         var keeper = Run.of(new ProcessBuilder(command));
