@@ -181,6 +181,7 @@ final class KeptSchemas {
         var wider = schema(SCHEMA_TYPE_AVRO, "'double'");
         assertFalse(schemas.check(DRAFTS, wider, OptionalInt.empty()).getCompatible());
         // Only a stricter rule objects to this change. It refuses it in a cluster that 0.4.0 has founded.
+        schemas.setLevel("moves", CompatibilityLevel.COMPATIBILITY_LEVEL_BACKWARD);
         schemas.register("moves", schema(SCHEMA_TYPE_PROTOBUF, "message A {}"));
         var moved = schema(SCHEMA_TYPE_PROTOBUF, "message New {} message A {}");
         var move = RegisterSchemaRequest.newBuilder()

@@ -199,8 +199,10 @@ final class KeptTransactions {
         });
     }
 
+    /// The group also reads the topics of [KeptTrash].
     private static Map<PartitionRef, Long> offsets(WeirlogClient client) {
         return client.groups().committed(GROUP).entrySet().stream()
+                .filter(entry -> entry.getKey().topic().equals(KeptData.ORDERS))
                 .collect(Collectors.toMap(
                         Map.Entry::getKey, entry -> entry.getValue().nextOffset()));
     }
