@@ -184,8 +184,11 @@ public final class SystemdHosts implements AutoCloseable {
         try (var run = start(line)) {
             var output = run.success(LINE_SECONDS);
             System.out.println("$ " + line + "\n" + run.output());
-            if (line.matches("(export|\\.) .*")) {
+            if (line.startsWith("export ")) {
                 profile.add(line);
+            } else if (line.startsWith(". ")) {
+                // A shell keeps the variables after their file is lost.
+                profile.addAll(run("cat " + line.substring(2)));
             }
             return output;
         }
