@@ -91,6 +91,12 @@ class PlainTokensTest {
     }
 
     @Test
+    void aPasswordMayBeTheTokenOfAnotherUser() throws IOException {
+        node.client().admin().access().createUser("bob", NodeSetup.ADMIN_TOKEN.toCharArray());
+        assertEquals(Errors.NONE, logIn("bob", NodeSetup.ADMIN_TOKEN).error());
+    }
+
+    @Test
     void aPasswordMayLookLikeAToken() throws IOException {
         node.client().admin().access().createUser("ann", "wlt_my.own.secret".toCharArray());
         assertEquals(Errors.NONE, logIn("ann", "wlt_my.own.secret").error());

@@ -55,24 +55,27 @@ final class SaslMessages {
     }
 
     /// Many tools can pass a token only as a password. Tokens are tried first, because that check is the cheaper one.
-    /// A password may look like a token, so the text's form decides only which refusal the client sees.
+    /// A password may look like a token, or be another user's token. That decides only which refusal is sent.
     private static Proof tokenOrPassword(String user, char[] secret, Authenticator logins) throws LoginRefused {
         var text = new String(secret);
-        Login login;
+        boolean isToken = TOKEN_START.matcher(text).lookingAt();
+        LoginRefused asToken;
         try {
-            login = logins.token(text);
-        } catch (LoginRefused asToken) {
-            try {
-                return Proof.byPassword(logins.password(user, secret));
-            } catch (LoginRefused asPassword) {
-                var isToken = TOKEN_START.matcher(text).lookingAt() && asPassword.why() == Cause.CREDENTIALS;
-                throw isToken ? asToken : asPassword;
+            var login = logins.token(text);
+            if (login.user().name().equals(user)) {
+                return byToken(login, text, logins);
             }
+            isToken = true;
+            asToken =
+                    new LoginRefused("the token belongs to '" + login.user().name() + "': give that name as the user");
+        } catch (LoginRefused refused) {
+            asToken = refused;
         }
-        if (!login.user().name().equals(user)) {
-            throw new LoginRefused("the token belongs to '" + login.user().name() + "': give that name as the user");
+        try {
+            return Proof.byPassword(logins.password(user, secret));
+        } catch (LoginRefused asPassword) {
+            throw isToken && asPassword.why() == Cause.CREDENTIALS ? asToken : asPassword;
         }
-        return byToken(login, text, logins);
     }
 
     static Proof token(byte[] message, Authenticator logins) throws LoginRefused {
