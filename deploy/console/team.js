@@ -246,7 +246,8 @@ const manageTheAccount = async (page, hands) => {
   // The other tab has got the new password.
   await other.reload();
   await other.getByRole('cell', {name: 'the packing service'}).waitFor();
-  await other.close();
+  await press('Create a token', other);
+  await other.locator('dialog[open]').waitFor();
   await photo('member-account');
   await page.setViewportSize(PHONE);
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), 'the account is too wide');
@@ -258,6 +259,9 @@ const manageTheAccount = async (page, hands) => {
   await press('Log out');
 
   await logIn(page, {'Or a token': adminToken}, 'admin');
+  await other.getByRole('link', {name: 'Account of admin'}).waitFor();
+  assert.equal(await other.locator('dialog').filter({hasText: 'Create a token'}).count(), 0, 'the next user has got the dialog');
+  await other.close();
   await go('access', 'Users and rights');
   await press('Set the password of ann');
   await act({Password: FIRST_PASSWORD, 'Repeat it': FIRST_PASSWORD}, /The old password ends/, 'Change it', /is changed/, 'set-a-password');

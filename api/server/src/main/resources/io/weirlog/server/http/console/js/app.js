@@ -145,7 +145,8 @@ class App extends Component {
     return div({class: 'app'},
       this.header(page, known),
       main({tabIndex: -1}, known && h(Outage, {at}), this.content(page, state)),
-      h(Actions, {suspended: !known, closed: () => this.refresh(learnRights, learnCluster)}), h(Keys));
+      // A dialog may hold a password or a new token, which the next user must not get.
+      h(Actions, {key: userName(), suspended: !known, closed: () => this.refresh(learnRights, learnCluster)}), h(Keys));
   }
 }
 
