@@ -46,7 +46,7 @@ final class StoppedNode {
                 return change.make(metadata);
             } finally {
                 if (owner.isPresent()) {
-                    owner.get().giveTree(metadata.toRealPath());
+                    owner.get().giveTree(metadata);
                 }
             }
         };

@@ -11,7 +11,6 @@ import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.ConfigResult.Setting;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.node.directory.NodeDirectory;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
@@ -66,8 +65,6 @@ abstract class NodeCommand extends BaseCommand {
                 configs);
         var trail = first.network().auth().auditLogFile();
         if (trail.isPresent()) {
-            // The trail's file is created before the node checks its directory.
-            NodeDirectory.requireOwner(first.dataDir());
             Logging.trail(trail.get());
         }
         return switch (first.loggingFormat()) {

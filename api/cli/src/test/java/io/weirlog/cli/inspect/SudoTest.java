@@ -2,10 +2,8 @@ package io.weirlog.cli.inspect;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.cli.CommandProcess;
 import io.weirlog.cli.Console;
 import io.weirlog.metadata.ratis.RaftLogFile;
 import io.weirlog.server.fixture.NodeSetup;
@@ -193,16 +191,28 @@ class SudoTest {
     }
 
     @Test
-    void rootRunsNoNodeInTheDirectoryOfAnother() throws Exception {
-        var input = Files.writeString(folder.resolve("input"), "one\n");
-        assertRefused("sudo -u ", "quickstart --data-dir DATA --file " + input);
-        var trail = folder.resolve("trail");
-        var line = "server -c client.host=127.0.0.1 -c client.port=0 -c internal.port=0 -c raft.port=0"
-                + " -c http.port=off -c data.dir=" + data + " -c auth.trail.file=" + trail;
-        var server = CommandProcess.run(folder, Map.of(), line.split(" ", -1));
-        assertEquals(1, server.code());
-        assertTrue(server.err().contains("sudo -u "), server.err());
-        assertFalse(Files.exists(trail));
-        assertAllBelongTo(NODE, data);
+    void aNodeThatRootRunsInTheDirectoryOfAnotherLeavesThatUserItsFiles() throws Exception {
+        var ofRoot = Files.createDirectories(folder.resolve("of-root/inner"));
+        give(Files.createSymbolicLink(data.resolve("link"), ofRoot.getParent()), NODE);
+        for (var topic : List.of("first", "second")) {
+            try (var node = NodeSetup.in(data).start()) {
+                node.create(topic, 1);
+                node.write(topic, 0, 0, 3);
+            }
+            assertAllBelongTo(NODE, data);
+        }
+        assertAllBelongTo(0, folder.resolve("of-root"));
+    }
+
+    @Test
+    void aUsersLinkDoesNotHandOverASharedDirectory() throws IOException {
+        done("disk set-aside DATA/metadata");
+        var shared = Files.createDirectory(folder.resolve("shared"));
+        var ofRoot = Files.writeString(shared.resolve("of-root"), "private");
+        give(Files.createFile(shared.resolve("lock")), NODE);
+        give(Files.createSymbolicLink(data.resolve("metadata"), shared), NODE);
+        run("metadata repair DATA");
+        assertAllBelongTo(0, ofRoot);
+        assertEquals(0, Files.getAttribute(shared, "unix:uid"));
     }
 }

@@ -2,7 +2,6 @@ package io.weirlog.server.node.directory;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.DirectoryLock;
-import io.weirlog.common.DirectoryOwner;
 import io.weirlog.metadata.codec.AtomicFile;
 import io.weirlog.server.NodeStartException;
 import java.io.IOException;
@@ -32,13 +31,14 @@ public final class NodeDirectory implements AutoCloseable {
     private static final String FORMAT_VERSION = "1";
     private static final String PROPERTIES = "node.properties";
     private static final String LOCK = "node.lock";
-    private static final String SERVICE_USER = "weirlog";
 
     private final Path root;
     private final DirectoryLock lock;
     private final String clusterId;
+    private final Optional<BorrowedDirectories> borrowed;
 
-    private NodeDirectory(Path root, DirectoryLock lock, String clusterId) {
+    private NodeDirectory(Path root, DirectoryLock lock, String clusterId, Optional<BorrowedDirectories> borrowed) {
+        this.borrowed = borrowed;
         this.root = root;
         this.lock = lock;
         this.clusterId = clusterId;
@@ -52,44 +52,26 @@ public final class NodeDirectory implements AutoCloseable {
     public static NodeDirectory open(
             Path root, List<Path> dataDirs, BrokerId nodeId, Optional<String> wantedClusterId, boolean makesCluster)
             throws NodeStartException {
-        requireOwner(root);
+        boolean isNew = !Files.exists(root.resolve(LOCK));
         var lock = openLock(root);
         try {
             if (!lock.tryAcquire()) {
                 throw new NodeStartException("data directory " + root
                         + " is in use by another Weirlog process: stop it, or give another with --data-dir");
             }
+            var borrowed = BorrowedDirectories.of(root, root.resolve(LOCK), isNew, dataDirs);
             UnfinishedRepair.requireNone(root);
             var clusterId = identify(root, dataDirs, nodeId, wantedClusterId, makesCluster);
             Files.createDirectories(root.resolve("metadata"));
             // Sync the directory entries: if a crash lost them, the files below would be lost too.
             AtomicFile.syncDirectory(root);
-            return new NodeDirectory(root, lock, clusterId);
+            return new NodeDirectory(root, lock, clusterId, borrowed);
         } catch (IOException e) {
             lock.close();
             throw new NodeStartException("cannot use data directory " + root + ": " + e, e);
         } catch (NodeStartException e) {
             lock.close();
             throw e;
-        }
-    }
-
-    /// Refuses to let root run a node in the directory of another user's node, which could not use the new files.
-    /// Root may begin in another user's new directory, as containers do, unless that user is the service's.
-    public static void requireOwner(Path root) throws NodeStartException {
-        var lock = root.resolve(LOCK);
-        try {
-            var owner = DirectoryOwner.of(List.of(lock, root))
-                    .filter(user -> Files.exists(lock) || user.name().equals(SERVICE_USER));
-            if (owner.isPresent()) {
-                throw new NodeStartException("data directory " + root + " belongs to the user "
-                        + owner.get().name()
-                        + ", whose node could not use root's files: start its service, or put "
-                        + owner.get().sudo()
-                        + " before the command. To run the node as root for good, first run: chown -R 0:0 " + root);
-            }
-        } catch (IOException e) {
-            throw new NodeStartException("cannot use data directory " + root + ": " + e, e);
         }
     }
 
@@ -189,6 +171,7 @@ public final class NodeDirectory implements AutoCloseable {
 
     @Override
     public void close() {
+        borrowed.ifPresent(BorrowedDirectories::giveBack);
         lock.close();
     }
 }
