@@ -70,7 +70,7 @@ class ReleasedChartsTest {
                     MONITORED + " --set clusterDefaults=safe",
                     MONITORED + OWN_ADMIN + " --set image.tag=0.5.0",
                     MONITORED + " --set schemas.enabled=true --set kafka.enabled=true",
-                    CANARY + " --set clusterDefaults=compatible",
+                    CANARY + " --set clusterDefaults=safe",
                     "--set podLabels.team=streams --set hooks.podLabels.team=jobs"));
 
     @TempDir
