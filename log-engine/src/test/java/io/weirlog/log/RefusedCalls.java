@@ -17,10 +17,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.function.Executable;
 
-/// Lets the kernel refuse system calls with EPERM, as the seccomp filter of a service or a container does.
+/// Lets the kernel refuse system calls, as the seccomp filter of a service or a container does.
 ///
 /// A filter holds for one thread and for the threads that it starts. So the code must start no thread that outlives it.
 final class RefusedCalls {
+    static final int EPERM = 1;
+    static final int ENOSYS = 38;
+
     private static final Map<String, Map<String, Integer>> NUMBERS = Map.of(
             "amd64",
             Map.of("mincore", 27, "madvise", 28, "sendfile", 40, "syncfs", 306, "copy_file_range", 326),
@@ -35,17 +38,21 @@ final class RefusedCalls {
     private static final short JUMP_IF_EQUAL = 0x15;
     private static final short RETURN = 0x06;
     private static final int ALLOW = 0x7fff0000;
-    private static final int EPERM = 0x00050001;
+    private static final int FAIL = 0x00050000;
 
     private RefusedCalls() {}
 
     static void run(List<String> refused, Executable code) throws Throwable {
+        run(refused, EPERM, code);
+    }
+
+    static void run(List<String> refused, int error, Executable code) throws Throwable {
         var numbers = NUMBERS.getOrDefault(System.getProperty("os.arch"), Map.of());
         assumeTrue(System.getProperty("os.name").equals("Linux") && !numbers.isEmpty(), "needs Linux on x86-64 or ARM");
         var result = new CompletableFuture<Boolean>();
         Thread.ofPlatform().daemon().start(() -> {
             try {
-                install(refused.stream().map(numbers::get).toList());
+                install(refused.stream().map(numbers::get).toList(), error);
                 code.execute();
                 result.complete(true);
             } catch (Throwable e) {
@@ -59,7 +66,7 @@ final class RefusedCalls {
         }
     }
 
-    private static void install(List<Integer> numbers) throws Throwable {
+    private static void install(List<Integer> numbers, int error) throws Throwable {
         try (var arena = Arena.ofConfined()) {
             int length = numbers.size() + 3;
             var filter = arena.allocate(JAVA_LONG, length);
@@ -68,7 +75,7 @@ final class RefusedCalls {
                 put(filter, 1 + i, JUMP_IF_EQUAL, numbers.size() - i, numbers.get(i));
             }
             put(filter, length - 2, RETURN, 0, ALLOW);
-            put(filter, length - 1, RETURN, 0, EPERM);
+            put(filter, length - 1, RETURN, 0, FAIL | error);
             var program = arena.allocate(JAVA_LONG, 2);
             program.set(JAVA_SHORT, 0, (short) length);
             program.set(JAVA_LONG, 8, filter.address());

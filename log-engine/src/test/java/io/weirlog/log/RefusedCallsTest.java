@@ -35,13 +35,22 @@ class RefusedCallsTest {
     @ParameterizedTest
     @ValueSource(strings = {"mincore", "sendfile", "copy_file_range", "mincore madvise sendfile copy_file_range"})
     void aLogSendsItsRecords(String calls) throws Throwable {
+        assertSends(calls, RefusedCalls.EPERM);
+    }
+
+    @Test
+    void aFilterMayClaimThatTheCallsDoNotExist() throws Throwable {
+        assertSends("mincore sendfile copy_file_range", RefusedCalls.ENOSYS);
+    }
+
+    private void assertSends(String calls, int error) throws Throwable {
         try (var log = filled(new UnsyncedStorage());
                 var port = ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
                 var sender = SocketChannel.open(port.getLocalAddress());
                 var receiver = port.accept()) {
             sender.configureBlocking(false);
             receiver.configureBlocking(false);
-            RefusedCalls.run(List.of(calls.split(" ")), () -> {
+            RefusedCalls.run(List.of(calls.split(" ")), error, () -> {
                 try (var slice = readFrom(log, 1)) {
                     slice.load();
                     var records = TestLogs.records(send(slice, sender, receiver));

@@ -199,7 +199,7 @@ public final class FileStorage implements Storage {
                     }
                     throw new IOException("the receiver does not accept the bytes of " + file + " any more", e);
                 } catch (IOException e) {
-                    if (!SystemErrors.NOT_PERMITTED.isIn(String.valueOf(e.getMessage()))) {
+                    if (!SystemErrors.REFUSED_CALL.isIn(String.valueOf(e.getMessage()))) {
                         throw e;
                     }
                     return copy(current, position, count, target);

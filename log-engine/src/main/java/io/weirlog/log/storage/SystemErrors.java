@@ -28,8 +28,9 @@ final class SystemErrors {
     static final SystemErrors NO_MORE_FILES = new SystemErrors(Set.of("Too many open files"), 24, 23);
     /// EINVAL.
     static final SystemErrors INVALID_ARGUMENT = new SystemErrors(Set.of("Invalid argument"), 22);
-    /// EPERM, with which a seccomp filter refuses a system call.
-    static final SystemErrors NOT_PERMITTED = new SystemErrors(Set.of("Operation not permitted"), 1);
+    /// EPERM, ENOSYS: the seccomp filters of systemd and Docker refuse a call with the first, Podman's with the second.
+    static final SystemErrors REFUSED_CALL =
+            new SystemErrors(Set.of("Operation not permitted", "Function not implemented"), 1, isLinux() ? 38 : 78);
 
     private final Set<String> texts;
 
