@@ -79,6 +79,8 @@ class BundledClusterTest extends SetupBase {
         var first = CompletableFuture.supplyAsync(() -> admin("topic create first"), Thread::startVirtualThread);
         assertTrue(admin("topic create own -c remote.storage.enable=true").err().contains("has no archive"));
         succeeds(admin("topic create plain -c remote.storage.enable=false"));
+        var again = admin("topic create plain").err();
+        assertTrue(again.contains("exists"), again);
         assertFalse(first.isDone(), () -> first.join().toString());
         Files.delete(archive);
         Files.createDirectory(archive);

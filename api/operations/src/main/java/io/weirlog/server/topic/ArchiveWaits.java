@@ -5,6 +5,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.SwitchOffRules;
 import io.weirlog.metadata.core.TopicConfigs;
@@ -20,7 +21,6 @@ import io.weirlog.v1.ErrorReason;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -44,15 +44,17 @@ public record ArchiveWaits(
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     /// Lets a client retry a topic that is archived only by default, while a new cluster claims its folder in the
-    /// store.
-    /// The metadata machine would refuse it for good, with a config that the client has never heard of.
-    ///
-    /// @param configs those that the metadata would store for the new topic
-    public void beforeCreation(Map<String, String> configs) {
+    /// store. The metadata machine would refuse it for good, with a config that the client has never heard of.
+    /// Other refusals, such as that of an existing name, need no wait.
+    public void beforeCreation(MetadataCommand.CreateTopic command) {
+        var image = topics.image();
+        var configs = command.topic().configs();
         if (hasStore
-                && topics.image().archivePrefix().isEmpty()
+                && image.archivePrefix().isEmpty()
                 && !configs.containsKey(TopicConfigs.REMOTE_STORAGE_ENABLE)
-                && Feature.ARCHIVE.isIn(topics.image().featureLevel())
+                && image.dryRun(command) instanceof MetadataReply.Rejected rejected
+                && rejected.reason() == RejectReason.INVALID_CONFIG
+                && Feature.ARCHIVE.isIn(image.featureLevel())
                 && TopicConfigs.effective(configs).isArchived()) {
             throw new ProblemException(ServerProblems.unavailable(
                     ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,

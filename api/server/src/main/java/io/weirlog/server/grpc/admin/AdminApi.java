@@ -191,7 +191,7 @@ public final class AdminApi {
         var configs = new RequestedConfigs(topics.image(), newTopics.get());
         var command = createCommand(MetadataRequests.id(request.getRequestId()), request, configs);
         ProblemException.throwIfPresent(configs.problem(request, command));
-        archive.beforeCreation(command.topic().configs());
+        archive.beforeCreation(command);
         if (request.getValidateOnly()) {
             MetadataRequests.accepted(topics.image().dryRun(command), request.getName());
             return CompletableFuture.completedFuture(CreateTopicResponse.newBuilder()
