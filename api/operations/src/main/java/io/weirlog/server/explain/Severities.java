@@ -26,7 +26,10 @@ public final class Severities {
     public static FindingSeverity of(Finding finding) {
         var kind = FindingTexts.of(finding).kind();
         if (CRITICAL.contains(kind)
-                || (finding instanceof ClusterFinding.CertificateEnds certificate && certificate.hasEnded())
+                || (finding instanceof ClusterFinding.CertificateEnds certificate
+                        && certificate.hasEnded()
+                        // An expired authority may be left over from a change, and sign nothing in use.
+                        && !certificate.isAuthority())
                 || (finding instanceof PartitionFinding partition && PartitionCauses.isUnserved(partition))
                 || (finding instanceof PartitionFinding.Damaged damaged
                         && !damaged.damage().lost().isEmpty())) {

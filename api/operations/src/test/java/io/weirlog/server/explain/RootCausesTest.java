@@ -7,6 +7,7 @@ import static io.weirlog.server.explain.Scene.THREE;
 import static io.weirlog.server.explain.Scene.TWO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.v1.FindingSeverity;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,13 @@ class RootCausesTest {
                 scene.becomes(Optional.of(ONE), ONE, TWO).outOfService(THREE).snapshot(3);
         assertEquals("CRITICAL BROKER_OUT_OF_SERVICE[TOO_FEW_IN_SYNC, SILENT_CONTROLLERS]", outline(cluster(snapshot)));
         assertEquals("CRITICAL BROKER_OUT_OF_SERVICE[TOO_FEW_IN_SYNC, REPLICA_OUT_OF_SYNC]", outline(topic(snapshot)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, FINDING_SEVERITY_CRITICAL", "true, FINDING_SEVERITY_WARNING"})
+    void anExpiredAuthorityMayBeUnused(boolean isAuthority, FindingSeverity severity) {
+        var expired = new ClusterFinding.CertificateEnds(Optional.empty(), isAuthority, List.of(ONE), LATER, true);
+        assertEquals(severity, Severities.of(expired));
     }
 
     @Test
