@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
 /// A Prometheus that watches nodes with the alerts of the product. What they call a minute is a second for it, and an
-/// hour a minute: how long something must last, and how far back it looks. A day's wait takes half a minute. What they
+/// hour a minute: how long something must last, and how far back it looks. A day's wait takes ten seconds. What they
 /// compare with stays as it is.
 public final class Prometheus implements AutoCloseable {
     static final Path RULES = Repository.ROOT.resolve("deploy/alerts/weirlog.rules.yml");
@@ -93,7 +93,7 @@ public final class Prometheus implements AutoCloseable {
     private static String hastened(String rules) {
         var hastened = rules.replaceAll("(?m)((?:^ +for: | offset |\\[)\\d+)m\\b", "$1s")
                 .replaceAll("(?m)((?:^ +for: |\\[)\\d+)h\\b", "$1m")
-                .replace("for: 1d", "for: 30s");
+                .replace("for: 1d", "for: 10s");
         assertTrue(hastened.contains("for: 15s") && hastened.contains("[6m]"), hastened);
         return hastened;
     }

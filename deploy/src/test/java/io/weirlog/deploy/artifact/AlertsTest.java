@@ -29,6 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 class AlertsTest {
     private static final Path CASES = Repository.ROOT.resolve("deploy/src/test/resources/alerts/weirlog.test.yml");
     private static final Path RUNBOOKS = Repository.ROOT.resolve("docs/runbooks");
+    /// The cases cover several days, which takes half a minute on a processor that does nothing else.
+    private static final long PROMTOOL_SECONDS_MAX = 300;
 
     @TempDir
     private Path folder;
@@ -127,7 +129,7 @@ class AlertsTest {
         List<String> command = new ArrayList<>(List.of("promtool"));
         command.addAll(List.of(arguments));
         try (var run = Run.of(new ProcessBuilder(command))) {
-            run.success();
+            run.success(PROMTOOL_SECONDS_MAX);
         }
     }
 }
