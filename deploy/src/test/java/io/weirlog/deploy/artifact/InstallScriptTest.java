@@ -27,7 +27,7 @@ class InstallScriptTest {
             cp "$0/deploy/tarball/install" weirlog-1-linux/
             cp -R "$0/deploy/systemd" weirlog-1-linux/share/
             echo "ann:x:2000:2000::$PWD/ann:/bin/sh" >etc/passwd
-            printf '%s   /etc/weirlog/weirlog.yaml:1\\n' 'node.id 3' 'controller.quorum 3@n3' 'archive.url s3://b' >settings
+            printf '%s   /etc/weirlog/weirlog.yaml:1\\n' 'node.id 3' 'controller.quorum 2@n2,3@n3' 'archive.url s3://b' >settings
             echo '"cluster.id": "orders", "node.id": "3"' >bundle
             echo 'weirlog: the store has no archive marker' >store
             echo ready >state
@@ -37,11 +37,13 @@ class InstallScriptTest {
             case "$name $*" in
             'weirlog server '*) cat settings ;;
             'weirlog archive '*) cat store >&2 ;;
-            'weirlog broker '*) if [ -e asked ]; then echo 'it can be stopped now'; else touch asked; fi ;;
+            'weirlog broker '*) if [ -e verdict ]; then cat verdict; else echo 'it can be stopped now' >verdict; fi ;;
+            'weirlog cluster health '*) [ -e healthy ] ;;
             'weirlog cluster unpack '*--dry-run) ;;
             'weirlog cluster unpack '*) mkdir -p /etc/weirlog/secrets && touch /etc/weirlog/admin.env ;;
             'weirlog probe '*--alive | 'systemctl is-active '*) [ -e running ] ;;
             'weirlog probe '*) cat state && grep -qx ready state && { [ -e running ] || [ -e others-run ]; } ;;
+            'systemctl show '*) if [ -e crashes ]; then echo $$; elif [ -e running ]; then echo 7; else echo 0; fi ;;
             'systemctl enable '*) touch running ;;
             'systemctl stop '*) rm running ;;
             'setpriv '*) shift 5 && exec "$@" ;;
@@ -49,7 +51,7 @@ class InstallScriptTest {
             esac
             END
             chmod +x weirlog-1-linux/bin/weirlog
-            for name in restorecon setpriv sysctl systemctl systemd-sysusers; do
+            for name in journalctl restorecon setpriv sysctl systemctl systemd-sysusers; do
                 cp weirlog-1-linux/bin/weirlog programs/$name
             done""";
 
@@ -116,13 +118,46 @@ class InstallScriptTest {
         install(0, " --restart -");
         assertEquals(
                 List.of(
-                        "weirlog broker describe 3",
-                        "weirlog broker describe 3",
+                        "weirlog broker describe 3 --connection /etc/weirlog/admin.env",
+                        "weirlog broker describe 3 --connection /etc/weirlog/admin.env",
                         "systemctl stop weirlog",
                         "systemctl enable --now weirlog"),
-                Files.readAllLines(machine.resolve("calls")).stream()
-                        .filter(call -> call.matches("\\S+ (broker|stop|enable) .*"))
-                        .toList());
+                callsOfRestart());
+    }
+
+    private List<String> callsOfRestart() throws IOException {
+        return Files.readAllLines(machine.resolve("calls")).stream()
+                .filter(call -> call.matches("\\S+ (broker|stop|enable) .*"))
+                .toList();
+    }
+
+    @Test
+    void aRestartDoesNotWaitForWhatAHealthyClusterCannotSpare() throws Exception {
+        write("running", "");
+        write("healthy", "");
+        write("verdict", "it should not be stopped now: these partitions would go offline: single-0");
+        var output = install(1, " --restart -");
+        assertTrue(output.contains("single-0") && output.contains("systemctl restart weirlog"), output);
+        assertFalse(callsOfRestart().contains("systemctl stop weirlog"));
+
+        write("settings", Files.readString(machine.resolve("settings")).replace("2@n2,", ""));
+        install(0, " --restart -");
+        assertTrue(callsOfRestart().contains("systemctl stop weirlog"), "the only controller restarts at once");
+    }
+
+    @Test
+    void aNodeThatSystemdStartsAgainAndAgainHasStopped() throws Exception {
+        write("crashes", "");
+        write("state", "not ready");
+        assertTrue(install(1, " -").contains("install: the node has stopped"));
+        assertTrue(install(1, " -").contains("install: the node has stopped"), "a second run tells the same");
+    }
+
+    @Test
+    void aSecondRunSaysThatTheNodeIsNotReady() throws Exception {
+        write("running", "");
+        write("state", "not ready: the broker is fenced");
+        assertTrue(install(0, " -").contains("the broker is fenced"));
     }
 
     @Test
