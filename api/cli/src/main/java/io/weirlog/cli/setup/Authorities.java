@@ -72,6 +72,13 @@ record Authorities(List<X509Certificate> certificates) {
                 above(certificate).stream().filter(one -> !hasSigned(one, one)).toList());
     }
 
+    /// Returns whether both files exist, and these authorities have signed nothing in a node's chain.
+    boolean refuses(Authorities chain) {
+        return !certificates.isEmpty()
+                && !chain.certificates.isEmpty()
+                && chain.certificates.stream().allMatch(one -> signerOf(one).isEmpty());
+    }
+
     boolean hasRootOfFirst() {
         return above(first()).stream().anyMatch(one -> hasSigned(one, one));
     }

@@ -1,6 +1,7 @@
 package io.weirlog.cli.setup;
 
 import com.google.common.collect.ImmutableSortedMap;
+import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.server.config.ConfigProblem;
 import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.ConfigSources;
@@ -58,5 +59,10 @@ record Bundle(Map<String, String> settings, Map<String, String> files) {
                 throw new IllegalArgumentException(
                         problems.stream().map(ConfigProblem::toString).collect(Collectors.joining("; ")));
         };
+    }
+
+    /// Returns the certificates in the file of this key.
+    Authorities certificates(String key) throws CommandFailed {
+        return Authorities.parse(Path.of(key), SetupJson.decode(files.getOrDefault(key, "")));
     }
 }

@@ -189,6 +189,10 @@ public final class ClusterInitCommand extends BaseCommand {
         if (plan.nodes().isEmpty()) {
             throw usageError("no node would remain in cluster " + plan.id());
         }
+        if (new PlanReview(start, plan).replacesAllControllers() && !brokers.isEmpty()) {
+            throw usageError("none of the present controllers would remain, so the new ones would found a second"
+                    + " cluster: first add them and install their bundles, and give --no-controller in a later run");
+        }
         if (plan.files().values().stream().mapToInt(String::length).sum() > FILES_BYTES_MAX) {
             throw usageError("the files for " + String.join(", ", plan.files().keySet()) + " are too large");
         }

@@ -77,6 +77,11 @@ public final class ClusterUnpackCommand extends BaseCommand {
         }
         checkNotOlder(certificate, folder.file(SecurityKeys.TLS_CERTIFICATE.name()));
         if (!dryRun) {
+            if (missesStep(bundle, folder)) {
+                streams()
+                        .report("this node has missed a bundle while the authority was replaced. If other nodes have"
+                                + " missed it too, they and this one refuse each other: install all bundles now");
+            }
             folder.write(output(folder), streams());
             var expiry = certificate.getNotAfter().toInstant();
             streams().out().println("unpacked " + folder.node() + "; its certificate expires at " + expiry);
@@ -161,6 +166,19 @@ public final class ClusterUnpackCommand extends BaseCommand {
             }
         } catch (NoSuchFileException | TlsFileException _) {
             // Any bundle may replace a missing or damaged certificate.
+        }
+    }
+
+    /// After each step of an [AuthorityChange], a node's former and new files accept each other. A refusal would not
+    /// help, because only the latest bundles can reunite the nodes.
+    private static boolean missesStep(Bundle bundle, NodeFolder folder) throws IOException {
+        var trust = SecurityKeys.TLS_CA.name();
+        var chain = SecurityKeys.TLS_CERTIFICATE.name();
+        try {
+            return Authorities.read(folder.file(trust)).refuses(bundle.certificates(chain))
+                    || bundle.certificates(trust).refuses(Authorities.read(folder.file(chain)));
+        } catch (CommandFailed _) {
+            return false; // Any bundle may replace a damaged file.
         }
     }
 

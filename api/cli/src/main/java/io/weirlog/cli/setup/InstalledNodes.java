@@ -9,6 +9,7 @@ import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.server.config.ConfigKey;
+import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.Role;
 import io.weirlog.server.config.SecurityKeys;
@@ -48,6 +49,10 @@ final class InstalledNodes {
     private static final Set<Object> HOST_TYPES = Set.of(2, 7);
 
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
+
+    /// Neither the nodes nor the cluster remember a removed node, so new ids begin after a gap of at least half of
+    /// this.
+    private static final int ID_STEP = 100;
 
     /// @param hosts the names in its certificate, beginning with the advertised one
     record Installed(Bundle bundle, NodeConfig config, List<String> hosts) {
@@ -105,10 +110,10 @@ final class InstalledNodes {
     }
 
     private static List<String> certifiedHosts(Bundle bundle) throws CommandFailed {
-        var key = SecurityKeys.TLS_CERTIFICATE.name();
-        var content = SetupJson.decode(bundle.files().getOrDefault(key, ""));
         try {
-            var names = Authorities.parse(Path.of(key), content).first().getSubjectAlternativeNames();
+            var names = bundle.certificates(SecurityKeys.TLS_CERTIFICATE.name())
+                    .first()
+                    .getSubjectAlternativeNames();
             return Objects.requireNonNullElse(names, List.<List<?>>of()).stream()
                     .filter(name -> HOST_TYPES.contains(name.getFirst()))
                     .map(name -> String.valueOf(name.get(1)))
@@ -127,8 +132,8 @@ final class InstalledNodes {
     Authorities trusted() throws CommandFailed {
         var all = new Authorities(List.of());
         for (var node : nodes) {
-            all = all.with(Authorities.parse(Path.of(SecurityKeys.TLS_CA.name()), node.file(SecurityKeys.TLS_CA))
-                    .certificates());
+            all = all.with(
+                    node.bundle().certificates(SecurityKeys.TLS_CA.name()).certificates());
         }
         return all;
     }
@@ -165,8 +170,9 @@ final class InstalledNodes {
         var settings = shared(Bundle::settings, warnings);
         ClusterPlan.DEFAULTS.forEach(settings::remove);
         var id = nodes.getFirst().config().clusterId().orElseThrow();
+        int lastNodeId = Math.ceilDiv(all.lastKey() + ID_STEP / 2, ID_STEP) * ID_STEP;
         return new ClusterPlan(
-                        id, all.lastKey(), List.copyOf(all.values()), shared, settings, shared(Bundle::files, warnings))
+                        id, lastNodeId, List.copyOf(all.values()), shared, settings, shared(Bundle::files, warnings))
                 .with(List.of(), List.of());
     }
 
@@ -202,7 +208,7 @@ final class InstalledNodes {
         return Optional.ofNullable(part.apply(node.bundle()).get(key));
     }
 
-    /// Asks the cluster for its nodes, so that the id of a node that is down is not given out again. A cluster whose
+    /// Asks the cluster for its nodes, so that the folder keeps those that are down. A cluster whose
     /// certificates have expired cannot answer, and needs the folder most.
     private List<ClusterPlan.Node> registered(Consumer<String> warnings) throws IOException, CommandFailed {
         try (var files = new TemporaryDirectory();
@@ -222,9 +228,25 @@ final class InstalledNodes {
             return found;
         } catch (WeirlogException e) {
             warnings.accept("the folder may lack nodes, because the cluster has not listed them: "
-                    + ErrorLines.describe(e) + ". If one is missing, delete the folder and pack that node too");
-            return List.of();
+                    + ErrorLines.describe(e)
+                    + ". If one is missing, or has the rack 'unknown', delete the folder and pack that node too");
+            return configuredControllers();
         }
+    }
+
+    /// Returns the controllers that most nodes name. A bundle does not tell their racks.
+    private List<ClusterPlan.Node> configuredControllers() {
+        var key = ControllerKeys.CONTROLLER_QUORUM.name();
+        var quorum = usual(Bundle::settings, key);
+        return nodes.stream()
+                .filter(node -> valueOf(node, Bundle::settings, key).equals(quorum))
+                .limit(1)
+                .flatMap(node -> node.config().cluster().controllers().stream())
+                .map(one -> new ClusterPlan.Node(
+                        one.id().value(),
+                        new ClusterPlan.Machine(CertificateFolder.names(one.host()), "unknown"),
+                        true))
+                .toList();
     }
 
     private WeirlogClient client(Path files) throws IOException, CommandFailed {

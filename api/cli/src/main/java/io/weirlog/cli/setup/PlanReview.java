@@ -98,8 +98,18 @@ record PlanReview(ClusterPlan before, ClusterPlan after) {
                 + before.settings().get(ARCHIVE);
     }
 
+    /// A new controller learns of the cluster only from the other controllers in its bundle.
+    boolean replacesAllControllers() {
+        var former = before.controllers().stream().map(ClusterPlan.Node::id).toList();
+        return !former.isEmpty() && after.controllers().stream().noneMatch(node -> former.contains(node.id()));
+    }
+
     List<String> warnings() {
         var warnings = new ArrayList<String>();
+        if (replacesAllControllers()) {
+            warnings.add("no former controller remains, so these bundles found a new, empty cluster with the id "
+                    + after.id() + ": if the former nodes have run, do not install them");
+        }
         for (var node : after.nodes()) {
             if (node.machine().rack().contains("=")) {
                 warnings.add(node.name() + " is one node in the rack '"

@@ -154,7 +154,8 @@ class BundledClusterTest extends SetupBase {
         var rebuilt =
                 succeeds(Console.runWithInput(packed, "cluster", "init", "--rebuild", "--out", cluster.toString()));
         assertTrue(rebuilt.err().contains("no bundle came from " + host(4)), rebuilt::err);
-        assertEquals(new ClusterPlan(lost.id(), 4, lost.nodes(), lost.names(), lost.settings(), lost.files()), plan());
+        assertEquals(
+                new ClusterPlan(lost.id(), 100, lost.nodes(), lost.names(), lost.settings(), lost.files()), plan());
 
         var config = Files.readString(nodes.home(1).resolve("weirlog.yaml"));
         nodes.unpack(1, 2, 3);
@@ -175,7 +176,7 @@ class BundledClusterTest extends SetupBase {
             nodes.stop(node);
             nodes.start(node);
         }
-        awaitVoters("1", "2", "3", "4", "5");
+        awaitVoters("1", "2", "3", "4", "101");
         awaitHealth();
     }
 }

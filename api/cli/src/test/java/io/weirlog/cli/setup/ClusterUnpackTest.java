@@ -195,6 +195,24 @@ class ClusterUnpackTest extends SetupBase {
     }
 
     @Test
+    void aNodeThatHasMissedAStepOfANewAuthoritySaysSo() throws Exception {
+        succeeds(unpack(FIRST));
+        for (var step : List.of("--new-authority", "--renew", "--drop-old-authority")) {
+            succeeds(init(step));
+            assertFalse(succeeds(unpack(FIRST)).err().contains("has missed"), step);
+        }
+        for (var steps : List.of(List.of("--new-authority", "--renew"), List.of("--drop-old-authority"))) {
+            steps.forEach(step -> succeeds(init(step)));
+            assertEquals(steps.size() > 1, succeeds(unpack(FIRST)).err().contains("has missed"), steps::toString);
+        }
+        succeeds(init("--new-authority"));
+        succeeds(unpack(FIRST));
+        succeeds(init("--renew"));
+        succeeds(init("--drop-old-authority"));
+        assertTrue(succeeds(unpack(FIRST)).err().contains("has missed"));
+    }
+
+    @Test
     void aCertificateWithoutTheDemandedMarkIsRefused() throws Exception {
         var folder = new CertificateFolder(cluster, new FileOutput(Optional.empty(), _ -> {}));
         folder.issueNode(folder.authority(""), List.of(FIRST), CertificateFolder.validFor(1));

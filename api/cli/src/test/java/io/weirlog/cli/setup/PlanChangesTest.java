@@ -58,6 +58,14 @@ class PlanChangesTest extends SetupBase {
     }
 
     @Test
+    void newControllersAloneWouldFoundASecondCluster() throws Exception {
+        succeeds(init("n1=a"));
+        refuses("would found a second cluster", () -> init("n2=b --no-controller n1"));
+        var warning = succeeds(init("--remove n1 n2=b")).err();
+        assertTrue(warning.contains("found a new, empty cluster"), warning);
+    }
+
+    @Test
     void eachChangedValueIsPrinted() throws IOException {
         assertEquals(List.of(), changes(THREE + " --archive /mnt/archive --kafka"));
         var file = Files.writeString(root.resolve("keys"), "hush");
