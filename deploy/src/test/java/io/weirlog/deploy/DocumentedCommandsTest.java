@@ -148,14 +148,15 @@ class DocumentedCommandsTest {
         assertEquals(List.of(), unused, "no page has such commands any more");
     }
 
-    /// The README starts the node, and the page of tasks goes on with its topic. [TutorialsTest] runs the tutorials,
+    /// The README starts the node, and the page of tasks goes on with its topic. `TutorialsTest` runs the tutorials,
     /// and the drills of `api/cli` run the runbooks.
     private static List<Path> pages() throws IOException {
         var docs = Repository.ROOT.resolve("docs");
         var pages = new ArrayList<>(List.of(Repository.ROOT.resolve("README.md"), docs.resolve("guides/tasks.md")));
         try (var files = Files.walk(docs)) {
             pages.addAll(files.filter(file -> file.toString().endsWith(".md") && !pages.contains(file))
-                    .filter(file -> !file.startsWith(Tutorial.PAGES) && !file.startsWith(docs.resolve("runbooks")))
+                    .filter(file ->
+                            !file.startsWith(docs.resolve("tutorials")) && !file.startsWith(docs.resolve("runbooks")))
                     .sorted(Comparator.comparing(Path::getFileName))
                     .toList());
         }

@@ -68,7 +68,7 @@ class FirstPagesTest {
                     assertEquals(isChecklist, run.lines().contains("not ready for production"), run::output);
                     System.out.println("$ " + command + "\n" + run.output());
                     if (!shown.isEmpty() && shown.getFirst().text().equals(command)) {
-                        Tutorial.assertInAnyOrder(shown.removeFirst(), run.output());
+                        shown.removeFirst().assertPrintedInAnyOrder(run.output());
                     }
                 }
             }

@@ -146,7 +146,7 @@ public final class Run implements AutoCloseable {
     }
 
     /// Waits until at least so many lines are there.
-    void lineCount(int count) throws InterruptedException {
+    public void lineCount(int count) throws InterruptedException {
         var deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
         synchronized (lines) {
             while (lines.size() < count) {

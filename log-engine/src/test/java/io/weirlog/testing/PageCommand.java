@@ -89,6 +89,19 @@ public record PageCommand(Path page, int index, String section, String text, Str
         rewrite(printed);
     }
 
+    /// Like [#assertPrinted], but ignores the order of the lines, because the records of different partitions have
+    /// none.
+    public void assertPrintedInAnyOrder(String printed, String... varying) throws IOException {
+        var sorted = new PageCommand(page, index, section, text, sorted(output));
+        if (!sorted.hasPrinted(sorted(printed), varying)) {
+            assertPrinted(printed, varying);
+        }
+    }
+
+    private static String sorted(String text) {
+        return text.lines().sorted().collect(Collectors.joining("\n"));
+    }
+
     public String difference(String printed) {
         return "%s#%s: `%s` printed%n%s%nbut the page shows%n%s%n-Dweirlog.pages.rewrite=true writes the page"
                 .formatted(page.getFileName(), section, text, printed, output);
