@@ -91,6 +91,7 @@ class LastCopyTest {
                 .findFirst()
                 .orElseThrow();
         var command = giveUp.text()
+                .replace("sudo ", "")
                 .replace("/var/lib/weirlog", servers.dataDir(1).toString())
                 .replace("/disk2/weirlog", second.toString());
         try (var run = Run.shell("./" + command, Repository.ROOT)) {

@@ -130,7 +130,7 @@ class LostMetadataTest {
     private void followTheManual(WeirlogClient client) throws Exception {
         var lines = PageCommand.allOf(Repository.ROOT.resolve("docs/runbooks/controllers-lost.md")).stream()
                 .filter(block -> block.section().equals("most-controllers-are-lost-for-good"))
-                .map(PageCommand::text)
+                .map(block -> block.text().replace("sudo ", ""))
                 .toList();
         assertFalse(lines.isEmpty(), "the runbook has the section");
         for (var line : lines) {

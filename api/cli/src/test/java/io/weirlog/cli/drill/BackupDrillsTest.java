@@ -12,8 +12,6 @@ import io.weirlog.client.Transaction;
 import io.weirlog.client.TransactionBlock;
 import io.weirlog.client.TransactionOptions;
 import io.weirlog.client.TransactionalProducer;
-import io.weirlog.server.config.ArchiveKeys;
-import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import java.io.File;
 import java.io.IOException;
@@ -34,11 +32,13 @@ import org.junit.jupiter.api.Test;
 class BackupDrillsTest extends DrillBase {
     private static final String INVOICES = "invoices";
     private static final String STORE = "/mnt/archive";
+    private static final Map<String, String> UNARCHIVED = Map.of("remote.storage.enable", "false");
+
+    private String clusterId = "";
 
     @BeforeEach
     void hideValuesOfThisRun() {
-        operator.showing(store(), STORE)
-                .varying("(?<=shop\\.)\\p{XDigit}+")
+        operator.varying("(?<=shop\\.)\\p{XDigit}+")
                 .varying("(?<=read )\\d+(?= objects)")
                 .varying("(?<=producer )\\d+");
     }
@@ -51,7 +51,7 @@ class BackupDrillsTest extends DrillBase {
     void theTrashReturnsATopicAndRecords() throws Exception {
         beginIdle(cluster(1, 1));
         for (var topic : List.of(ORDERS, "payments")) {
-            topics.create(topic, Map.of(), 1);
+            topics.create(topic, UNARCHIVED, 1);
             for (var item : List.of("book", "pen", "lamp", "desk", "cup")) {
                 write(ProducerRecord.of(topic, item));
             }
@@ -81,10 +81,9 @@ class BackupDrillsTest extends DrillBase {
     @Drill(of = "runbooks/archive-fails.md#the-store-has-lost-records", withOutput = true)
     @Drill(of = "runbooks/archive-fails.md#verify", withOutput = true)
     void theStoreVanishesLagsAndLosesAnObject() throws Exception {
-        Files.createDirectory(store());
         beginIdle(archived(1));
         flush();
-        topics.create(INVOICES, Map.of("remote.storage.enable", "true"), 1);
+        topics.create(INVOICES, Map.of(), 1);
         var objects = new LinkedHashSet<Path>();
         for (int offset = 0; offset < 2; offset++) {
             topics.write(INVOICES, offset, offset + 1);
@@ -100,8 +99,7 @@ class BackupDrillsTest extends DrillBase {
         operator.awaitSuccess("cluster health");
         operator.awaitStep("archive status", "partition 0: the folder");
         Files.move(unmounted, store());
-        var config = Files.writeString(folder.resolve("weirlog.yaml"), "archive.url: " + store());
-        operator.step("archive check", "/etc/weirlog/weirlog.yaml", config);
+        operator.step("archive check", "/etc/weirlog/weirlog.yaml", bundles.installed(1, "weirlog.yaml"));
         flush();
 
         try (var producer = billing()) {
@@ -184,16 +182,19 @@ class BackupDrillsTest extends DrillBase {
                         .sorted()
                         .toList());
         operator.step("archive verify", STORE, store());
-        beginIdle(archived(1));
+        bundles.install(1, "--remove " + Bundles.host(2) + " --remove " + Bundles.host(3));
+        beginIdle(bundles.nodes(1, 1));
         flush();
         // The list is ordered by the random names.
         operator.varying("this one|another");
         var backups = operator.awaitStep("archive list", "another");
         assertContains(backups, "this one");
-        assertContains(operator.step("archive restore"), "restored 5 topics, 2 delayed jobs");
+        assertContains(operator.step("archive restore", "shop", clusterId), "restored 5 topics, 2 delayed jobs");
         assertContains(
-                operator.improvise("archive restore --from shop -o json").out(), "\"state\":\"restored before\"");
-        operator.run("archive restore");
+                operator.improvise("archive restore --from " + clusterId + " -o json")
+                        .out(),
+                "\"state\":\"restored before\"");
+        operator.run("archive restore", "shop", clusterId);
         operator.step("consume");
         // A discarded cluster of version 0.3.0 has left this mark.
         var ownMark = filesBelow(store().toFile())
@@ -202,9 +203,9 @@ class BackupDrillsTest extends DrillBase {
                 .orElseThrow();
         Files.writeString(ownMark.resolveSibling("trial.5f1c09a2d7"), "trial.5f1c09a2d7");
         assertContains(operator.run("archive list"), "trial.5f1c09a2d7");
-        operator.step("archive release");
-        await(() -> operator.improvise("archive adopt shop").err().contains("nothing was adopted"));
-        operator.step("archive adopt");
+        operator.step("archive release", "shop", clusterId);
+        await(() -> operator.improvise("archive adopt " + clusterId).err().contains("nothing was adopted"));
+        operator.step("archive adopt", "shop", clusterId);
 
         assertContinues(INVOICES, records);
         // This topic of the load had no archive, and `min.insync.replicas=2`.
@@ -216,9 +217,8 @@ class BackupDrillsTest extends DrillBase {
     @Test
     @Drill(of = "runbooks/archive-fails.md#another-metadata-lineage-in-the-archive", withOutput = true)
     void copiesOfAllNodesContinueAfterTheNewerRecords() throws Exception {
-        Files.createDirectory(store());
         beginIdle(archived(3));
-        topics.client().admin().createTopic(new NewTopic(INVOICES, 1, 3, Map.of("remote.storage.enable", "true")));
+        topics.client().admin().createTopic(new NewTopic(INVOICES, 1, 3, Map.of()));
         write(ProducerRecord.of(INVOICES, "before the copy"));
         flush();
         List.of(3, 2, 1).forEach(nodes::stop);
@@ -231,7 +231,7 @@ class BackupDrillsTest extends DrillBase {
         for (int node = 1; node <= 3; node++) {
             replace(dataDir(node), copies.get(node - 1));
         }
-        beginIdle(nodes);
+        start(nodes);
         awaitHealthy();
         for (var line : List.of("archive status", "explain cluster", "cluster health")) {
             await(line, () -> operator.improvise(line).toString().contains("--newer-heads"));
@@ -279,22 +279,21 @@ class BackupDrillsTest extends DrillBase {
     }
 
     private Path store() {
-        return folder.resolve("archive");
+        return bundles.store();
     }
 
-    private TestCluster archived(int size) {
-        return cluster(size, 1)
-                .with(NodeKeys.CLUSTER_ID, "shop")
-                .with(ArchiveKeys.ARCHIVE_URL, store().toString())
-                .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "50")
-                .with(ArchiveKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "200");
+    private TestCluster archived(int size) throws IOException {
+        var cluster = cluster(size, 1, "-c archive.interval.ms=50 -c archive.checkpoint.interval.ms=200");
+        clusterId = cluster.config(1).clusterId().orElseThrow();
+        operator.showing(clusterId, "shop");
+        return cluster;
     }
 
     /// Returns the four records as JSON, once a checkpoint has them.
     private List<String> beginWithInvoices() throws IOException {
-        Files.createDirectory(store());
-        begin(archived(3));
-        topics.client().admin().createTopic(new NewTopic(INVOICES, 2, 3, Map.of("remote.storage.enable", "true")));
+        // The pages count the objects and records of the backup, and the load would keep adding some.
+        begin(archived(3), UNARCHIVED);
+        topics.client().admin().createTopic(new NewTopic(INVOICES, 2, 3, Map.of()));
         for (int i = 0; i < 4; i++) {
             write(ProducerRecord.of(INVOICES, "key " + i, "value " + i)
                     .toPartition(i % 2)

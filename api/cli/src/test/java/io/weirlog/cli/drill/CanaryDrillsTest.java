@@ -18,7 +18,6 @@ class CanaryDrillsTest extends DrillBase {
     @Drill(of = ALERTS + "verify", withOutput = true)
     void anOutageEndsWhenTheBrokerReturns() throws Exception {
         beginIdle(cluster(2, 1));
-        Hosts.show(operator, nodes);
         operator.varying("(?m)( +[\\d.-]+){6}$").varying(RECORDS_READ);
         topics.create("weirlog-canary", Map.of(), 2);
         nodes.stop(2);

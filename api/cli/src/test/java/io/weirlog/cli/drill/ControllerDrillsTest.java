@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.ControllerDescription;
 import io.weirlog.metadata.ratis.RaftLogFile;
-import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.ControllerKeys;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -58,7 +58,7 @@ class ControllerDrillsTest extends DrillBase {
         var address = controllers().getLast().address();
         nodes.stop(3);
         replace(dataDir(3), copy);
-        nodes.withControllers(2).with(3, NodeKeys.ROLES, "broker,controller");
+        nodes.with(3, ControllerKeys.CONTROLLER_QUORUM, "1@" + Bundles.host(1) + ",2@" + Bundles.host(2));
 
         operator.showing(dataDir(3), DATA);
         operator.awaitStep("explain cluster", "controllers are unreachable");
@@ -69,7 +69,6 @@ class ControllerDrillsTest extends DrillBase {
         started.join();
 
         ControllerList.awaitThree(operator, topics.client());
-        nodes.withControllers(3);
         assertThirdVotes();
     }
 

@@ -17,9 +17,6 @@ final class ControllerList {
                                 .filter(one -> !one.joining())
                                 .count()
                         == 3);
-        for (var controller : client.controllers().describe().controllers()) {
-            operator.showing(controller.address(), "node-" + controller.node() + ":7173");
-        }
         operator.varying("term \\d+, committed up to \\d+ of \\d+")
                 .varying("(?<= {2})(active|voter) .*")
                 .awaitStep("controller list", "active");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeKeys;
+import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -190,7 +191,6 @@ class DirectoryDrillsTest extends DrillBase {
         operator.showing(disks.getFirst(), DISK_1)
                 .showing(disks.getLast(), DISK_2)
                 .showing(dataDir(1), HOME);
-        operator.showing(nodes.clientAddresses()[1], "node2:7171");
         operator.awaitStep("disk list", DISK_2);
 
         var probe = disks.getFirst().resolve("disk-probe");
@@ -224,7 +224,7 @@ class DirectoryDrillsTest extends DrillBase {
     }
 
     /// Returns the directories of broker 2. The first holds the only replica of ten orders.
-    private List<Path> beginWithTwoDisks() {
+    private List<Path> beginWithTwoDisks() throws IOException {
         var disks = List.of(folder.resolve("disk1"), folder.resolve("disk2"));
         begin(cluster(3, 1).with(2, NodeKeys.DATA_DIRS, disks.getFirst() + "," + disks.getLast()));
         topics.create(ORDERS, Map.of(), 2);

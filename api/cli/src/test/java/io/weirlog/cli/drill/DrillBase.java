@@ -5,11 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weirlog.client.HealthProblem;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.server.config.ControllerKeys;
-import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.Folders;
 import java.io.IOException;
@@ -19,18 +18,21 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The frame of a drill: [#begin] a cluster under [Load], cause the loss, let the [Operator] follow the page, and
 /// [#assertRecovered].
 ///
-/// Nodes run in this process. They stop without time to hand over their work, but they still close their files.
+/// Nodes run in this process, from [Bundles]. They stop without time to hand over their work, but they still close
+/// their files.
 @Timeout(180)
 abstract class DrillBase {
     /// The topic of the manual's examples.
@@ -40,6 +42,7 @@ abstract class DrillBase {
     static final String TIME_AND_RATE = "in [\\d.]+ s( \\([\\d,]+ records/s\\))?";
 
     Path folder;
+    Bundles bundles;
     Operator operator;
 
     @SuppressWarnings("NullAway.Init") // Each drill chooses its cluster.
@@ -55,10 +58,12 @@ abstract class DrillBase {
 
     @BeforeEach
     void readPages(@TempDir Path temporary, TestInfo test) throws IOException {
+        assumeTrue(OS.LINUX.isCurrentOs(), "only Linux has loopback addresses beside 127.0.0.1");
         System.out.println("drill " + test.getDisplayName());
         folder = temporary;
+        bundles = new Bundles(folder);
         var drills = test.getTestMethod().orElseThrow().getAnnotationsByType(Drill.class);
-        operator = new Operator(folder, () -> nodes.clientAddresses(), drills);
+        operator = new Operator(folder, this::connection, drills);
     }
 
     /// Stops the clients and all nodes.
@@ -70,27 +75,40 @@ abstract class DrillBase {
     }
 
     /// Describes a cluster. The load needs at least three nodes.
-    TestCluster cluster(int size, int controllers) {
-        return new TestCluster(folder, size, controllers)
-                .withFixedClientPorts()
-                .with(RequestKeys.SHUTDOWN_GRACE, "0ms")
-                // A busy machine must not add faults. A stopped broker is noticed by its connection.
-                .with(ControllerKeys.BROKER_SESSION_TIMEOUT_MS, "6000")
-                .with(ControllerKeys.DISK_TIMEOUT_MS, "30000")
-                .with(ControllerKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "200ms");
+    ///
+    /// @param options further words for `cluster init`
+    TestCluster cluster(int size, int controllers, String... options) throws IOException {
+        return bundles.create(size, controllers, String.join(" ", options), operator);
+    }
+
+    /// Returns the options with which the operator's commands reach the cluster.
+    List<String> connection() {
+        return bundles.login().options();
     }
 
     void begin(TestCluster cluster) {
+        begin(cluster, Map.of());
+    }
+
+    /// @param configs of the load's topics
+    void begin(TestCluster cluster, Map<String, String> configs) {
         beginIdle(cluster);
-        load.start();
+        load.start(configs);
         awaitHealthy();
         assertFalse(topics.client().reassignments().ongoing().isEmpty(), "the move is in progress");
     }
 
     /// As [#begin], but the drill starts the load itself.
     void beginIdle(TestCluster cluster) {
+        start(cluster);
+        topics.awaitStore();
+    }
+
+    /// As [#beginIdle], for a cluster that cannot use its archive.
+    void start(TestCluster cluster) {
         nodes = cluster.startAll();
-        topics = new Topics(nodes, WeirlogClient.connect(nodes.clientAddresses()));
+        var client = bundles.login().addTo(WeirlogClient.builder()).bootstrap(nodes.clientAddresses());
+        topics = new Topics(id -> nodes.node(id).channel, client.build());
         load = new Load(topics);
         opened.addAll(List.of(nodes, topics.client(), load));
     }

@@ -54,7 +54,6 @@ class EachProcedureTest {
             "runbooks/disk-hangs.md#a-start-makes-no-progress",
             "runbooks/group-lags.md#all-partitions-lag",
             "runbooks/recovery.md#steps",
-            "runbooks/recovery.md#make-the-archived-records-readable", // BackupDrillsTest
             "runbooks/registry-full.md#raise-the-limit",
             "runbooks/separate-clusters.md#two-controllers-report-that-they-are-active",
             "runbooks/slow-broker.md#the-broker-answers-late",
@@ -160,7 +159,7 @@ class EachProcedureTest {
         }
         for (var link : comparedSections()) {
             var commands = drilled.computeIfAbsent(link, _ -> new HashSet<>());
-            Section.at(link).blocks().forEach(block -> commands.add(block.text().replaceFirst("^weirlog ", "")));
+            Section.at(link).blocks().forEach(block -> commands.add(block.text().replaceFirst(Section.PROGRAM, "")));
         }
         return drilled;
     }

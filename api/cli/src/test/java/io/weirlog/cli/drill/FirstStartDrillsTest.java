@@ -13,7 +13,9 @@ import io.weirlog.client.Isolation;
 import io.weirlog.client.NewTopic;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.node.Node;
 import io.weirlog.testing.FreePorts;
 import java.io.IOException;
@@ -35,6 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /// A cluster begins with one node, or with a mistake. The nodes have equal ports on addresses of their own.
+///
+/// These nodes are configured by hand, because `cluster init` makes none of these mistakes.
 @Tag("slow")
 class FirstStartDrillsTest extends DrillBase {
     private static final String LIST = "1@127.0.0.2,2@127.0.0.3,3@127.0.0.4";
@@ -52,7 +56,12 @@ class FirstStartDrillsTest extends DrillBase {
 
     @BeforeEach
     void describeNodes() {
-        nodes = cluster(3, 3)
+        nodes = new TestCluster(folder, 3, 3)
+                .withFixedClientPorts()
+                .with(RequestKeys.SHUTDOWN_GRACE, "0ms")
+                .with(ControllerKeys.BROKER_SESSION_TIMEOUT_MS, "6000")
+                .with(ControllerKeys.DISK_TIMEOUT_MS, "30000")
+                .with(ControllerKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "200ms")
                 .with(NodeKeys.RAFT_PORT, Integer.toString(raftPort))
                 .with(NodeKeys.INTERNAL_PORT, Integer.toString(internalPort))
                 .with(ControllerKeys.CONTROLLER_QUORUM, LIST);
@@ -64,10 +73,17 @@ class FirstStartDrillsTest extends DrillBase {
         NODES.addAppender(appender);
     }
 
+    @Override
+    List<String> connection() {
+        return List.of("--bootstrap-server", String.join(",", nodes.clientAddresses()));
+    }
+
     @AfterEach
     void stopNodes() {
         NODES.detachAppender(appender);
-        nodes.close();
+        if (appender.isStarted()) {
+            nodes.close();
+        }
     }
 
     @Test
@@ -122,6 +138,7 @@ class FirstStartDrillsTest extends DrillBase {
             beginAlone(id);
             restartWithList(id);
             operator.showing("127.0.0." + (id + 1) + ":" + internalPort, "node-" + id + ":7172");
+            operator.showing("127.0.0." + (id + 1) + ":" + raftPort, "node-" + id + ":7173");
         }
         // Each node names the two others.
         operator.varying("node (\\d) at node-\\1");
@@ -249,7 +266,7 @@ class FirstStartDrillsTest extends DrillBase {
     }
 
     private void assertHoldsOnlyRecordOf(int writer, int asked) {
-        new Topics(nodes, nodes.node(asked).client())
+        new Topics(id -> nodes.node(id).channel, nodes.node(asked).client())
                 .assertHolds(ORDERS, Isolation.READ_COMMITTED, List.of("of node " + writer));
     }
 }

@@ -1,6 +1,5 @@
 package io.weirlog.cli.drill;
 
-import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.LossyProxy;
@@ -11,16 +10,12 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 
 /// The other nodes reach broker 2 through a proxy, which loses or delays their traffic.
-@EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
 @Tag("slow")
 class LinkDrillsTest extends DrillBase {
     private static final String BROKEN = "runbooks/broken-link.md#";
     private static final String SLOW = "runbooks/slow-broker.md#";
-    private static final String OWN_HOST = "127.0.0.1";
     private static final String PROXY_HOST = "127.0.0.2";
 
     @Test
@@ -34,7 +29,7 @@ class LinkDrillsTest extends DrillBase {
     @Drill(of = BROKEN + "a-broker-receives-invalid-messages", runs = "explain broker ID")
     @Drill(of = BROKEN + "verify", withOutput = true)
     void aBrokerIsDemotedUntilItsLinkIsRepaired() throws Exception {
-        var cluster = cluster(3, 1).with(ControllerKeys.BROKER_SESSION_TIMEOUT_MS, "3000");
+        var cluster = cluster(3, 1, "-c broker.session.timeout.ms=3000 --name", PROXY_HOST);
         try (var proxy = proxyBeforeBroker2(cluster)) {
             beginIdle(cluster);
             topics.create(ORDERS, Map.of("min.insync.replicas", "2"), 2, 1, 3);
@@ -63,7 +58,7 @@ class LinkDrillsTest extends DrillBase {
     @Drill(of = SLOW + "verify", withOutput = true)
     void aSlowLinkShowsInTheStageOfReplication() throws Exception {
         // The long session keeps the slow broker from being demoted.
-        var cluster = cluster(2, 1).with(ControllerKeys.BROKER_SESSION_TIMEOUT_MS, "60000");
+        var cluster = cluster(2, 1, "-c broker.session.timeout.ms=60000 --name", PROXY_HOST);
         try (var proxy = proxyBeforeBroker2(cluster)) {
             beginIdle(cluster);
             topics.create(ORDERS, Map.of("min.insync.replicas", "2"), 2, 1);
@@ -84,10 +79,10 @@ class LinkDrillsTest extends DrillBase {
     }
 
     private LossyProxy proxyBeforeBroker2(TestCluster cluster) throws IOException {
-        cluster.with(2, NodeKeys.INTERNAL_HOST, OWN_HOST).with(2, NodeKeys.INTERNAL_ADVERTISED_HOST, PROXY_HOST);
+        cluster.with(2, NodeKeys.INTERNAL_ADVERTISED_HOST, PROXY_HOST);
         int port = cluster.config(2).network().internalPort();
         operator.showing(PROXY_HOST + ":" + port, "node-2:7172");
-        var node = new InetSocketAddress(InetAddress.ofLiteral(OWN_HOST), port);
+        var node = new InetSocketAddress(InetAddress.ofLiteral(Bundles.host(2)), port);
         return new LossyProxy(new InetSocketAddress(PROXY_HOST, port), node);
     }
 }

@@ -11,6 +11,7 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -41,11 +42,17 @@ final class Load implements AutoCloseable {
     }
 
     void start() {
-        var twoCopies = Map.of("min.insync.replicas", "2");
+        start(Map.of());
+    }
+
+    /// @param configs of the load's topics
+    void start(Map<String, String> configs) {
+        var twoCopies = new HashMap<>(configs);
+        twoCopies.put("min.insync.replicas", "2");
         topics.create(STEADY.getFirst(), twoCopies, 2, 3, 1);
         topics.create(STEADY.getLast(), twoCopies, 3, 2, 1);
         topics.create(OPEN, twoCopies, 2, 3, 1);
-        topics.create(MOVING, Map.of(), 2, 1);
+        topics.create(MOVING, configs, 2, 1);
         client.settings().set(Map.of(THROTTLE, "1KiB"));
         STEADY.forEach(topic -> clients.add(threads.submit(() -> writeAndRead(topic))));
         clients.add(threads.submit(this::holdTransaction));

@@ -8,6 +8,7 @@ import io.weirlog.cli.Console;
 import io.weirlog.cli.Fencing;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchedPartition;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
@@ -166,7 +167,7 @@ class LogDrillsTest extends DrillBase {
     }
 
     /// Leaves ten records of each topic on broker 2, in several segments, and five on broker 3. Both are stopped.
-    private void stopTheLastCompleteReplica(List<String> names) {
+    private void stopTheLastCompleteReplica(List<String> names) throws IOException {
         begin(cluster(3, 1));
         for (var topic : names) {
             topics.create(topic, Map.of("segment.bytes", "4096"), 2, 3);

@@ -4,6 +4,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.Isolation;
+import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.testing.FreePorts;
 import io.weirlog.v1.DescribeClusterRequest;
@@ -36,7 +37,6 @@ class NodeDrillsTest extends DrillBase {
     @Drill(of = DOWN + "verify", withOutput = true)
     void aBrokerStopsReturnsAndRestarts() throws Exception {
         beginIdle(cluster(3, 1));
-        Hosts.show(operator, nodes);
         topics.create(ORDERS, Map.of("min.insync.replicas", "2"), 1, 2, 3);
         topics.create("invoices", Map.of("min.insync.replicas", "2"), 2, 3);
         topics.write(ORDERS, 0, 5);
@@ -78,7 +78,11 @@ class NodeDrillsTest extends DrillBase {
 
         nodes.start(2);
         awaitProblem("LEADERLESS_PARTITIONS");
+        // A list without ports would take this node's new ones.
+        var ports = nodes.config(1).network();
+        var quorum = "1@%s:%d:%d".formatted(Bundles.host(1), ports.raftPort(), ports.internalPort());
         nodes.with(3, NodeKeys.DATA_DIR, moveAway(dataDir(3)).toString())
+                .with(3, ControllerKeys.CONTROLLER_QUORUM, quorum)
                 .with(3, NodeKeys.CLIENT_PORT, Integer.toString(FreePorts.next()))
                 .with(3, NodeKeys.INTERNAL_PORT, Integer.toString(FreePorts.next()))
                 .start(3);
@@ -94,7 +98,6 @@ class NodeDrillsTest extends DrillBase {
     @Drill(of = LOST + "an-unregistered-broker-comes-back", withOutput = true)
     void theTargetOfAMoveIsGoneForGoodAndReturnsAsANewBroker() throws Exception {
         begin(cluster(4, 3));
-        Hosts.show(operator, nodes);
         topics.create(ORDERS, Map.of(), 3, 2);
         topics.write(ORDERS, 0, 10);
         nodes.stop(3);
@@ -119,6 +122,7 @@ class NodeDrillsTest extends DrillBase {
                             .getBrokersCount()
                     == 3);
         }
+        bundles.install(4, "--no-controller " + Bundles.host(3));
         nodes.withControllers(2);
         moveAway(dataDir(3).resolve("metadata"));
         assertRefusesToStart(3, "partitions");
@@ -141,7 +145,6 @@ class NodeDrillsTest extends DrillBase {
     @Drill(of = CUT + "verify", withOutput = true)
     void anUncleanElectionLosesAMarkerAndRecordsThatReturnLater() throws Exception {
         begin(cluster(4, 1));
-        Hosts.show(operator, nodes);
         topics.create(ORDERS, Map.of(), 4, 3);
         topics.write(ORDERS, 0, 5);
         try (var producer = topics.client().transactions("billing")) {
@@ -184,7 +187,7 @@ class NodeDrillsTest extends DrillBase {
         var copy = awaitWordAfter("cluster health", "broker 4 keeps offsets 6 to 10 in ");
         assertContains(operator.step("log dump", "DIR", copy), "base_offset=6");
         operator.step("log export", "DIR", copy);
-        operator.step("produce");
+        operator.step("produce", "/etc/weirlog/admin.env", bundles.installed(4, "admin.env"));
         operator.step("disk delete-stray", "DIR", copy);
         awaitHealthy();
         operator.awaitStep("cluster health", "healthy");

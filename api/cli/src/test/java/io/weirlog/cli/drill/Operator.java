@@ -25,10 +25,10 @@ import picocli.CommandLine.Model.CommandSpec;
 /// Runs the commands that a [Drill] declares, as the manual spells them, in this process. It confirms each question.
 final class Operator {
     private static final CommandSpec COMMANDS = Console.commands();
-    private static final String BROKERS = "--bootstrap-server";
+    private static final String CONNECTION = "--connection";
 
     private final Path folder;
-    private final Supplier<String[]> brokers;
+    private final Supplier<List<String>> connection;
     private final List<Section> sections = new ArrayList<>();
     private final Map<String, String> linesByFirstWords = new TreeMap<>();
     private final Set<String> done = new TreeSet<>();
@@ -37,9 +37,10 @@ final class Operator {
     private final List<String> varying = new ArrayList<>();
 
     /// @param folder holds the files of `<` and `>`
-    Operator(Path folder, Supplier<String[]> brokers, Drill... drills) throws IOException {
+    /// @param connection gives the options for each command that asks the cluster and names no connection itself
+    Operator(Path folder, Supplier<List<String>> connection, Drill... drills) throws IOException {
         this.folder = folder;
-        this.brokers = brokers;
+        this.connection = connection;
         for (var drill : drills) {
             var section = Section.at(drill.of());
             sections.add(section);
@@ -125,8 +126,9 @@ final class Operator {
     }
 
     private static String withoutProgram(PageCommand block) {
-        assertTrue(block.text().matches("weirlog .+"), () -> "a block must have one command: " + block.text());
-        return block.text().substring("weirlog ".length());
+        assertTrue(
+                block.text().matches(Section.PROGRAM + ".+"), () -> "a block must have one command: " + block.text());
+        return block.text().replaceFirst(Section.PROGRAM, "");
     }
 
     private String asOnPages(Console result) {
@@ -202,8 +204,8 @@ final class Operator {
             command = subcommand == null ? command : subcommand.getCommandSpec();
         }
         var arguments = new ArrayList<>(words);
-        if (command.findOption(BROKERS) != null) {
-            arguments.add(BROKERS + "=" + String.join(",", brokers.get()));
+        if (command.findOption(CONNECTION) != null && !words.contains(CONNECTION)) {
+            arguments.addAll(connection.get());
         }
         var result = Console.runWithInput(input, arguments.toArray(String[]::new));
         System.out.println("$ weirlog " + String.join(" ", words));

@@ -6,8 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.client.JobResult;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.ProducerRecord;
-import io.weirlog.server.config.NodeKeys;
-import io.weirlog.server.config.RequestKeys;
+import io.weirlog.testing.FreePorts;
 import io.weirlog.v1.SchemaDefinition;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +29,7 @@ class ReaderDrillsTest extends DrillBase {
     @Drill(of = "runbooks/group-lags.md#one-partition-lags", withOutput = true)
     @Drill(of = "runbooks/group-lags.md#verify", withOutput = true)
     void aGroupSkipsTheRecordOnWhichItFails() throws Exception {
-        beginIdle(cluster(1, 1).with(NodeKeys.GROUP_INITIAL_REBALANCE_DELAY_MS, "0"));
+        beginIdle(cluster(1, 1, "-c group.initial.rebalance.delay.ms=0"));
         topics.client().admin().createTopic(new NewTopic(ORDERS, 2, 1, Map.of()));
         write(0, "book", "pen");
         write(1, "lamp", "desk");
@@ -112,7 +111,7 @@ class ReaderDrillsTest extends DrillBase {
     @Drill(of = "runbooks/registry-full.md#give-each-team-a-quota", withOutput = true)
     @Drill(of = "runbooks/registry-full.md#verify", withOutput = true)
     void aPermanentDeletionMakesRoomInTheRegistry() throws Exception {
-        beginIdle(cluster(1, 1).with(NodeKeys.SCHEMAS_PORT, "0").with(RequestKeys.SCHEMAS_MAX_BYTES, "1MiB"));
+        beginIdle(cluster(1, 1, "-c schemas.max.bytes=1MiB -c schemas.port=" + FreePorts.next()));
         int size = 110_000;
         for (var topic : List.of("trial", "orders", "carts", "invoices", "prices", "stock", "users", "visits")) {
             var text =

@@ -25,6 +25,8 @@ class RecoveryDrillsTest extends DrillBase {
     private static final String CHOOSE = "recovery choose";
     private static final String CHOOSE_ALL = "recovery choose-history";
     private static final String END = "recovery end";
+    private static final String RESUME = "archive resume --newer-heads";
+    private static final String ARCHIVED = "runbooks/recovery.md#make-the-archived-records-readable";
     private static final String FORCE = "metadata force-single";
     private static final String DATA = "/var/lib/weirlog";
     private static final String ONLY_CONTROLLER = "runbooks/controllers-lost.md#the-only-controller-is-lost";
@@ -35,6 +37,7 @@ class RecoveryDrillsTest extends DrillBase {
     @Timeout(300)
     @Drill(of = ONLY_CONTROLLER, runs = FORCE)
     @Drill(of = "runbooks/recovery.md#start-all-brokers", runs = STATUS)
+    @Drill(of = ARCHIVED, runs = RESUME)
     @Drill(of = "runbooks/recovery.md#end-the-recovery", runs = END)
     void theOnlyControllerIsRestored() throws Exception {
         beginIdle(cluster(4, 1));
@@ -51,11 +54,13 @@ class RecoveryDrillsTest extends DrillBase {
         topics.create("newer", Map.of(), 4);
         topics.write("newer", 0, 3);
         topics.write(ORDERS, 0, 6, 2_000);
+        checkpoint("newer");
 
         restoreController(copy, 2, 3, 4);
         nodes.start(2, 3, 4);
 
         operator.awaitOutput(STATUS, "unlimited retention: newer");
+        resumeArchive("newer");
         var status = operator.awaitOutput(STATUS, "weirlog " + END);
         assertContains(status, "records of orders, by retention.ms=1\n");
         assertContains(status, "revoked tokens");
@@ -73,12 +78,14 @@ class RecoveryDrillsTest extends DrillBase {
     /// The operator neither stops the brokers nor runs `force-single`.
     @Test
     @Drill(of = "runbooks/recovery.md#start-all-brokers", runs = STATUS)
+    @Drill(of = ARCHIVED, runs = RESUME)
     @Drill(of = "runbooks/recovery.md#end-the-recovery", runs = END)
     void aCopyOfTheControllerMeetsRunningBrokers() throws Exception {
         begin(cluster(3, 1));
         var copy = copyOf(1);
         topics.create(ORDERS, Map.of(), 2, 3);
         topics.write(ORDERS, 0, 3);
+        checkpoint(ORDERS);
         nodes.stop(1);
         replace(dataDir(1), copy);
 
@@ -90,6 +97,7 @@ class RecoveryDrillsTest extends DrillBase {
         topics.create("other", Map.of(), 1);
         nodes.start(2, 3);
 
+        resumeArchive(ORDERS);
         endRecovery();
         for (int broker : List.of(1, 2, 3)) {
             var admin = nodes.node(broker).client().admin();
@@ -115,6 +123,7 @@ class RecoveryDrillsTest extends DrillBase {
             of = "runbooks/recovery.md#choose-a-log",
             runs = {CHOOSE, CHOOSE_ALL},
             withOutput = true)
+    @Drill(of = ARCHIVED, runs = RESUME)
     @Drill(of = "runbooks/recovery.md#end-the-recovery", withOutput = true)
     @Drill(of = "runbooks/recovery.md#verify", withOutput = true)
     @Drill(of = "runbooks/recovery.md#saving-the-records-of-a-stray", withOutput = true)
@@ -129,6 +138,7 @@ class RecoveryDrillsTest extends DrillBase {
         // A broker that pauses leaves the in-sync replicas, and the page shows the ends of both complete logs.
         awaitHealthy();
         var copy = copyOf(1);
+        checkpoint(ORDERS);
         topics.write(ORDERS, 3, 6);
         awaitHealthy();
         restoreController(copy, 2, 3);
@@ -141,13 +151,14 @@ class RecoveryDrillsTest extends DrillBase {
         chooseBroker1();
         var stray = log(2, ORDERS).resolveSibling(operator.named("orders-0.stray"));
         await("the other log is set aside", () -> Files.exists(stray));
+        resumeArchive();
         awaitLastStep();
         operator.step(END);
         operator.awaitStep(STATUS, "no recovery is open");
         operator.step("log export", DATA + "/partitions/orders-0.stray", stray);
         var exported = folder.resolve("stray.jsonl");
         Files.write(exported, Files.readAllLines(exported).stream().skip(3).toList());
-        operator.varying(TIME_AND_RATE).step("produce");
+        operator.varying(TIME_AND_RATE).step("produce", "/etc/weirlog/admin.env", bundles.installed(2, "admin.env"));
         topics.assertHolds(ORDERS, Isolation.READ_COMMITTED, List.of("0", "1", "2", "10", "3", "4", "5"));
         topics.assertContinues("lone", 0, 3);
         load.start();
@@ -189,6 +200,7 @@ class RecoveryDrillsTest extends DrillBase {
             runs = {"log verify", "metadata export"})
     @Drill(of = "runbooks/controllers-lost.md#all-nodes-come-back-from-copies", runs = STATUS)
     @Drill(of = ONLY_CONTROLLER, withOutput = true)
+    @Drill(of = ARCHIVED, runs = RESUME)
     @Drill(of = "runbooks/recovery.md#end-the-recovery", runs = END)
     void allNodesAreRestoredFromCopiesOfDifferentTimes() throws Exception {
         beginIdle(cluster(3, 1));
@@ -198,6 +210,7 @@ class RecoveryDrillsTest extends DrillBase {
         topics.create("newer", Map.of(), 2, 3);
         topics.write("newer", 0, 3);
         topics.write(ORDERS, 3, 6);
+        checkpoint(ORDERS);
         var second = copyOf(2);
         topics.write(ORDERS, 6, 9);
         // The last copy must have all these records, even if broker 3 has left the in-sync replicas for a while.
@@ -217,6 +230,7 @@ class RecoveryDrillsTest extends DrillBase {
         replace(dataDir(3), third);
         nodes.start(2, 3);
 
+        resumeArchive("newer");
         endRecovery();
         topics.assertContinues(ORDERS, 0, 9);
         topics.assertContinues("newer", 0, 3);
@@ -233,6 +247,24 @@ class RecoveryDrillsTest extends DrillBase {
         nodes.start(1);
     }
 
+    /// Otherwise the time of the regular checkpoint would decide whether the store is newer than the copy.
+    private void checkpoint(String topic) {
+        await(
+                "a flush succeeds",
+                () -> operator.improvise("archive flush " + topic).code() == 0);
+    }
+
+    /// @param found the topics that the older metadata do not know
+    private void resumeArchive(String... found) throws IOException {
+        operator.awaitOutput(STATUS, ": weirlog " + RESUME);
+        assertRefused(END + " --yes", RESUME);
+        for (var topic : found) {
+            succeed("topic alter " + topic + " -c " + operator.named("remote.storage.enable") + "=true");
+        }
+        // The command asks for a repetition if a partition's archive changes after the plan.
+        operator.awaitSuccess(RESUME);
+    }
+
     private void endRecovery() throws IOException {
         awaitLastStep();
         // A broker that enters service after the status can bring a log that must be compared before the end.
@@ -247,7 +279,7 @@ class RecoveryDrillsTest extends DrillBase {
     /// A held round leaves no trace. So this waits for the first round of a node that starts later, without a recovery.
     private void awaitRoundOfRetention() throws IOException {
         try (var other = new TestCluster(folder.resolve("other"), 1, 1).startAll()) {
-            var its = new Topics(other, other.node(1).client());
+            var its = new Topics(id -> other.node(id).channel, other.node(1).client());
             its.create(ORDERS, SHORT_RETENTION, 1);
             its.write(ORDERS, 0, 6, 2_000);
             var oldest = find(other.config(1).dataDir().resolve("partitions/orders-0"), "*.log")

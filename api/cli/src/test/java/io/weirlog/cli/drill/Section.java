@@ -15,7 +15,11 @@ import java.util.regex.Pattern;
 /// @param link such as `runbooks/damaged-log.md#no-good-copy`
 record Section(String link, String text) {
     static final Path DOCS = Path.of("../../docs");
-    private static final Pattern COMMAND = Pattern.compile("(?m)(?<=`weirlog )[^`]+|(?<=^ {0,8}weirlog ).+");
+    /// The words before the name of a command.
+    static final String PROGRAM = "(?:sudo (?:-u weirlog )?)?weirlog ";
+
+    private static final Pattern COMMAND =
+            Pattern.compile("(?m)(?<=`|^ {0,8})" + PROGRAM + "((?<=`" + PROGRAM + ")[^`]+|.+)");
     private static final Pattern OUTPUT = Pattern.compile("(?ms)^( *)```text\n.*?^\\1```$");
 
     static List<Section> allOf(String page) throws IOException {
@@ -43,11 +47,11 @@ record Section(String link, String text) {
                 .toList();
     }
 
-    /// Returns the commands in code blocks and in the prose, without the word `weirlog`. Output does not count.
+    /// Returns the commands in code blocks and in the prose, without their [#PROGRAM]. Output does not count.
     List<String> commands() {
         return COMMAND.matcher(OUTPUT.matcher(text).replaceAll("").replace("\\\n", " "))
                 .results()
-                .map(found -> found.group().replaceAll("\\s+", " "))
+                .map(found -> found.group(1).replaceAll("\\s+", " "))
                 .distinct()
                 .toList();
     }

@@ -3,29 +3,44 @@ package io.weirlog.cli.drill;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.grpc.Channel;
 import io.weirlog.client.Consumer;
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.Isolation;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.Replicas;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /// Writes numbers to topics with one partition, and reads them back.
-record Topics(TestCluster nodes, WeirlogClient client) {
+///
+/// @param channels gives the channel to a node, because the client cannot place a new topic's replicas
+record Topics(IntFunction<Channel> channels, WeirlogClient client) {
     static final Duration POLL = Duration.ofMillis(100);
+
+    /// Waits until the cluster has claimed its folder in the store. Before that it refuses archived topics.
+    void awaitStore() {
+        await("the store is in use", () -> {
+            var status = client.admin().describeArchive(Optional.empty());
+            return !status.getFolder().isEmpty()
+                    && status.getBrokersList().stream()
+                            .allMatch(broker -> broker.getProblem().isEmpty());
+        });
+    }
 
     /// @param replicas the first one leads
     void create(String topic, Map<String, String> configs, Integer... replicas) {
-        var _ = nodes.node(replicas[0])
-                .admin()
+        var _ = AdminServiceGrpc.newBlockingStub(channels.apply(replicas[0]))
+                .withDeadlineAfter(Duration.ofSeconds(30))
                 .createTopic(CreateTopicRequest.newBuilder()
                         .setName(topic)
                         .putAllConfigs(configs)
