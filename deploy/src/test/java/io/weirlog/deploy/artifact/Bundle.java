@@ -22,8 +22,9 @@ public final class Bundle {
     public static Path tarball() throws InterruptedException {
         var built = Repository.ROOT.resolve("deploy/target/tarball");
         makeOnce("tarball", () -> script("deploy/tarball/build", built));
-        var unpack = "t=weirlog-%s-linux-$(uname -m) && rm -rf $t && tar xzf $t.tar.gz && echo $t.tar.gz";
-        var name = makeOnce("unpacked", () -> Run.shell(unpack.formatted(Settings.version()), built));
+        var unpack = "t=weirlog-" + Settings.version()
+                + "-linux-$(uname -m) && rm -rf $t && tar xzf $t.tar.gz && echo $t.tar.gz";
+        var name = makeOnce("unpacked", () -> Run.shell(unpack, built));
         return built.resolve(name.getLast());
     }
 

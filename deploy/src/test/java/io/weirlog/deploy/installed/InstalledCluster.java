@@ -55,7 +55,9 @@ public final class InstalledCluster implements AutoCloseable {
         hosts.run(". cluster/admin.env");
         awaitSuccess("cluster health");
         try (var admin = client(ids).token(adminToken()).build()) {
-            await("all brokers serve", () -> admin.admin().describeCluster().brokers().size() == nodes);
+            await(
+                    "all brokers serve",
+                    () -> admin.admin().describeCluster().brokers().size() == nodes);
             Checkpoints.awaitStore(admin);
         }
         return this;
@@ -86,7 +88,8 @@ public final class InstalledCluster implements AutoCloseable {
         try {
             for (int id : ids) {
                 var bundle = Files.readString(file(SystemdHosts.name(id) + ".bundle"));
-                installs.add(hosts.startOn(id, "sudo " + program() + "/install -").input(bundle));
+                installs.add(
+                        hosts.startOn(id, "sudo " + program() + "/install -").input(bundle));
             }
             for (var install : installs) {
                 install.success(INSTALL_SECONDS);

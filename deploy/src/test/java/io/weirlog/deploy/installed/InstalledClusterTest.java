@@ -79,7 +79,8 @@ class InstalledClusterTest {
 
     private void writeFile() throws IOException, InterruptedException {
         var lines = new ArrayList<String>();
-        for (var source : Repository.files(List.of("api"), "java").stream().sorted().toList()) {
+        for (var source :
+                Repository.files(List.of("api"), "java").stream().sorted().toList()) {
             lines.addAll(Files.readAllLines(source));
         }
         Files.write(hosts.desk().resolve("source.txt"), lines.subList(0, LINES));
@@ -152,7 +153,8 @@ class InstalledClusterTest {
                             .getAsJsonObject();
                     for (var record : page.getAsJsonArray("records")) {
                         var value = record.getAsJsonObject().getAsJsonObject("value");
-                        output.write(Base64.getDecoder().decode(value.get("base64").getAsString()));
+                        output.write(
+                                Base64.getDecoder().decode(value.get("base64").getAsString()));
                         output.write("\n".getBytes(UTF_8));
                     }
                     offset = page.get("next_offset").getAsLong();

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -139,7 +140,7 @@ public final class SystemdHosts implements AutoCloseable {
 
     /// Kills all processes of a machine at once. Its files stay, with their unsynced writes.
     public void powerOff(int id) throws InterruptedException {
-        try (var keeper = running.remove(id)) {
+        try (var keeper = Objects.requireNonNull(running.remove(id))) {
             keeper.input("").success();
         }
     }
@@ -148,7 +149,8 @@ public final class SystemdHosts implements AutoCloseable {
     public void discard(int id) throws IOException, InterruptedException {
         powerOff(id);
         Files.move(
-                folder.resolve(name(id)), Files.createTempDirectory(folder, "lost").resolve(name(id)));
+                folder.resolve(name(id)),
+                Files.createTempDirectory(folder, "lost").resolve(name(id)));
     }
 
     /// Starts a line on a machine as the user `ann`, or as root if the line begins with `sudo`.
