@@ -40,16 +40,15 @@ final class DiskFaults {
     void fill() throws Exception {
         int disk = random.nextInt(2);
         episode.begin("disk " + disk + " of node " + id);
-        // Root would also take the blocks that the file system keeps for it, and then all that the node frees.
-        var allocate = "setpriv --reuid weirlog fallocate " + Hosts.DISKS.get(disk) + "/of-somebody-else -l ";
+        var file = hosts.reach(id, disk).resolve("of-somebody-else");
         if (disk == Hosts.MAIN_DISK) {
             long bytes = hosts.reach(id, disk).toFile().getUsableSpace() - CONTROLLER_BYTES;
-            hosts.sudo(id, allocate + bytes);
+            Hosts.run("fallocate", "-l", bytes, file);
         } else {
-            hosts.sudo(id, "! " + allocate + "1T");
+            Hosts.run("sh", "-c", "! fallocate -l 1T \"$0\"", file);
         }
         episode.lastVisibly();
-        Files.delete(hosts.reach(id, disk).resolve("of-somebody-else"));
+        Files.delete(file);
     }
 
     void freeze() throws Exception {
@@ -112,7 +111,13 @@ final class DiskFaults {
         episode.begin("disk " + Hosts.SECOND_DISK + " of node " + id);
         nodes.kill(id);
         hosts.erase(id, Hosts.SECOND_DISK);
-        hosts.sudo(id, "weirlog disk give-up " + String.join(" ", Hosts.DISKS));
+        var disks = hosts.disks(id);
+        hosts.weirlog(
+                id,
+                "disk",
+                "give-up",
+                disks.get(Hosts.MAIN_DISK).toString(),
+                disks.get(Hosts.SECOND_DISK).toString());
         nodes.launch(id);
     }
 
@@ -120,9 +125,9 @@ final class DiskFaults {
     void putOlderCopyBack() throws Exception {
         var copy = stage.scratch("older-copy");
         episode.begin("disk " + Hosts.SECOND_DISK + " of node " + id);
-        nodes.pause(id);
+        nodes.process(id).pause();
         Hosts.run("cp", "-a", hosts.reach(id, Hosts.SECOND_DISK), copy);
-        nodes.resume(id);
+        nodes.process(id).resume();
         Thread.sleep(COPY_AGE);
         nodes.kill(id);
         hosts.erase(id, Hosts.SECOND_DISK);

@@ -70,7 +70,7 @@ final class Faults {
             return drawn;
         }
         try {
-            return stage.operator()
+            return stage.operator
                     .admin()
                     .describeCluster()
                     .activeController()
@@ -94,18 +94,18 @@ final class Faults {
 
     private void pause(int id) throws Exception {
         episode.begin("node " + id);
-        nodes.pause(id);
+        nodes.process(id).pause();
         episode.lastVisibly();
-        nodes.resume(id);
+        nodes.process(id).resume();
     }
 
     /// The node runs for a tenth of each second.
     private void slowDown(int id) throws Exception {
         episode.begin("node " + id);
         for (long second = 0; second < episode.length().toSeconds(); second++) {
-            nodes.pause(id);
+            nodes.process(id).pause();
             Thread.sleep(900);
-            nodes.resume(id);
+            nodes.process(id).resume();
             Thread.sleep(100);
         }
     }
@@ -155,12 +155,15 @@ final class Faults {
         episode.begin("nodes " + ids);
         ids.forEach(hosts.network()::unplug);
         for (var id : ids) {
-            nodes.cutPower(id);
+            nodes.kill(id);
+        }
+        for (var id : ids) {
+            hosts.dropCaches(id);
         }
         episode.lastVisibly();
         for (var id : ids) {
             hosts.network().plug(id);
-            nodes.boot(id);
+            nodes.launch(id);
         }
     }
 

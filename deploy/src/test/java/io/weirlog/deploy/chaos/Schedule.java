@@ -28,21 +28,12 @@ final class Schedule {
     /// @param seed decides the targets and other details
     record Step(Optional<Fault> fault, Optional<Operation> operation, Duration lead, Duration length, long seed) {}
 
-    /// The cluster's `cluster.defaults`.
-    enum Defaults {
-        /// As the bundles have them.
-        SAFE,
-        /// Compatible until the workloads run, and then safe.
-        SWITCHED,
-        COMPATIBLE
-    }
-
     private final SplittableRandom random;
     private final Set<Kind> allowed;
     private final Deque<Fault> faults = new ArrayDeque<>();
     private final Deque<Operation> operations = new ArrayDeque<>();
     private final int nodes;
-    private final Defaults defaults;
+    private final boolean isSafe;
     private final Step upgrade;
     private boolean upgradesNext;
 
@@ -50,9 +41,7 @@ final class Schedule {
     Schedule(long seed, Set<Kind> allowed) {
         this.random = new SplittableRandom(seed);
         this.allowed = allowed;
-        var choice = new SplittableRandom(seed).split();
-        this.defaults =
-                choice.nextBoolean() ? Defaults.SAFE : choice.nextBoolean() ? Defaults.SWITCHED : Defaults.COMPATIBLE;
+        this.isSafe = new SplittableRandom(seed).split().nextBoolean();
         this.nodes = random.nextInt(3, 5);
         var mild = Stream.of(Fault.values()).filter(Fault::suitsRelease).toList();
         this.upgrade = step(mild.get(random.nextInt(mild.size())), Optional.of(Operation.UPGRADE));
@@ -64,8 +53,9 @@ final class Schedule {
         return nodes;
     }
 
-    Defaults defaults() {
-        return defaults;
+    /// Whether the cluster gets the safe defaults, once it runs today's version.
+    boolean isSafe() {
+        return isSafe;
     }
 
     boolean upgradesNext() {
