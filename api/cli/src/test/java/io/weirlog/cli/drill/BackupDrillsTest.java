@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /// Records, a topic, the whole cluster or the store of its archive are lost, mostly while a transaction is open.
 @Tag("slow")
-class BackupDrillsTest extends LocalDrill {
+class BackupDrillsTest extends DrillBase {
     private static final String INVOICES = "invoices";
     private static final String STORE = "/mnt/archive";
     private static final Map<String, String> UNARCHIVED = Map.of("remote.storage.enable", "false");
@@ -291,9 +291,8 @@ class BackupDrillsTest extends LocalDrill {
 
     /// Returns the four records as JSON, once a checkpoint has them.
     private List<String> beginWithInvoices() throws IOException {
-        beginIdle(archived(3));
         // The pages count the objects and records of the backup, and the load would keep adding some.
-        startLoad(UNARCHIVED);
+        begin(archived(3), UNARCHIVED);
         topics.client().admin().createTopic(new NewTopic(INVOICES, 2, 3, Map.of()));
         for (int i = 0; i < 4; i++) {
             write(ProducerRecord.of(INVOICES, "key " + i, "value " + i)

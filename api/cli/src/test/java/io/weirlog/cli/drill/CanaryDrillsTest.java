@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 /// The canary notices a partition without a leader. `CanaryCommandTest` has the wrong records.
 @Tag("slow")
-class CanaryDrillsTest extends LocalDrill {
+class CanaryDrillsTest extends DrillBase {
     private static final String ALERTS = "runbooks/canary-alerts.md#";
     static final String RECORDS_READ = "\\d+(?= records read back)";
 

@@ -6,11 +6,11 @@ import io.weirlog.client.WeirlogClient;
 import java.io.IOException;
 
 /// The step `controller list`, with which the runbooks about controllers verify their result.
-public final class ControllerList {
+final class ControllerList {
     private ControllerList() {}
 
     /// Waits until the list shows three voting controllers. An election decides which of them is active.
-    public static void awaitThree(Operator operator, WeirlogClient client) throws IOException {
+    static void awaitThree(Operator operator, WeirlogClient client) throws IOException {
         await(
                 "three controllers vote",
                 () -> client.controllers().describe().controllers().stream()

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /// The other nodes reach broker 2 through a proxy, which loses or delays their traffic.
 @Tag("slow")
-class LinkDrillsTest extends LocalDrill {
+class LinkDrillsTest extends DrillBase {
     private static final String BROKEN = "runbooks/broken-link.md#";
     private static final String SLOW = "runbooks/slow-broker.md#";
     private static final String PROXY_HOST = "127.0.0.2";

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /// A group, a queue or the schema registry holds up the clients of one healthy node.
 @Tag("slow")
-class ReaderDrillsTest extends LocalDrill {
+class ReaderDrillsTest extends DrillBase {
     private static final String MAIL = "mail";
     private static final Duration WAIT = Duration.ofSeconds(30);
 

@@ -13,17 +13,16 @@ import java.util.regex.Pattern;
 /// empty anchor.
 ///
 /// @param link such as `runbooks/damaged-log.md#no-good-copy`
-public record Section(String link, String text) {
-    /// Tests run in their module's folder, which is `deploy` or `api/cli`.
-    public static final Path DOCS = Path.of(Files.isDirectory(Path.of("../docs")) ? "../docs" : "../../docs");
+record Section(String link, String text) {
+    static final Path DOCS = Path.of("../../docs");
     /// The words before the name of a command.
-    public static final String PROGRAM = "(?:sudo (?:-u weirlog )?)?weirlog ";
+    static final String PROGRAM = "(?:sudo (?:-u weirlog )?)?weirlog ";
 
     private static final Pattern COMMAND =
             Pattern.compile("(?m)(?<=`|^ {0,8})" + PROGRAM + "((?<=`" + PROGRAM + ")[^`]+|.+)");
     private static final Pattern OUTPUT = Pattern.compile("(?ms)^( *)```text\n.*?^\\1```$");
 
-    public static List<Section> allOf(String page) throws IOException {
+    static List<Section> allOf(String page) throws IOException {
         return Pattern.compile("(?m)^##+ ")
                 .splitAsStream(Files.readString(DOCS.resolve(page)))
                 .map(text -> new Section(page + "#" + anchor(text), text))
@@ -34,14 +33,14 @@ public record Section(String link, String text) {
         return text.startsWith("# ") ? "" : PageCommand.anchor(text.substring(0, text.indexOf('\n')));
     }
 
-    public static Section at(String link) throws IOException {
+    static Section at(String link) throws IOException {
         return allOf(link.substring(0, link.indexOf('#'))).stream()
                 .filter(section -> section.link.equals(link))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("the manual has no section " + link));
     }
 
-    public List<PageCommand> blocks() throws IOException {
+    List<PageCommand> blocks() throws IOException {
         var parts = link.split("#", 2);
         return PageCommand.allOf(DOCS.resolve(parts[0])).stream()
                 .filter(block -> block.section().equals(parts[1]))
@@ -49,7 +48,7 @@ public record Section(String link, String text) {
     }
 
     /// Returns the commands in code blocks and in the prose, without their [#PROGRAM]. Output does not count.
-    public List<String> commands() {
+    List<String> commands() {
         return COMMAND.matcher(OUTPUT.matcher(text).replaceAll("").replace("\\\n", " "))
                 .results()
                 .map(found -> found.group(1).replaceAll("\\s+", " "))
@@ -57,13 +56,8 @@ public record Section(String link, String text) {
                 .toList();
     }
 
-    /// Returns whether the section has `sudo` before this one of its [#commands].
-    boolean hasSudo(String command) {
-        return text.replaceAll("\\s+", " ").contains("sudo weirlog " + command);
-    }
-
     /// Returns the command that consists of these words, or else the only one that begins with them.
-    public String command(String words) {
+    String command(String words) {
         if (commands().contains(words)) {
             return words;
         }

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 /// Writes numbers to topics with one partition, and reads them back.
 ///
 /// @param channels gives the channel to a node, because the client cannot place a new topic's replicas
-public record Topics(IntFunction<Channel> channels, WeirlogClient client) {
+record Topics(IntFunction<Channel> channels, WeirlogClient client) {
     static final Duration POLL = Duration.ofMillis(100);
 
     /// Waits until the cluster has claimed its folder in the store. Before that it refuses archived topics.
@@ -38,9 +38,8 @@ public record Topics(IntFunction<Channel> channels, WeirlogClient client) {
     }
 
     /// @param replicas the first one leads
-    public void create(String topic, Map<String, String> configs, Integer... replicas) {
+    void create(String topic, Map<String, String> configs, Integer... replicas) {
         var _ = AdminServiceGrpc.newBlockingStub(channels.apply(replicas[0]))
-                .withWaitForReady()
                 .withDeadlineAfter(Duration.ofSeconds(30))
                 .createTopic(CreateTopicRequest.newBuilder()
                         .setName(topic)
@@ -54,11 +53,11 @@ public record Topics(IntFunction<Channel> channels, WeirlogClient client) {
     }
 
     /// Writes the numbers from `from` to before `to`, each in a batch of its own.
-    public void write(String topic, int from, int to) {
+    void write(String topic, int from, int to) {
         write(topic, from, to, 0);
     }
 
-    public void write(String topic, int from, int to, int paddingBytes) {
+    void write(String topic, int from, int to, int paddingBytes) {
         try (var producer = client.producer()) {
             for (var number : numbers(from, to)) {
                 producer.send(ProducerRecord.of(topic, number + " ".repeat(paddingBytes)))
@@ -72,7 +71,7 @@ public record Topics(IntFunction<Channel> channels, WeirlogClient client) {
     }
 
     /// Asserts that the topic has exactly these numbers, and that it stores the next one.
-    public void assertContinues(String topic, int from, int to) {
+    void assertContinues(String topic, int from, int to) {
         write(topic, to, to + 1);
         assertHolds(topic, Isolation.READ_COMMITTED, numbers(from, to + 1));
     }

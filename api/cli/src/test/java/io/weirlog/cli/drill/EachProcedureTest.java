@@ -1,12 +1,9 @@
-package io.weirlog.deploy.drill;
+package io.weirlog.cli.drill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.cli.drill.Drill;
-import io.weirlog.cli.drill.DrillBase;
-import io.weirlog.cli.drill.Section;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +27,7 @@ class EachProcedureTest {
     private static final List<String> GUIDES =
             List.of("guides/backups.md", "guides/controllers.md", "guides/disks.md", "guides/operations.md");
 
-    /// These runbooks need real processes. The named test runs all their blocks, and compares the output.
+    /// These runbooks need real processes. The named test of `deploy` runs all their blocks, and compares the output.
     private static final Map<String, String> ON_PROCESSES = Map.of("runbooks/disk-full.md", "DiskFullTest");
 
     /// These sections of the guides describe daily work, and recover from nothing.
@@ -153,12 +150,12 @@ class EachProcedureTest {
     }
 
     /// Returns the commands that tests run, by the links of the sections that these tests follow.
-    private static Map<String, Set<String>> commandsThatRun() throws IOException {
+    private static Map<String, Set<String>> commandsThatRun() throws IOException, ClassNotFoundException {
         var drilled = new TreeMap<String, Set<String>>();
-        for (var drill : DeclaredDrill.all()) {
+        for (var drill : drills()) {
             var section = Section.at(drill.of());
             var commands = drilled.computeIfAbsent(drill.of(), _ -> new HashSet<>());
-            drill.runs().stream().map(section::command).forEach(commands::add);
+            Stream.of(drill.runs()).map(section::command).forEach(commands::add);
         }
         for (var link : comparedSections()) {
             var commands = drilled.computeIfAbsent(link, _ -> new HashSet<>());
@@ -168,14 +165,11 @@ class EachProcedureTest {
     }
 
     /// Returns the links of the sections whose blocks a test runs, and compares with their output.
-    private static Set<String> comparedSections() throws IOException {
+    private static Set<String> comparedSections() throws IOException, ClassNotFoundException {
         var links = new TreeSet<String>();
-        DeclaredDrill.all().stream()
-                .filter(DeclaredDrill::withOutput)
-                .map(DeclaredDrill::of)
-                .forEach(links::add);
+        drills().stream().filter(Drill::withOutput).map(Drill::of).forEach(links::add);
         for (var entry : ON_PROCESSES.entrySet()) {
-            var sources = DrillBase.find(Path.of("src/test/java"), entry.getValue() + ".java");
+            var sources = DrillBase.find(Path.of("../../deploy/src/test/java"), entry.getValue() + ".java");
             var source = Files.readString(sources.getFirst());
             assertTrue(source.contains(entry.getKey()) && source.contains(".assertPrinted("), entry::toString);
             Section.allOf(entry.getKey()).forEach(section -> links.add(section.link()));
@@ -187,5 +181,17 @@ class EachProcedureTest {
         return DrillBase.find(RUNBOOKS, "*.md").stream()
                 .map(page -> "runbooks/" + RUNBOOKS.relativize(page))
                 .toList();
+    }
+
+    private static List<Drill> drills() throws IOException, ClassNotFoundException {
+        var drills = new ArrayList<Drill>();
+        var sources = Path.of("src/test/java", Drill.class.getPackageName().replace('.', '/'));
+        for (var file : DrillBase.find(sources, "*DrillsTest.java")) {
+            var name = sources.relativize(file).toString().replace(".java", "");
+            Stream.of(Class.forName(Drill.class.getPackageName() + "." + name).getDeclaredMethods())
+                    .filter(method -> method.isAnnotationPresent(Test.class))
+                    .forEach(method -> drills.addAll(List.of(method.getAnnotationsByType(Drill.class))));
+        }
+        return drills;
     }
 }
