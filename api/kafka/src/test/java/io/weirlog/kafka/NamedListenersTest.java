@@ -243,10 +243,11 @@ class NamedListenersTest {
                 var log = LogLines.collect()) {
             node.create("orders", 1);
             var next = DevelopmentCa.create("Next CA", valid);
-            var renewed = next.node("outside", List.of("127.0.0.1"), valid);
+            var ending = new DevelopmentCa.Validity(Instant.now().minus(Duration.ofDays(89)), Duration.ofDays(90));
+            var renewed = next.node("outside", List.of("127.0.0.1"), ending);
             Files.writeString(certificate, renewed.certificatePem());
             Files.writeString(key, renewed.keyPem());
-            // Each loaded certificate causes this warning, because it is valid for only a day.
+            // Loading this certificate causes a warning, because it has only a day left.
             Await.await(() ->
                     !log.containing("certificate of kafka-outside expires").isEmpty());
             var client = at(first, encrypted(Map.of()));
