@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// A newcomer who has only the tarball follows each tutorial from its first command to its last, and sees the output
 /// that the page shows. The display name of a test is the name of its page.
 @Tag("long")
-@Tag("side-by-side")
 @Timeout(600)
 @Needs(Tool.SYSTEMD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
