@@ -17,6 +17,15 @@
 /// | the trash | [LogTrash] | [TrashRule], [TrashReader], [DeletedLog], [LogErasure] |
 /// | compaction | [LogCompaction] | [LogCleaner], [Compactor], [BatchFilter], [SegmentSwap] |
 /// | damage | [LogRepair] | [LogScrub], [SegmentRepair], [DamagedLog] |
+///
+/// A log keeps heap copies of its newest small writes ([FreshWrites]). With `durability=page-cache` it begins to make
+/// them only after a follower or a client has read to its end. The journal, followers' live records and clients use the
+/// copies. Followers' backlogs, uploads, repairs, the scrubber and a coordinator's replay read the file, so that they
+/// find damage on the disk ([ReadSource]).
+///
+/// Bytes that come from the disk may be damaged. A read that misses the page cache marks the whole rest of its segment
+/// as not validated, because the kernel reads ahead. A segment that has batches when it is opened is marked too.
+/// Kafka's Fetch validates marked bytes before it sends them ([LogSlice#validateLoaded]).
 @NullMarked
 package io.weirlog.log;
 
