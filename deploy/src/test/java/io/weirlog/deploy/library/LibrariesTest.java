@@ -48,6 +48,8 @@ class LibrariesTest {
         installation.installPython();
         runSnippets("docs/guides/python.md", "python", PYTHON, "snippet.py");
         runSnippets("README.md", "python", PYTHON, "snippet.py");
+        runSnippets("docs/guides/groups.md", "python", PYTHON, "snippet.py");
+        runSnippets("docs/guides/transactions.md", "python", PYTHON, "snippet.py");
         var tests = installation.run(PYTHON + "-m unittest discover -v -s \"$ROOT/api/python/tests\"");
         assertTrue(tests.contains("OK"), () -> String.join("\n", tests));
 
