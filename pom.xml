@@ -91,7 +91,7 @@
     <kubernetes-model.version>7.8.0</kubernetes-model.version>
     <kerby.version>2.1.2</kerby.version>
     <japicmp.version>0.27.0</japicmp.version>
-    <!-- The program of docs/guides/spring.md. -->
+    <!-- The program of docs/guides/client.md#spring-boot. -->
     <spring-boot.version>4.2.0</spring-boot.version>
 
     <!-- The build. The codegen plugin lags the runtime: its newest complete release is pinned by itself. -->

@@ -1,4 +1,4 @@
-/// A program of somebody else with its test, as `docs/guides/testing-programs.md` shows them.
+/// A program of somebody else with its test, as `docs/guides/client.md#testing-a-program` shows them.
 @NullMarked
 package com.example;
 

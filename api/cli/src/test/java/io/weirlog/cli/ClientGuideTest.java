@@ -61,7 +61,9 @@ class ClientGuideTest {
     void everySnippetIsRunHere() throws Exception {
         var here = squeezed(Files.readString(THIS))
                 .replace("\"127.0.0.1:\"+port,\"127.0.0.1:7172\"", "\"broker-1:7171\",\"broker-2:7171\"");
-        var snippets = SNIPPET.matcher(Files.readString(GUIDE)).results().toList();
+        // GuidesTest of api/testing has the code of these two sections.
+        var guide = Files.readString(GUIDE).replaceAll("(?ms)^## (Spring Boot|Testing a program)$.*?(?=^## |\\z)", "");
+        var snippets = SNIPPET.matcher(guide).results().toList();
         assertTrue(snippets.size() >= 9, "the guide has snippets");
         for (var snippet : snippets) {
             var code = squeezed(snippet.group(1));

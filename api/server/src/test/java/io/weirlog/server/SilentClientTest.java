@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(180)
 class SilentClientTest {
-    private static final Path MANUAL = Path.of("../../docs/guides/failover.md");
+    private static final Path MANUAL = Path.of("../../docs/guides/languages.md");
     private static final Duration LATE_MAX = Duration.ofSeconds(2);
     /// The preface of HTTP/2, and an empty SETTINGS frame.
     private static final String GREETING = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0";

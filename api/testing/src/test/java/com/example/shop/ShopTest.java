@@ -15,7 +15,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.contributor.Status;
 
-/// The program of `docs/guides/spring.md`, as a whole.
+/// The program of `docs/guides/client.md#spring-boot`, as a whole.
 @Timeout(120)
 class ShopTest {
     @RegisterExtension

@@ -1,4 +1,4 @@
-/// A program with Spring Boot, as `docs/guides/spring.md` shows it.
+/// A program with Spring Boot, as `docs/guides/client.md#spring-boot` shows it.
 @NullMarked
 package com.example.shop;
 

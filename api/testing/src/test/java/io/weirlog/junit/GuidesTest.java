@@ -14,16 +14,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The code of both guides is code of these tests, and so compiled and run. Lines may be broken elsewhere.
+/// The code of two sections of the client's guide is code of these tests, and so compiled and run. Lines may be broken
+/// elsewhere.
 class GuidesTest {
-    private static final Path DOCS = Path.of("../../docs");
+    private static final Path GUIDE = Path.of("../../docs/guides/client.md");
     private static final Pattern SNIPPET = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
     @ParameterizedTest
-    @ValueSource(strings = {"guides/testing-programs.md", "guides/spring.md"})
-    void everySnippetIsCodeOfATest(String page) throws IOException {
+    @ValueSource(strings = {"Testing a program", "Spring Boot"})
+    void everySnippetIsCodeOfATest(String heading) throws IOException {
         var tests = sources();
-        var snippets = SNIPPET.matcher(Files.readString(DOCS.resolve(page)))
+        var snippets = SNIPPET.matcher(section(heading))
                 .results()
                 .map(match -> match.group(1))
                 .toList();
@@ -31,6 +32,10 @@ class GuidesTest {
         for (var snippet : snippets) {
             assertTrue(tests.contains(squeezed(snippet)), () -> "in no test: " + snippet);
         }
+    }
+
+    private static String section(String heading) throws IOException {
+        return Files.readString(GUIDE).split("\n## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
     }
 
     private static String sources() throws IOException {
@@ -63,7 +68,7 @@ class GuidesTest {
                 .map(MatchResult::group)
                 .toList();
         assertEquals(1, used.size());
-        var named = Files.readString(DOCS.resolve("guides/testing-programs.md"));
+        var named = section("Testing a program");
         assertTrue(named.contains(used.get(0)), () -> "not named: " + used);
     }
 }
