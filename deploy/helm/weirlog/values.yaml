@@ -113,7 +113,8 @@ external:
   trafficPolicy: ""
   annotations: {}
   loadBalancerSourceRanges: []
-  # true silences the warning about outside addresses without logins or source ranges, those for Kafka too.
+  # true silences the warning about outside addresses without logins or source ranges, those for Kafka too. A Kafka
+  # listener that admits clients without a login by its own keys, such as `user`, also causes that warning.
   allowAnyone: false
 
 # A port for clients that speak Kafka's protocol: see docs/guides/kafka.md. Inside the cluster they start at the Service for clients
@@ -121,7 +122,8 @@ external:
 kafka:
   enabled: false
   port: 9092
-  # Outside, each broker needs an address of its own: a Service for each.
+  # Outside, each broker needs an address of its own: a Service for each. With external.enabled, clients can also start
+  # at that Service, on the port below.
   external:
     enabled: false
     type: LoadBalancer
@@ -137,7 +139,8 @@ kafka:
     annotations: {}
     loadBalancerSourceRanges: []
 
-# The schema registry, at the Service for clients: see docs/guides/schemas.md.
+# The schema registry, at the Service for clients: see docs/guides/schemas.md. With tls.enabled its URL begins with
+# https://, whatever tls.http says. Without TLS it accepts no passwords.
 schemas:
   enabled: false
   port: 8081
@@ -154,6 +157,7 @@ persistence:
   storageClass: ""
   annotations: {}
 
+# The page cache counts towards the memory limit, but shrinks when the memory is needed.
 resources:
   requests: {cpu: 500m, memory: 2Gi}
   limits: {memory: 2Gi}
@@ -204,12 +208,14 @@ rack:
 # A job judges each upgrade and rollback before a pod stops: see docs/guides/kubernetes.md.
 check:
   enabled: true
-  # The job waits this long for nodes that are down or behind.
+  # The job waits this long for nodes that are down or behind, and then refuses a change that restarts nodes. The pod
+  # with the highest number may be down, because Kubernetes restarts it first.
   waitSeconds: 30
   # The limit for the whole job, including the pull of the image. Keep it below Helm's --timeout.
   timeoutSeconds: 240
 
-# For the pods of jobs and of `helm test`. Unless given, the first five are those of the brokers.
+# For the pods of jobs and of `helm test`. Unless given, the first five are those of the brokers, except for labels and
+# annotations that inject a sidecar or name a container.
 hooks:
   nodeSelector: {}
   tolerations: []
@@ -221,7 +227,7 @@ hooks:
   resources: {}
 
 updateStrategy:
-  # With OnDelete a pod changes only when you delete it.
+  # With OnDelete a pod changes only when you delete it. No check runs then: only the drain protects the cluster.
   type: RollingUpdate
   # Pods with a lower number keep their revision.
   partition: 0
@@ -244,6 +250,7 @@ probes:
   readiness: {periodSeconds: 5, timeoutSeconds: 2, failureThreshold: 2}
   liveness: {periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
 
+# How many brokers may be down at a time.
 podDisruptionBudget:
   enabled: true
   maxUnavailable: 1
@@ -257,9 +264,10 @@ rbac:
   # The rights of rack.lookup to read the labels of machines, and of the jobs that draw tokens for `helm template`.
   create: true
 
+# Lets only nodes reach the ports between nodes.
 networkPolicy:
   enabled: false
-  # Who may use the port for clients: peers of a NetworkPolicy. An empty list lets everybody.
+  # Who may use the ports for clients and the schema registry: peers of a NetworkPolicy. An empty list lets everybody.
   clients: []
   # Who may read metrics; likewise.
   monitoring: []
@@ -270,7 +278,8 @@ tls:
   # To switch TLS on where a release runs, upgrade with allow, then prefer, then on: see docs/guides/kubernetes.md.
   mode: "on"
   # TLS on the port for metrics and the console too. Without it a cluster with TLS has no console.
-  # If the ServiceMonitor cannot use HTTPS, true fails, and auto lets it read /metrics without TLS.
+  # If the ServiceMonitor cannot use HTTPS, true fails, and auto lets it read /metrics without TLS. That takes the
+  # metrics token, so without auth.enabled, auto then leaves the whole port without TLS.
   http: false
   # With tls.crt, tls.key and ca.crt. The certificate is for the names of the services, *.NAME-nodes.NAMESPACE.svc.DOMAIN
   # and 127.0.0.1, and is marked as a node's: by the URI urn:weirlog:node unless config has tls.node.identity.
@@ -302,13 +311,16 @@ auth:
   enabled: false
   # observe: everything is allowed, and what would be refused is recorded. The step before `on` in a cluster that runs.
   mode: "on"
-  # Secrets of your own, each with its token under the key `token`.
+  # Secrets of your own, each with its token under the key `token`. Copy the one for metrics to the namespace of the
+  # ServiceMonitor yourself.
   existingSecret: ""
   existingMetricsSecret: ""
 
 metrics:
   # With tls.http, the metrics token also reads /metrics without TLS. This is for scrapers of your own.
   plaintext: false
+  # Needs the Prometheus operator. Metrics get the labels job=weirlog and cluster=CLUSTER-ID, so releases can share one
+  # Prometheus.
   serviceMonitor:
     enabled: false
     namespace: ""

@@ -18,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// In each round the caller surveys the brokers as [#needsSurvey] and [#needsDetails] say, calls [#step] with the same
 /// image, and carries out the effects in their order. Any effect may be lost.
+///
+/// A broker that joins or is cordoned causes a new plan, and moves in progress continue. Moves that need a stopped
+/// broker or an overfull disk are cancelled after two minutes, unless the new replica is in sync while an old one is
+/// not. If no plan would help, `balance.auto` tries again after ten minutes. None of these waits exceeds
+/// `balance.dead.broker.timeout`, and all begin again with a new term.
 public final class BalanceMachine {
     /// The pause of automatic rebalances after a cancellation, which gives the operator time to disable `balance.auto`.
     private static final long AFTER_CANCEL_MILLIS = 3_600_000;

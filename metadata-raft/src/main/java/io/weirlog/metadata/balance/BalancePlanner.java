@@ -21,6 +21,10 @@ import java.util.function.Predicate;
 /// 4. Replicas move between the disks of each broker ([DiskPlanner]).
 ///
 /// No partition ends with another number of replicas, or in fewer racks.
+///
+/// "Even" means within 5 % of the mean, or within 15 % for the rate of writes. Stored bytes have the highest priority.
+/// Large partitions, unequal racks or full disks can leave a broker further from the mean. The plan does not repair
+/// partitions that are already in too few racks.
 public final class BalancePlanner {
     private static final double MIB = 1 << 20;
     /// The dimensions are bytes, count and traffic, in the order of [Replica]'s weights. Traffic has a wider

@@ -5,6 +5,9 @@ import java.util.OptionalInt;
 import java.util.function.IntPredicate;
 
 /// Chooses the broker for a replica that must leave its current broker.
+///
+/// It prefers a rack that the partition does not use yet, then a broker whose disk stays within `balance.disk.percent`,
+/// and then the least loaded broker.
 final class Destinations {
     private final Layout layout;
     private final double replicaBytesMean;

@@ -19,6 +19,10 @@ import java.util.function.IntPredicate;
 ///
 /// A new target differs from the former one only in offline replicas. The metadata drop an original replica when the
 /// whole target is in sync. So if only one of two offline replicas can be replaced, both stay beside the new replica.
+///
+/// A replica that is online is never replaced, however far behind it is. A replacement is finished even if the offline
+/// replica returns. After an unclean election, offline replicas are replaced although they may have records that the
+/// new leader lacks, because the election has given those up.
 final class HealPlanner {
     private final MetadataImage image;
     private final Survey survey;

@@ -5,6 +5,10 @@ import java.util.OptionalLong;
 /// Throttles a rebalance while the append latency is above its earlier baseline. Each step halves or doubles both the
 /// copy rate and the number of moves in flight. The latency may have another cause, and clients may write more than
 /// planned, so the rate rises while copies are overdue. That lets even the slowest pace finish.
+///
+/// The latency is the 99th percentile on the slowest broker, and the baseline is its median in the minute before the
+/// rebalance. Reads are not watched. With clients, a rebalance begins at a quarter of both limits. It halves when the
+/// latency is more than half above the baseline, and doubles when it is at most a quarter above.
 final class Pace {
     /// The least time between two changes of pace, because brokers report the latency of the last 5 to 10 seconds.
     static final long STEP_MILLIS = 5_000;

@@ -31,6 +31,7 @@ public enum Feature {
     MISSING_BROKERS_MAY_COME(
             2, "A topic that was refused for want of brokers can be asked for again under the same request_id."),
     /// The proposer of an unclean election compares the logs and names the new leader.
+    /// Below the level, the command refuses if another replica than the first has more records.
     ELECTIONS_NAME_CANDIDATES(
             2, "An unclean election chooses the replica with the most complete log, not the first one."),
     /// Topic names that differ only in '.' and '_' no longer collide.
@@ -52,6 +53,8 @@ public enum Feature {
     /// Group coordinators store negative offsets, which older coordinators fail to load.
     NEGATIVE_OFFSETS(3, "Kafka clients can commit negative offsets, as KafkaJS does to reset a group."),
     /// Topics take [LenientConfigs], keep inherited configs apart from their own, and can stop being compacted.
+    /// Below the level, the Kafka port accepts such configs without storing them, and refuses values that only Kafka
+    /// allows. A value inherited there counts as the topic's own until the config is deleted.
     LENIENT_CONFIGS(
             3,
             "Kafka clients can set the topic configs that Kafka accepts, and a compacted topic can stop being"
@@ -60,6 +63,7 @@ public enum Feature {
     LARGE_BATCHES(3, "Kafka clients can write batches as large as the topic's max.message.bytes."),
     /// The metadata keep the generation of each data directory. A broker that registers with a lower one may lack
     /// acknowledged records (R10).
+    /// Below the level, a broker may lead from an older copy before it has caught up.
     DIRECTORY_GENERATIONS(
             3, "A broker whose data directory was put back from an older copy catches up before it may lead."),
     /// Data directories may have a journal, which older versions would not replay (L8).
@@ -68,6 +72,7 @@ public enum Feature {
     LATE_REGISTRATIONS_ARE_REFUSED(
             3, "The delayed registration of a killed broker process no longer displaces its successor."),
     /// Each partition records since which leader epoch its elections have been clean (R12).
+    /// Below the level, only followers that are in sync or eligible refuse to cut committed records.
     UNCLEAN_ELECTIONS_ARE_RECORDED(
             3, "A follower that is not in sync also keeps committed records that a cleanly elected leader lacks."),
     /// The cancel of a drain is a command of its own, which leaves a fenced broker fenced.
@@ -84,16 +89,21 @@ public enum Feature {
     /// The metadata keep the heads of the archive, and leaders send producer state to empty replicas.
     ARCHIVE(3, "Topics can keep their history in an object store, and can be restored from it."),
     /// The metadata keep the data directory of each replica (R10).
+    /// Below the level, one missing or older directory makes all replicas of its broker untrusted, and a log can move
+    /// between disks without a controller.
     REPLICA_DIRECTORIES(
             4, "A broker that returns without one of its disks stays trusted with the replicas on the others."),
 
     /// The metadata record each restore, and a restored topic may name the objects of another topic.
+    /// Repeating a restore that first ran below the level brings back users, tokens and rules that were deleted since.
     RECORDED_RESTORES(4, "A restore can choose a point in time, and its repetition revives nothing that was deleted."),
 
     /// A cluster can move to a new folder of the archive, and take the heads of another history (A8).
+    /// Below the level, a cluster from an older copy notices newer uploads only if a checkpoint shows them.
     ARCHIVE_OWNERS(4, "A cluster that was started from an older copy can continue its archive in a new folder."),
 
     /// A topic keeps its archive after `remote.storage.enable=false` until its replicas are complete.
+    /// Below the level, the request fails with a retriable error while a replica is absent or incomplete.
     DEFERRED_SWITCH_OFF(4, "A topic's archive can be switched off while replicas are absent or still downloading."),
 
     /// A reassignment can name the partition epoch that it was planned from.
@@ -101,14 +111,20 @@ public enum Feature {
             4, "An automatic replacement of a replica never overrules a simultaneous reassignment."),
 
     /// The metadata history has an identity, so that a rollback is detected and starts a recovery (M5, M6).
+    /// Below the level, producer ids and leader epochs may repeat after a rollback, the older retention applies at
+    /// once, and the cluster has no random identity.
     HISTORY(4, "Metadata that went back are noticed: ids and epochs do not repeat, and the brokers' logs are adopted."),
 
     /// Queues store more state, which older coordinators would drop or fail to load.
+    /// Below the level, a job gets five attempts, keys are ordered only within a partition, waiting jobs count against
+    /// `max_open_jobs`, a kick can repeat or miss letters, and a queue stores only its creator's rights.
     QUEUE_CONTROLS(4, "Queues can be paused, retry failed jobs for hours, and account for every job."),
 
     /// Fenced and draining brokers get replicas of new partitions if too few others are in service.
+    /// Below the level, an internal topic waits 2 s for a broker that is down, and is then created without it.
     REPLICAS_ON_ABSENT_BROKERS(4, "A topic that is created while a broker restarts gets all its replicas."),
     /// Topics take the config [TopicConfigs#MIGRATION], and a tiered one that has it is uploaded during its import.
+    /// Without the proof, later runs of `migrate` keep a topic's configs unless Kafka's retention is longer.
     MIGRATION_PROOFS(4, "A topic from Kafka keeps the proof of its migration, and is tiered during the copy."),
     /// Group coordinators store which members are Kafka's, and classic members beside those of the new protocol.
     KAFKA_GROUPS(4, "Kafka's consumer groups have configs, and can change their protocol while they run."),
@@ -117,9 +133,11 @@ public enum Feature {
     /// The metadata keep the quota `request_percentage`.
     REQUEST_PERCENTAGE(4, "Kafka's quota request_percentage is accepted and stored. It has no effect."),
     /// Topics get the mark [TopicConfigs#LEADERS_COMPRESS], and their leaders convert the batches of Kafka's producers.
+    /// An older topic gets the mark when its `compression.type` is set again, even to the same value.
     LEADERS_COMPRESS(
             4, "A compression.type that is set at this level also applies to the batches of Kafka's producers."),
     /// The metadata keep each password's time and session key, and brokers accept signed session tokens.
+    /// Below the level, the stored hashes and any session token, even an expired one, suffice for a login.
     PASSWORD_DETAILS(4, "Session tokens are signed, and the list of users shows when each password was set."),
     /// Logs save recovery points (L11).
     RECOVERY_POINTS(4, "A start after a crash reads only the newest part of each log, not its whole last segment."),
@@ -131,6 +149,7 @@ public enum Feature {
             3, "A broker that was away when a topic was deleted deletes the topic's logs when it returns."),
     /// The machine leaves the unclean elections that a topic allows to the active controller, which sees the logs. An
     /// election can name the partition epoch for which they were compared. Partitions record power failures.
+    /// Below the level, the longest complete log wins even if another replica has all its records and more.
     ELECTIONS_COMPARE_LOGS(
             4, "A topic that allows unclean elections gets the replica with the most complete log, not the first one."),
     /// Group coordinators store that a member has named no assignor. Older ones would count it as a vote.
@@ -142,6 +161,7 @@ public enum Feature {
     /// Coordinators of queues tell a share consumer that records are already settled only if they are finished.
     LATE_ACKNOWLEDGEMENTS(5, "A share consumer can acknowledge records before its group's start offset, as in Kafka."),
     /// Checkpoints name objects with delayed records, which older versions would neither carry on nor delete.
+    /// Below the level, all delayed jobs count as at risk, and a flush warns of them but succeeds.
     DELAYS_IN_BACKUPS(5, "Backups hold the delayed jobs of archived topics."),
     /// Logs give their live files names that older versions would neither maintain nor discard.
     PLAIN_FILE_NAMES(5, "The files that a log needs no longer have names that end in .deleted or .cleaned."),
@@ -150,12 +170,15 @@ public enum Feature {
     /// The metadata keep the trash table, and data directories have a trash folder ([TrashRules]).
     TRASH(5, "With the setting trash.keep.ms, deleted topics and records can be restored for a while."),
     /// The metadata may hold settings that 0.4.0 lacks. That version would restore no setting of such a backup.
+    /// These keys work at every level in a node's own configuration.
     FURTHER_SETTINGS(5, "The run-time keys that are new in 0.5.0, such as cluster.name, can be set for the cluster."),
     /// Heartbeats name the directories that lack space, and a preferred election may name another in-sync replica.
     FULL_LEADERS_HAND_OVER(5, "A leader whose disk is full hands over to an in-sync replica that has space."),
     /// Brokers probe each other and report late links, and the active controller demotes a broker.
+    /// Below the level, a broker also does not notice that it is cut off, so its clients keep waiting.
     LINKS_ARE_JUDGED(5, "A slow broker, or one end of a broken link, loses its leaderships within seconds."),
     /// Coordinators of queues give back the leases that a worker's earlier stream has not delivered.
+    /// Below the level, such a job runs only when its lease ends, which counts as a failed attempt.
     WORKERS_RESUME(5, "Jobs that a failed broker has leased but not delivered run as soon as their worker reconnects."),
     /// Queues store how many of their dead letters were deleted before a kick.
     DELETED_LETTERS(5, "Queues count the dead letters that expire or are deleted."),
@@ -164,6 +187,9 @@ public enum Feature {
             5,
             "A follower of a compacted topic keeps no copy of records that its leader has, and health reports more losses."),
     /// Leader epochs leap after a cold start of the controllers, and partitions record their forks (M5, M7).
+    /// Below the level, readers can skip records of the chosen log, and a recovery also stops a partition if compaction
+    /// or retention has removed what two logs share. Schema ids do not leap there either, so only `force-single` or the
+    /// archive reveals that copies of all nodes are old.
     UNIQUE_EPOCHS(
             5,
             "Metadata that went back use no leader epoch twice, and a recovery moves groups and queues back to the fork."),
@@ -180,10 +206,12 @@ public enum Feature {
     /// Brokers coordinate the schema registry, and own the topic `__schemas`.
     SCHEMAS(4, "Brokers with schemas.port serve a schema registry."),
     /// The registry stores texts that 0.4.0 cannot parse, and written-out map entries that its lookups would miss.
+    /// Below the level, it stores each map as `map<…>`, and equates two spellings of an Avro schema only in lookups.
     SCHEMAS_AS_WRITTEN(
             5,
             "The registry takes Protobuf editions and Debezium's names, and keeps the positions of nested messages."),
     /// A committed offset also stores where the group began to read its leader epoch.
+    /// Below the level, only the member that read the lost records can go back to that offset.
     COMMITS_LOCATE_EPOCHS(
             4, "A group notices that an unclean election has lost a whole leader epoch while it was away.");
 

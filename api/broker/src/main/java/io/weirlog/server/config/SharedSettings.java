@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 
 /// Lists the settings that must be equal on all nodes, because otherwise a result depends on which node happens to
 /// answer, coordinate or lead. Paths, ports, timeouts between nodes and the sizes of a machine's resources may differ.
+///
+/// Values are compared as they are in effect, so `8MiB` equals `8388608`. A value that is stored for one node differs
+/// on purpose, and is ignored.
 public final class SharedSettings {
     /// The value of a key that has neither a value nor a default.
     public static final String UNSET = "no value";

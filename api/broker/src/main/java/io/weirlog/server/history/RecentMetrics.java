@@ -25,6 +25,9 @@ import java.util.function.Supplier;
 ///
 /// Nothing here is kept by partition, and a topic without traffic has no series. Each kind of series has a budget of
 /// its own, so that many groups do not displace the topics.
+///
+/// The budgets add up to 8 MiB, which holds about 1,400 busy topics, 1,900 pairs of a group and a topic, and 330
+/// queues.
 public final class RecentMetrics {
     static final long SLOT_MILLIS = 15_000;
 

@@ -6,6 +6,8 @@ import java.util.concurrent.TimeUnit;
 
 /// The bytes that one user may still add to the audit trail with one kind of lines: a token bucket. A line is written
 /// while the balance is positive, so the debt is one line at most. Not thread-safe.
+///
+/// With these budgets, one user needs more than three weeks to push all older lines out of the trail.
 final class AuditBudget {
     private static final double HOUR_MILLIS = Duration.ofHours(1).toMillis();
 

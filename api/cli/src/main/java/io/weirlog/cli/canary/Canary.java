@@ -30,6 +30,10 @@ import java.util.stream.Collectors;
 
 /// Keeps a probe running for each partition and for the group, and names the cause of their outages. One thread uses
 /// it.
+///
+/// A run with `--for` ends with a last round trip in each partition. An outage can therefore prolong it by
+/// `--max-outage`, or by twice that time if writes time out. A broker that leads none of the partitions is reported as
+/// unchecked, and does not fail the run.
 final class Canary implements AutoCloseable {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final String GAP = "weirlog.canary.gap.seconds";

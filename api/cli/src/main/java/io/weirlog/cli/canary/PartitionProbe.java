@@ -25,6 +25,9 @@ import java.util.function.Function;
 
 /// Writes and reads one partition, and passes the results to its checker. The lock guards the checker and the counts,
 /// which the threads of the producer and the [LogEndProbe] also use. No call to the cluster holds it.
+///
+/// Every 30 s, and at the end of a run, a *pass* reads the last 1,024 records again. The loss of an older record goes
+/// unnoticed. A pass reads no new records, so a slow one raises the reported latency and gap.
 final class PartitionProbe extends Probe {
     private static final long PASS_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int BUFFER_BYTES = 256 << 10;

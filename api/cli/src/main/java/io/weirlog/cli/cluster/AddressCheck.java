@@ -35,6 +35,11 @@ import java.util.stream.Stream;
 
 /// The production check `addresses`, which connects to each address that the brokers advertise to clients. The command
 /// runs it, because only a client's machine has the names, routes and authorities of clients.
+///
+/// An unreachable address fails the check only if its name is unknown or the connection is refused, its host differs
+/// from the one at which other nodes reach the broker, and a further sign points to a mistake. One sign is that the
+/// same kind of port answers at another broker. The other is a loopback address, although `--bootstrap-server` names a
+/// broker itself. At a listener with TLS settings of its own, only the certificate's name and dates count.
 final class AddressCheck {
     /// An address that drops packets holds a thread until the deadline, so a large cluster needs many.
     private static final int PROBES_MAX = 256;

@@ -20,6 +20,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Finds out why a group is stuck or lagging, from its coordinator's description.
+///
+/// A partition counts as stuck if it has an owner, its offset has stayed the same for three measurements, and the
+/// record there is a minute old. So a working consumer that commits very rarely looks stuck too.
 public final class GroupCauses {
     /// A shorter lag is normal, because an active group always has some unread records.
     private static final Duration BEHIND_MIN = Duration.ofSeconds(10);
