@@ -38,7 +38,8 @@ class DevArchiveTest {
         try (var node =
                 Run.of(Run.weirlogBuilder("dev", "--archive", "--port", "0").directory(folder.toFile()))) {
             var address = node.awaitReady();
-            for (var step : Repository.shellCommands(Repository.ROOT.resolve("docs/guides/archive.md"), "## Try it")) {
+            var page = Repository.ROOT.resolve("docs/guides/backups.md");
+            for (var step : Repository.shellCommands(page, "## Keeping less on the disks")) {
                 Command.runWithInput(numbers, (step.replaceFirst(".*weirlog ", "") + " -b " + address).split(" "))
                         .success();
             }

@@ -62,6 +62,8 @@ class DocumentedCommandsTest {
                     " archive restore | log export | --keep-partitions < invoices\\.",
                     "needs a loss: the drills of api/cli run them"),
             new Elsewhere(" archive checkpoints", "needs a store: BackupDrillsTest runs it"),
+            new Elsewhere(" archive status$", "needs a store: BackupDrillsTest runs it"),
+            new Elsewhere(" cluster init --name ", "needs a cluster's folder: PlanChangesTest has one"),
             new Elsewhere(" archive verify", "needs a store: EachObjectTest runs it"),
             new Elsewhere(" migrate ", "needs a Kafka cluster: MigrateCommandTest has one"),
             new Elsewhere(

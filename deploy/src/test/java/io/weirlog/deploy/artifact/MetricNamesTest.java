@@ -138,7 +138,7 @@ class MetricNamesTest {
     @Test
     void thoseOfTheDocumentation() throws Exception {
         var page = Documents.text(Repository.ROOT.resolve("docs/reference/metrics.md"))
-                + Documents.text(Repository.ROOT.resolve("docs/guides/canary.md"));
+                + Documents.text(Repository.ROOT.resolve("docs/guides/monitoring.md"));
         var names = Documents.matches("`((?:weirlog|process|jvm)_[a-z_]+)(?:\\{[a-z,]+})?`", page);
         assertTrue(names.size() > 30, names.toString());
         assertTold(new TreeSet<>(names));

@@ -12,13 +12,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The manual describes today's product. Feature levels and older versions belong on the pages about upgrading and in
+/// The manual describes today's product. Feature levels and older versions belong on the page about upgrading and in
 /// the internals.
 @Tag("side-by-side")
 class OlderVersionsTest {
     private static final int MOST_SENTENCES = 10;
-    private static final List<String> EXEMPT =
-            List.of("docs/guides/upgrading.md", "docs/reference/older-versions.md", "docs/internals");
+    private static final List<String> EXEMPT = List.of("docs/guides/upgrading.md", "docs/internals");
 
     /// A paragraph ends at an empty line, a heading, a table row or an item of a list.
     private static final Pattern PARAGRAPH_END = Pattern.compile("\\n\\s*\\n|\\n *(?=[|#]|[-*] |\\d+\\. )");
@@ -63,7 +62,7 @@ class OlderVersionsTest {
         assertTrue(
                 found.size() <= MOST_SENTENCES,
                 () -> found.size() + " sentences name a feature level or an older version. Move their facts to"
-                        + " docs/reference/older-versions.md:\n" + String.join("\n", found));
+                        + " docs/guides/upgrading.md:\n" + String.join("\n", found));
     }
 
     @Test

@@ -262,7 +262,7 @@ class TarballTest {
                 "etc/sysctl.d/60-weirlog.conf",
                 "etc/weirlog/weirlog.env",
                 "opt/weirlog/bin/weirlog",
-                "opt/weirlog/share/doc/guides/operations.md",
+                "opt/weirlog/share/doc/guides/monitoring.md",
                 "opt/weirlog/share/alerts/weirlog.rules.yml")) {
             assertTrue(Files.exists(root.resolve(file)), file);
         }
@@ -274,7 +274,7 @@ class TarballTest {
     void itInstallsOverAnyOther() throws Exception {
         var name = "weirlog-" + Settings.version();
         run("mkdir -p versions/opt && cp -R --preserve=timestamps '" + home + "' versions/opt/" + name);
-        run("echo more >>versions/opt/" + name + "/share/doc/guides/operations.md");
+        run("echo more >>versions/opt/" + name + "/share/doc/guides/monitoring.md");
         var install = "DESTDIR=\"$PWD/versions\" ";
         var back = Repository.inlineCommands(Repository.ROOT.resolve("docs/guides/upgrading.md")).stream()
                 .filter(command -> command.startsWith("sudo /"))

@@ -40,8 +40,8 @@ class OperationsPageTest {
         var text = new StringBuilder();
         for (var page : List.of(
                 "guides/install.md",
-                "guides/operations.md",
-                "guides/disks.md",
+                "guides/monitoring.md",
+                "guides/scaling.md",
                 "reference/limits.md",
                 "guides/topics.md")) {
             text.append(Files.readString(Path.of("../../docs", page)));

@@ -201,7 +201,7 @@ class CanaryCommandTest {
             var canary = "canary --for 200ms --token "
                     + run(node, "token create canary" + asAdmin).lines().getFirst();
             assertFails(1, "denied: ", run(node, "canary --for 200ms"));
-            var grants = Files.readAllLines(Path.of("../../docs/guides/canary.md")).stream()
+            var grants = Files.readAllLines(Path.of("../../docs/guides/monitoring.md")).stream()
                     .filter(line -> line.startsWith("weirlog acl add "))
                     .toList();
             for (var grant : grants) {

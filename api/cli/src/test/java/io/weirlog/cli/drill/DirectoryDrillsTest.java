@@ -35,7 +35,7 @@ class DirectoryDrillsTest extends DrillBase {
     @Drill(of = FAILED + "put-a-missing-directory-back", withOutput = true)
     @Drill(of = FAILED + "verify", withOutput = true)
     @Drill(
-            of = "guides/disks.md#a-directory-is-missing",
+            of = "guides/scaling.md#a-directory-is-missing",
             runs = {"cluster health", "explain cluster", "disk list"})
     void aDiskFailsIsLeftOutAndReturnsUnderAnotherPath() throws Exception {
         var disks = beginWithTwoDisks();
@@ -132,7 +132,7 @@ class DirectoryDrillsTest extends DrillBase {
     @Test
     @Drill(of = OLDER + "what-can-be-lost")
     @Drill(
-            of = "guides/disks.md#repairing-files",
+            of = "guides/scaling.md#repairing-files",
             runs = {"disk set-aside", "disk copy", "disk delete-stray"})
     void allReplicasReturnFromCopiesOfDifferentTimes() throws Exception {
         beginIdle(cluster(3, 1));
@@ -177,7 +177,7 @@ class DirectoryDrillsTest extends DrillBase {
     /// A named pipe in place of the disk's probe file blocks the probe, as a frozen file system does. `FrozenDiskTest`
     /// of `deploy` freezes a real one.
     @Test
-    @Drill(of = "guides/disks.md#data-directories", withOutput = true)
+    @Drill(of = "guides/scaling.md#data-directories", withOutput = true)
     @Drill(of = HANGS + "symptoms", runs = "explain broker ID", withOutput = true)
     @Drill(of = HANGS + "one-disk-is-late", withOutput = true)
     @Drill(of = HANGS + "verify", withOutput = true)

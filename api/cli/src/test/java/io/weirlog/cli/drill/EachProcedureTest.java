@@ -25,25 +25,32 @@ import org.junit.jupiter.api.Test;
 class EachProcedureTest {
     private static final Path RUNBOOKS = Section.DOCS.resolve("runbooks");
     private static final List<String> GUIDES =
-            List.of("guides/backups.md", "guides/controllers.md", "guides/disks.md", "guides/operations.md");
+            List.of("guides/backups.md", "guides/monitoring.md", "guides/scaling.md");
 
     /// These runbooks need real processes. The named test of `deploy` runs all their blocks, and compares the output.
     private static final Map<String, String> ON_PROCESSES = Map.of("runbooks/disk-full.md", "DiskFullTest");
 
     /// These sections of the guides describe daily work, and recover from nothing.
     private static final Set<String> NO_RECOVERY = Set.of(
-            "guides/backups.md#checkpoints",
+            "guides/backups.md#",
+            "guides/backups.md#stores",
+            "guides/backups.md#keeping-less-on-the-disks", // DevArchiveTest
             "guides/backups.md#verifying-a-backup", // EachObjectTest
-            "guides/controllers.md#adding-and-removing",
-            "guides/controllers.md#turning-a-controller-into-a-plain-broker",
-            "guides/disks.md#cordons", // DiskCommandsTest
-            "guides/disks.md#emptying-a-disk", // DiskCommandsTest
-            "guides/operations.md#checking-a-change", // CheckChangeTest
-            "guides/operations.md#moving-partitions",
-            "guides/operations.md#measuring-a-cluster", // BenchCommandsTest
-            "guides/operations.md#logs",
-            "guides/operations.md#log-levels",
-            "guides/operations.md#looking-into-a-node");
+            "guides/backups.md#checkpoints",
+            "guides/monitoring.md#health",
+            "guides/monitoring.md#finding-out-why",
+            "guides/monitoring.md#the-canary", // CanaryCommandTest
+            "guides/monitoring.md#logs",
+            "guides/monitoring.md#looking-into-a-node",
+            "guides/monitoring.md#measuring-a-cluster", // BenchCommandsTest
+            "guides/scaling.md#adding-brokers", // ScalingTest
+            "guides/scaling.md#removing-brokers", // ScalingTest
+            "guides/scaling.md#rebalancing",
+            "guides/scaling.md#moving-partitions",
+            "guides/scaling.md#cordons", // DiskCommandsTest
+            "guides/scaling.md#checking-a-change", // CheckChangeTest
+            "guides/scaling.md#controllers",
+            "guides/scaling.md#emptying-a-disk"); // DiskCommandsTest
 
     /// The steps of these sections have no command. The named tests show the fault and its end with real nodes.
     private static final Set<String> NO_COMMAND = Set.of(

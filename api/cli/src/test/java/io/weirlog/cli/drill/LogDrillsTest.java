@@ -25,7 +25,6 @@ class LogDrillsTest extends DrillBase {
     private static final String FIRST_SEGMENT = "00000000000000000000.log";
 
     @Test
-    @Drill(of = "guides/disks.md#a-damaged-log")
     @Drill(
             of = PAGE + "symptoms",
             runs = {"explain cluster", "explain broker ID"},
