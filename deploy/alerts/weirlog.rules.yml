@@ -446,7 +446,7 @@ groups:
           explain: weirlog explain cluster
           runbook: docs/runbooks/queue-stuck.md#delayed-jobs-are-overdue
 
-  # These stay silent where no canary runs: docs/guides/canary.md.
+  # These stay silent where no canary runs: docs/guides/monitoring.md#the-canary.
   - name: weirlog-canary
     rules:
       - alert: WeirlogCanaryAnomalies

@@ -47,7 +47,7 @@ controllers:
   # Unless given, a preference for different machines.
   affinity: {}
 
-# The history of topics in an object store: docs/guides/archive.md. Further keys archive.* go into config.
+# The history of topics in an object store: docs/guides/backups.md. Further keys archive.* go into config.
 archive:
   # s3://BUCKET[/FOLDER], or a directory that extraVolumes gives to all brokers. Empty: no archive.
   url: ""
@@ -341,7 +341,8 @@ metrics:
     labels: {grafana_dashboard: "1"}
     annotations: {}
 
-# A pod that keeps writing records and reading them back: see docs/guides/canary.md. It runs on the machines of `hooks`.
+# A pod that keeps writing records and reading them back: see docs/guides/monitoring.md#the-canary.
+# It runs on the machines of `hooks`.
 canary:
   enabled: false
   # With auth.enabled: a secret with the canary's own token under the key `token`.

@@ -16,7 +16,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 {{- $certificateLogsIn := and $certificate (ne .Values.tls.clientAuth "none") }}
 {{- if and (include "weirlog.auth" . | fromJson).enabled (not $canary.existingSecret) (not $certificateLogsIn) }}
-{{- fail "with auth.enabled the canary needs a token of its own: set canary.existingSecret, as docs/guides/canary.md describes" }}
+{{- fail "with auth.enabled the canary needs a token of its own: set canary.existingSecret, as docs/guides/monitoring.md#the-canary describes" }}
 {{- end }}
 {{- if and $tls (eq .Values.tls.clientAuth "required") (not $certificate) }}
 {{- fail "with tls.clientAuth=required the canary needs a certificate of its own: set canary.clientCertificateSecret" }}

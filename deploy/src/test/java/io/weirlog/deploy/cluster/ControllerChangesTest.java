@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Controllers come, lose their disk and go as docs/guides/controllers.md says, while topics are created all the time.
+/// Controllers come, lose their disk and go as docs/guides/scaling.md#controllers says, while topics are created all
+/// the time.
 ///
 /// `-Dweirlog.controllers=5` uses five controllers instead of three.
 @Timeout(300)

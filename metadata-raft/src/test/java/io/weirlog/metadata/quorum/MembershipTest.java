@@ -147,7 +147,7 @@ class MembershipTest {
         }
     }
 
-    /// The procedure of docs/guides/controllers.md.
+    /// The procedure of docs/guides/scaling.md#controllers.
     @Test
     @Tag("slow")
     void aWipedVoterComesBackUnderItsOwnIdOnceItWasRemoved() throws Exception {

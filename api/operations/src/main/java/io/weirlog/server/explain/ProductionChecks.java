@@ -109,7 +109,7 @@ public final class ProductionChecks {
                 .failFor(
                         racksThatTheQuorumNeeds(),
                         "Racks whose loss leaves no majority of the controllers",
-                        "Spread the controllers over three racks: see docs/guides/controllers.md.")
+                        "Spread the controllers over three racks: see docs/guides/scaling.md#controllers.")
                 .orPass(count);
     }
 
@@ -181,7 +181,7 @@ public final class ProductionChecks {
                 .failFor(
                         nodesWith(brokers, node -> node.openListeners().stream().anyMatch(OpenListener::isSuperUser)),
                         "Brokers with a Kafka listener whose clients are super users without a login",
-                        "Give the listener another user, with rules: see docs/guides/listeners.md.")
+                        "Give the listener another user, with rules: see docs/guides/tls.md#kafka-listeners.")
                 .orPass("Each broker has auth.mode=on.");
     }
 
@@ -207,7 +207,7 @@ public final class ProductionChecks {
                 .failFor(
                         nodesWith(nodes, NodeReport::plaintextListener),
                         "Nodes with a Kafka listener without TLS",
-                        "Set the listener's tls.mode=on: see docs/guides/listeners.md.")
+                        "Set the listener's tls.mode=on: see docs/guides/tls.md#kafka-listeners.")
                 .noting(TlsCauses.certificateNotices(snapshot, now))
                 .orPass("Each node has tls.mode=on, and TLS on its HTTP port, if any.");
     }
