@@ -1,6 +1,8 @@
 package io.weirlog.deploy.artifact;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.deploy.Repository;
@@ -27,6 +29,8 @@ class LinksTest {
     private static final List<String> PLACES =
             List.of("README.md", "CONTRIBUTING.md", "docs", "api", "deploy", "bench", "proto");
     private static final Path RELEASED = Repository.ROOT.resolve("deploy/src/test/resources/released-links.txt");
+    private static final Path MOVED = Repository.ROOT.resolve("docs/moved.md");
+    private static final String ALERTS = "runbooks/README.md#alerts";
     private static final String LINK = "]\\(([^)\\s]+)\\)";
     private static final String HEADING = "^#+ (.+)$";
     private static final Pattern CODE_BLOCK =
@@ -50,6 +54,26 @@ class LinksTest {
             assertNoBrokenLinks(
                     files.filter(file -> file.toString().endsWith(".md")).toList());
         }
+    }
+
+    /// The site's contents come from the front page, so a page that they lack is missing there too. A stand-in for
+    /// mdBook keeps the pages that the script hands to it.
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "the script needs GNU's sed")
+    void ofTheSite(@TempDir Path folder) throws Exception {
+        var book = folder.resolve("book");
+        var mdbook = Files.writeString(folder.resolve("mdbook"), "#!/bin/sh\ncp -R \"$2/doc\" '" + book + "'\n");
+        assertTrue(mdbook.toFile().setExecutable(true));
+        Run.shell("PATH='" + folder + "':$PATH deploy/site", Repository.ROOT).success();
+        var pages = Repository.files(List.of(book.toString()), "md");
+        assertNoBrokenLinks(pages);
+        var contents = book.resolve("SUMMARY.md");
+        var unlisted = new ArrayList<>(pages);
+        unlisted.remove(contents);
+        for (var link : Documents.matches(LINK, Documents.text(contents))) {
+            assertTrue(unlisted.remove(book.resolve(link)), link + " is listed twice");
+        }
+        assertEquals(List.of(), unlisted, "docs/README.md does not list these pages");
     }
 
     private void assertNoBrokenLinks(List<Path> pages) {
@@ -91,21 +115,41 @@ class LinksTest {
     void ofReleases() {
         var runbooks = new HashMap<String, String>();
         AlertsTest.runbooks().forEach((alert, runbook) -> runbooks.put(alert.toLowerCase(Locale.ROOT), runbook));
+        var moved = moved();
         var links = Documents.matches("^(docs/.+)$", Documents.text(RELEASED));
         assertTrue(links.size() > 70, "only " + links.size() + " links were found");
         for (var link : links) {
-            assertTrue(leadsSomewhere(Repository.ROOT.resolve("README.md"), link), link + " leads nowhere");
             var parts = link.split("#", 2);
             if (parts.length == 2 && parts[1].startsWith("weirlog")) {
-                var page = Repository.ROOT.resolve(parts[0]);
-                var section = Documents.match("(?is)^## " + parts[1] + "$(.*?)(?=^#|\\z)", prose(page));
-                var target = page.resolveSibling(Documents.match(LINK, section)).normalize();
-                assertEquals(
-                        runbooks.get(parts[1]),
-                        Repository.ROOT.relativize(target).toString(),
-                        link);
+                assertEquals(ALERTS, moved.get(parts[0] + "#ALERT"), link);
+                var index = MOVED.resolveSibling(ALERTS.split("#", 2)[0]);
+                var runbook = Documents.match("(?i)^\\| `" + parts[1] + "` .*" + LINK, prose(index));
+                assertEquals(runbooks.get(parts[1]), "docs/runbooks/" + runbook, link);
+            } else {
+                assertTrue(
+                        moved.containsKey(link) || leadsSomewhere(Repository.ROOT.resolve("README.md"), link),
+                        link + " leads nowhere, and has no row in docs/moved.md");
             }
         }
+    }
+
+    @Test
+    void ofMovedPages() {
+        moved().forEach((old, target) -> {
+            assertFalse(leadsSomewhere(Repository.ROOT.resolve("README.md"), old), old + " has not moved");
+            assertTrue(leadsSomewhere(MOVED, target), target + " leads nowhere");
+        });
+    }
+
+    /// Returns the link of each row of the moved pages, by the old paths in that row.
+    private static Map<String, String> moved() {
+        var targets = new HashMap<String, String>();
+        for (var row : Documents.matches("^(\\| `.*)$", Documents.text(MOVED))) {
+            for (var old : Documents.matches("`(docs/[^`]+)`", row)) {
+                assertNull(targets.put(old, Documents.match(LINK, row)), old + " has two rows");
+            }
+        }
+        return targets;
     }
 
     private boolean leadsSomewhere(Path page, String link) {
