@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 
-/// The known bugs that `./check chaos --bug` puts into real nodes. One jar has the patched classes of them all, so
-/// their runs share one cache for fast starts. [BugInForce] says which of them acts.
+/// The known bugs that `./check chaos --bug` puts into real nodes. One jar has the patched classes of them all, and
+/// [BugInForce] says which of them acts.
 final class ChaosBugs {
     /// The kinds of the chaos suite that show each bug.
     private static final Map<Bug, String> KINDS = new EnumMap<>(Map.of(

@@ -12,7 +12,6 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.ResourceType;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
-import io.weirlog.deploy.cluster.FullCluster;
 import io.weirlog.v1.ErrorReason;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -41,15 +40,19 @@ final class AccessOperations {
     /// @param user a new name, also for a topic
     AccessOperations(Stage stage, String user) {
         this.stage = stage;
-        this.access = stage.operator.admin().access();
+        this.access = stage.operator().admin().access();
         this.user = user;
     }
 
     void renewCertificates() throws Exception {
-        stage.cluster.issueCertificates();
+        stage.cluster.init("--renew");
+        for (var id : stage.nodes.permanent()) {
+            // `install` would start a node that a fault has stopped.
+            stage.nodes.claim(id, () -> stage.nodes.reinstall(id));
+        }
         var authorities = KeyStore.getInstance(KeyStore.getDefaultType());
         authorities.load(null, null);
-        authorities.setCertificateEntry("ca", certificateIn(stage.cluster.authority()));
+        authorities.setCertificateEntry("ca", certificateIn(stage.authority()));
         var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(authorities);
         for (var id : stage.nodes.permanent()) {
@@ -59,11 +62,11 @@ final class AccessOperations {
                 context.init(null, trust.getTrustManagers(), null);
                 try (var socket = (SSLSocket) context.getSocketFactory().createSocket()) {
                     socket.setSoTimeout((int) TIMEOUT.toMillis());
-                    socket.connect(new InetSocketAddress(stage.hosts.address(id), FullCluster.KAFKA_PORT), (int)
-                            TIMEOUT.toMillis());
+                    socket.connect(
+                            new InetSocketAddress(stage.hosts.address(id), Stage.KAFKA_PORT), (int) TIMEOUT.toMillis());
                     return socket.getSession()
                             .getPeerCertificates()[0]
-                            .equals(certificateIn(stage.cluster.certificate(id)));
+                            .equals(certificateIn(stage.cluster.file(stage.hosts.address(id) + ".crt")));
                 }
             });
         }
@@ -86,7 +89,7 @@ final class AccessOperations {
     }
 
     private boolean logsIn(int id, String password) {
-        try (var client = connect(List.of(stage.cluster.servers().address(id)), password)
+        try (var client = connect(List.of(stage.address(id)), password)
                 .bootstrapOnly(true)
                 .build()) {
             client.admin().listTopics();
@@ -101,16 +104,15 @@ final class AccessOperations {
 
     /// The producer's open stream must lose the right too.
     void withdrawRight() throws Exception {
-        var admin = stage.operator.admin();
+        var admin = stage.operator().admin();
         createUser();
         ensure(
                 "the topic exists",
-                () -> admin.createTopic(new NewTopic(user, 1, FullCluster.NODES, Map.of("min.insync.replicas", "2"))),
+                () -> admin.createTopic(new NewTopic(user, 1, Stage.CONTROLLERS, Map.of("min.insync.replicas", "2"))),
                 ErrorReason.ERROR_REASON_TOPIC_EXISTS);
         var right = List.of(AccessRule.allow(user, AccessOperation.WRITE, ResourceType.TOPIC, user));
         ensure("the right is granted", () -> access.alterRules(List.of(), right, false));
-        try (var client = connect(stage.cluster.servers().addresses(), FIRST_PASSWORD)
-                        .build();
+        try (var client = connect(stage.addresses(), FIRST_PASSWORD).build();
                 var producer = client.producer()) {
             ensure(
                     "the user writes",
@@ -131,7 +133,7 @@ final class AccessOperations {
     }
 
     private WeirlogClient.Builder connect(List<String> addresses, String password) {
-        return stage.cluster.client(addresses).requestTimeout(TIMEOUT).login(user, password.toCharArray());
+        return stage.client(addresses).requestTimeout(TIMEOUT).login(user, password.toCharArray());
     }
 
     private void createUser() throws Exception {

@@ -17,8 +17,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The program behind `./check chaos`. Its last line is the verdict, and its exit code is 0 only for a pass.
+/// The program behind `./check chaos`. Its last line is the verdict, and its exit code is 0 only for a pass, or if
+/// the machine cannot run the suite.
 final class Chaos {
+    /// Each run needs these.
+    private static final List<Tool> NEEDED = List.of(Tool.SYSTEMD, Tool.NETWORK_NAMESPACES);
+
     private final PrintStream out = System.out;
     private final long seed;
     private final int minutes;
@@ -43,18 +47,26 @@ final class Chaos {
         }
         var chaos =
                 new Chaos(Path.of(arguments[0]), Long.parseLong(arguments[1]), Integer.parseInt(arguments[2]), only);
+        // The fixture prints the commands' output and the machines' logs, which would bury the steps.
+        System.setOut(System.err);
         var passed = false;
         try {
             passed = chaos.run();
         } catch (Exception | AssertionError e) {
-            e.printStackTrace(System.out);
+            e.printStackTrace(chaos.out);
             chaos.sayHowToRepeat();
-            System.out.println("FAILED: the run could not be completed");
+            chaos.out.println("FAILED: the run could not be completed");
         }
         System.exit(passed ? 0 : 1);
     }
 
     private boolean run() throws Exception {
+        for (var tool : NEEDED) {
+            if (!tool.isUsable()) {
+                out.println("SKIPPED: the chaos suite needs " + tool.description);
+                return true;
+            }
+        }
         var tools = Kind.all().stream()
                 .flatMap(kind -> kind.needs().stream())
                 .distinct()
@@ -68,7 +80,7 @@ final class Chaos {
         out.println(command());
         var schedule = new Schedule(seed, allowed);
         Evidence evidence;
-        try (var stage = Stage.build(results, schedule, tools)) {
+        try (var stage = new Stage(results, schedule, tools)) {
             // An interrupted run must leave no process, mount or namespace behind.
             var cleanUp = new Thread(() -> close(stage));
             Runtime.getRuntime().addShutdownHook(cleanUp);
@@ -118,7 +130,7 @@ final class Chaos {
     private String command() {
         return "./check chaos --seed " + seed + " --minutes " + minutes
                 + (only.isEmpty() ? "" : " --only " + String.join(",", only))
-                + (Hosts.BUG.isEmpty() ? "" : " --bug " + Hosts.BUG);
+                + (Programs.BUG.isEmpty() ? "" : " --bug " + Programs.BUG);
     }
 
     private static void close(Stage stage) {

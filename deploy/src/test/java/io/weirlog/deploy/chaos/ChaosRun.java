@@ -38,11 +38,16 @@ final class ChaosRun {
     Evidence run(Duration duration, Path results, List<String> skipped) throws Exception {
         try (var loads = Loads.start(stage.start(), results, this::now);
                 var watch = new Watch(stage, this::now)) {
-            say(schedule.nodes() + " nodes and all workloads run");
+            say(schedule.nodes() + " nodes and all workloads run, with the defaults " + schedule.defaults());
             watch.sampleResources();
             long endMillis = now() + duration.toMillis();
-            if (schedule.isSafe()) {
-                switchToSafeDefaults(loads);
+            if (schedule.defaults() == Schedule.Defaults.SWITCHED) {
+                Patience.ensure(
+                        "the cluster has the safe defaults",
+                        () -> stage.operator().settings().set(Map.of("cluster.defaults", "safe")));
+            }
+            if (schedule.defaults() != Schedule.Defaults.COMPATIBLE) {
+                loads.noteSafeDefaults();
             }
             var healed = true;
             for (var number = 1; healed && (number == 1 || now() < endMillis); number++) {
@@ -59,14 +64,6 @@ final class ChaosRun {
             allSkipped.addAll(loads.skipped());
             return new Evidence(recordings, spans, watch.health(), watch.resources(), replicas, allSkipped);
         }
-    }
-
-    private void switchToSafeDefaults(Loads loads) throws Exception {
-        Patience.ensure(
-                "the cluster has the safe defaults",
-                () -> stage.operator.settings().set(Map.of("cluster.defaults", "safe")));
-        loads.noteSafeDefaults();
-        say("the cluster has the safe defaults");
     }
 
     /// Returns whether the fault and the operation were carried out.

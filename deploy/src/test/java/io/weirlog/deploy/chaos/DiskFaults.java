@@ -40,15 +40,16 @@ final class DiskFaults {
     void fill() throws Exception {
         int disk = random.nextInt(2);
         episode.begin("disk " + disk + " of node " + id);
-        var file = hosts.reach(id, disk).resolve("of-somebody-else");
+        // Root would also take the blocks that the file system keeps for it, and then all that the node frees.
+        var allocate = "setpriv --reuid weirlog fallocate " + Hosts.DISKS.get(disk) + "/of-somebody-else -l ";
         if (disk == Hosts.MAIN_DISK) {
             long bytes = hosts.reach(id, disk).toFile().getUsableSpace() - CONTROLLER_BYTES;
-            Hosts.run("fallocate", "-l", bytes, file);
+            hosts.sudo(id, allocate + bytes);
         } else {
-            Hosts.run("sh", "-c", "! fallocate -l 1T \"$0\"", file);
+            hosts.sudo(id, "! " + allocate + "1T");
         }
         episode.lastVisibly();
-        Files.delete(file);
+        Files.delete(hosts.reach(id, disk).resolve("of-somebody-else"));
     }
 
     void freeze() throws Exception {
@@ -111,13 +112,7 @@ final class DiskFaults {
         episode.begin("disk " + Hosts.SECOND_DISK + " of node " + id);
         nodes.kill(id);
         hosts.erase(id, Hosts.SECOND_DISK);
-        var disks = hosts.disks(id);
-        hosts.weirlog(
-                id,
-                "disk",
-                "give-up",
-                disks.get(Hosts.MAIN_DISK).toString(),
-                disks.get(Hosts.SECOND_DISK).toString());
+        hosts.sudo(id, "weirlog disk give-up " + String.join(" ", Hosts.DISKS));
         nodes.launch(id);
     }
 
@@ -125,9 +120,9 @@ final class DiskFaults {
     void putOlderCopyBack() throws Exception {
         var copy = stage.scratch("older-copy");
         episode.begin("disk " + Hosts.SECOND_DISK + " of node " + id);
-        nodes.process(id).pause();
+        nodes.pause(id);
         Hosts.run("cp", "-a", hosts.reach(id, Hosts.SECOND_DISK), copy);
-        nodes.process(id).resume();
+        nodes.resume(id);
         Thread.sleep(COPY_AGE);
         nodes.kill(id);
         hosts.erase(id, Hosts.SECOND_DISK);

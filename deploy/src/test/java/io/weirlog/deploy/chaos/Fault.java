@@ -33,11 +33,8 @@ enum Fault implements Kind {
         return switch (this) {
             case KILL, KILL_OF_ALL, PAUSE, SLOW_NODE, FLIPPED_BIT, LOST_LOG, LOST_DISK, OLDER_COPY, DISK_LEFT_OUT ->
                 List.of();
-            case ISOLATION, CUT_LINK, PARTITION, ONE_WAY_PARTITION, FLAPPING_NETWORK ->
-                List.of(Tool.NETWORK_NAMESPACES);
-            case POWER_CUT, POWER_CUT_OF_ALL, POWER_CUT_AFTER_MOVE ->
-                List.of(Tool.NETWORK_NAMESPACES, Tool.LOOP_DEVICES);
-            case FULL_DISK, HUNG_DISK -> List.of(Tool.LOOP_DEVICES);
+            case ISOLATION, CUT_LINK, PARTITION, ONE_WAY_PARTITION, FLAPPING_NETWORK -> List.of();
+            case POWER_CUT, POWER_CUT_OF_ALL, POWER_CUT_AFTER_MOVE, FULL_DISK, HUNG_DISK -> List.of(Tool.LOOP_DEVICES);
             case CLOCK_STEP -> List.of(Tool.FAKETIME);
             case KILLED_STORE, HUNG_STORE -> List.of(Tool.SEAWEEDFS);
         };

@@ -70,7 +70,7 @@ final class Faults {
             return drawn;
         }
         try {
-            return stage.operator
+            return stage.operator()
                     .admin()
                     .describeCluster()
                     .activeController()
@@ -94,18 +94,18 @@ final class Faults {
 
     private void pause(int id) throws Exception {
         episode.begin("node " + id);
-        nodes.process(id).pause();
+        nodes.pause(id);
         episode.lastVisibly();
-        nodes.process(id).resume();
+        nodes.resume(id);
     }
 
     /// The node runs for a tenth of each second.
     private void slowDown(int id) throws Exception {
         episode.begin("node " + id);
         for (long second = 0; second < episode.length().toSeconds(); second++) {
-            nodes.process(id).pause();
+            nodes.pause(id);
             Thread.sleep(900);
-            nodes.process(id).resume();
+            nodes.resume(id);
             Thread.sleep(100);
         }
     }
@@ -155,15 +155,12 @@ final class Faults {
         episode.begin("nodes " + ids);
         ids.forEach(hosts.network()::unplug);
         for (var id : ids) {
-            nodes.kill(id);
-        }
-        for (var id : ids) {
-            hosts.dropCaches(id);
+            nodes.cutPower(id);
         }
         episode.lastVisibly();
         for (var id : ids) {
             hosts.network().plug(id);
-            nodes.launch(id);
+            nodes.boot(id);
         }
     }
 

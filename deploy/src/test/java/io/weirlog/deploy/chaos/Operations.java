@@ -13,7 +13,6 @@ import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
 import io.weirlog.deploy.chaos.load.Loads;
-import io.weirlog.deploy.cluster.FullCluster;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.RebalanceState;
 import java.io.IOException;
@@ -26,7 +25,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -45,7 +43,7 @@ final class Operations {
     Operations(Stage stage, Episode episode, SplittableRandom random) {
         this.stage = stage;
         this.nodes = stage.nodes;
-        this.operator = stage.operator;
+        this.operator = stage.operator();
         this.admin = operator.admin();
         this.episode = episode;
         this.random = random;
@@ -55,9 +53,9 @@ final class Operations {
         var access = new AccessOperations(stage, "guest-" + random.nextInt(1_000_000));
         switch (operation) {
             case UPGRADE -> upgrade();
-            case ROLLING_RESTART -> restartEach(_ -> {});
+            case ROLLING_RESTART -> restartEach(false);
             case ADDED_AND_DRAINED_BROKER -> addAndDrain(nodes.spare());
-            case REPLACED_VOTER -> replaceVoter(1 + random.nextInt(FullCluster.NODES));
+            case REPLACED_VOTER -> replaceVoter(1 + random.nextInt(Stage.CONTROLLERS));
             case EVACUATED_DISK -> evacuate(1 + random.nextInt(nodes.permanent().size()), random.nextInt(2));
             case MORE_PARTITIONS -> addPartition();
             case RESTORED_TOPIC -> deleteAndRestore("restored-" + random.nextInt(1_000_000));
@@ -70,16 +68,17 @@ final class Operations {
     }
 
     private void upgrade() throws Exception {
-        stage.cluster.upgrade(nodes.spare());
-        restartEach(stage.cluster::upgrade);
+        restartEach(true);
         ensure("the feature level rises", () -> admin.upgradeCluster(OptionalInt.empty(), false));
     }
 
-    private void restartEach(IntConsumer whileStopped) throws Exception {
+    private void restartEach(boolean upgrades) throws Exception {
         for (var id : nodes.permanent()) {
             nodes.claim(id, () -> {
                 nodes.stop(id);
-                whileStopped.accept(id);
+                if (upgrades) {
+                    nodes.upgrade(id);
+                }
                 nodes.launch(id);
             });
             stage.awaitHealth();
@@ -89,7 +88,7 @@ final class Operations {
     private void addAndDrain(int id) throws Exception {
         episode.name("node " + id);
         var broker = new BrokerId(id);
-        nodes.claim(id, () -> nodes.launch(id));
+        nodes.claim(id, () -> nodes.add(id));
         nodes.awaitReady(id);
         rebalanceUntil("the broker has replicas", List.of(), broker, described -> described.replicas() > 0);
         rebalanceUntil("the broker is empty", List.of(broker), broker, described -> described.replicas() == 0);
@@ -127,11 +126,7 @@ final class Operations {
         var voter = new BrokerId(id);
         nodes.claim(id, () -> {
             nodes.stop(id);
-            stage.hosts.weirlog(
-                    id,
-                    "metadata",
-                    "set-aside",
-                    stage.hosts.disks(id).get(Hosts.MAIN_DISK).toString());
+            stage.hosts.sudo(id, "weirlog metadata set-aside " + Hosts.DISKS.get(Hosts.MAIN_DISK));
             nodes.launch(id);
         });
         // A failed call may have removed the voter, and a new call would remove its replacement.
@@ -163,13 +158,12 @@ final class Operations {
     private void evacuate(int id, int disk) throws Exception {
         episode.name("disk " + disk + " of node " + id);
         var broker = new BrokerId(id);
-        var root = stage.hosts.disks(id).get(disk);
-        var path = root.toString();
+        var path = Hosts.DISKS.get(disk);
         // The list names the folder of the partitions, which lies below the root.
         until("the disk is empty", () -> {
             var state = operator.disks().list().stream()
                     .filter(it ->
-                            it.broker().equals(broker) && Path.of(it.path()).startsWith(root))
+                            it.broker().equals(broker) && Path.of(it.path()).startsWith(path))
                     .findAny();
             if (state.filter(it -> it.evacuating() || it.replicas() == 0).isEmpty()) {
                 operator.disks().evacuate(broker, path);

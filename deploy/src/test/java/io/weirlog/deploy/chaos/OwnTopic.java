@@ -13,7 +13,6 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
-import io.weirlog.deploy.cluster.FullCluster;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.ErrorReason;
 import java.time.Duration;
@@ -37,20 +36,23 @@ final class OwnTopic {
 
     OwnTopic(Stage stage, String name) {
         this.stage = stage;
-        this.admin = stage.operator.admin();
+        this.admin = stage.operator().admin();
         this.name = name;
         this.partition = new PartitionRef(name, 0);
     }
 
-    /// Retention is off, so that a clock step excuses no loss.
+    /// Retention is off, so that a clock step excuses no loss. So is the archive, which could hide one, unless the
+    /// configs ask for it.
     void create(Map<String, String> configs) throws Exception {
-        var wanted = new NewTopic(name, 1, FullCluster.NODES, configs).withConfig("retention.ms", "-1");
+        var wanted = new NewTopic(name, 1, Stage.CONTROLLERS, configs)
+                .withConfig("retention.ms", "-1")
+                .withConfig("remote.storage.enable", configs.getOrDefault("remote.storage.enable", "false"));
         ensure("the topic exists", () -> admin.createTopic(wanted), ErrorReason.ERROR_REASON_TOPIC_EXISTS);
     }
 
     void write(List<ProducerRecord> records) throws Exception {
         var patient = ProducerOptions.builder().maxBlock(Patience.MAX).deliveryTimeout(Patience.MAX);
-        try (var producer = stage.cluster.operator().producer(patient.build())) {
+        try (var producer = stage.patientOperator().producer(patient.build())) {
             for (var record : records) {
                 writeOnce(producer, record);
             }
@@ -80,7 +82,7 @@ final class OwnTopic {
             if (admin.describeTopic(name).partitions().getFirst().replicas().equals(target)) {
                 return true;
             }
-            var refusal = stage.operator
+            var refusal = stage.operator()
                     .reassignments()
                     .start(Map.of(partition, target))
                     .get(partition);

@@ -32,7 +32,7 @@ final class QueueOperations {
     private final OwnTopic dead;
 
     QueueOperations(Stage stage, SplittableRandom random) {
-        this.queues = stage.operator.queues();
+        this.queues = stage.operator().queues();
         this.random = random;
         this.queue = "tended-" + random.nextInt(1_000_000);
         this.jobs = new OwnTopic(stage, queue);

@@ -28,12 +28,21 @@ final class Schedule {
     /// @param seed decides the targets and other details
     record Step(Optional<Fault> fault, Optional<Operation> operation, Duration lead, Duration length, long seed) {}
 
+    /// The cluster's `cluster.defaults`.
+    enum Defaults {
+        /// As the bundles have them.
+        SAFE,
+        /// Compatible until the workloads run, and then safe.
+        SWITCHED,
+        COMPATIBLE
+    }
+
     private final SplittableRandom random;
     private final Set<Kind> allowed;
     private final Deque<Fault> faults = new ArrayDeque<>();
     private final Deque<Operation> operations = new ArrayDeque<>();
     private final int nodes;
-    private final boolean isSafe;
+    private final Defaults defaults;
     private final Step upgrade;
     private boolean upgradesNext;
 
@@ -41,7 +50,9 @@ final class Schedule {
     Schedule(long seed, Set<Kind> allowed) {
         this.random = new SplittableRandom(seed);
         this.allowed = allowed;
-        this.isSafe = new SplittableRandom(seed).split().nextBoolean();
+        var choice = new SplittableRandom(seed).split();
+        this.defaults =
+                choice.nextBoolean() ? Defaults.SAFE : choice.nextBoolean() ? Defaults.SWITCHED : Defaults.COMPATIBLE;
         this.nodes = random.nextInt(3, 5);
         var mild = Stream.of(Fault.values()).filter(Fault::suitsRelease).toList();
         this.upgrade = step(mild.get(random.nextInt(mild.size())), Optional.of(Operation.UPGRADE));
@@ -53,9 +64,8 @@ final class Schedule {
         return nodes;
     }
 
-    /// Whether the cluster gets the safe defaults, once it runs today's version.
-    boolean isSafe() {
-        return isSafe;
+    Defaults defaults() {
+        return defaults;
     }
 
     boolean upgradesNext() {

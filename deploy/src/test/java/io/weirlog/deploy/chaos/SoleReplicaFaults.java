@@ -7,7 +7,6 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -43,21 +42,21 @@ final class SoleReplicaFaults {
 
     /// The node starts once without its second disk in `data.dirs`. The partition there must wait for it (L10).
     void leaveDiskOut() throws Exception {
-        var disk = stage.hosts.disks(id).get(Hosts.SECOND_DISK);
+        var disk = Hosts.DISKS.get(Hosts.SECOND_DISK);
         fill("fsync");
         until("the topic is on the second disk", () -> {
             topic.moveTo(id);
-            return stage.operator.disks().move(new BrokerId(id), topic.partition, disk.toString());
+            return stage.operator().disks().move(new BrokerId(id), topic.partition, disk);
         });
-        nodes.claim(id, () -> runWithout(disk));
+        nodes.claim(id, this::runWithoutSecondDisk);
         topic.assertHolds(RECORDS, "after the disk's return");
         topic.delete();
     }
 
-    private void runWithout(Path disk) throws Exception {
+    private void runWithoutSecondDisk() throws Exception {
         episode.begin("disk " + Hosts.SECOND_DISK + " of node " + id);
         nodes.stop(id);
-        stage.cluster.leaveOut(disk);
+        stage.hosts.setEnvironment(id, "WEIRLOG_DATA_DIRS=" + Hosts.DISKS.get(Hosts.MAIN_DISK));
         nodes.launch(id);
         nodes.awaitReady(id);
         try {
@@ -66,7 +65,7 @@ final class SoleReplicaFaults {
             // The partition is offline, unless an operation has moved it away.
         }
         nodes.stop(id);
-        stage.cluster.putBack(disk);
+        stage.hosts.setEnvironment(id);
         nodes.launch(id);
     }
 

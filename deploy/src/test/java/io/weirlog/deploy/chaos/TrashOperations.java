@@ -44,7 +44,7 @@ final class TrashOperations {
 
     TrashOperations(Stage stage, Episode episode, SplittableRandom random) {
         this.stage = stage;
-        this.operator = stage.operator;
+        this.operator = stage.operator();
         this.episode = episode;
         this.mistake = Mistake.values()[random.nextInt(Mistake.values().length)];
         this.topic = new OwnTopic(stage, "mistaken-" + random.nextInt(1_000_000));

@@ -6,7 +6,6 @@ import io.weirlog.deploy.chaos.judge.HealthSample;
 import io.weirlog.deploy.chaos.judge.HealthSample.State;
 import io.weirlog.deploy.chaos.judge.ResourceSample;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,16 +45,11 @@ final class Watch implements AutoCloseable {
         synchronized (health) {
             health.add(new HealthSample(clock.getAsLong(), state, text));
         }
-        try {
-            stage.nodes.saveLogs();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     void sampleResources() throws IOException, InterruptedException {
         for (var id : stage.nodes.permanent()) {
-            long pid = stage.nodes.process(id).pid();
+            long pid = stage.nodes.pid(id);
             int threads = entries(pid, "task").size();
             var files = entries(pid, "fd");
             int blocks = Math.toIntExact(files.stream().filter(Watch::isBlock).count());

@@ -9,6 +9,7 @@ import io.weirlog.client.NewTopic;
 import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.deploy.Command;
+import io.weirlog.deploy.Networks;
 import io.weirlog.deploy.Released;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.archive.Checkpoints;
@@ -28,73 +29,41 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Nodes with everything switched on, of which the first three are controllers. Each runs a release or this version.
+/// Three nodes with both roles and everything switched on. Each runs a release or this version.
 /// Programs log in as a user who has quotas, and rights only through a role.
-public final class FullCluster implements AutoCloseable {
-    public static final int NODES = 3;
-    public static final int KAFKA_PORT = 9092;
-    public static final String USER = "shop";
-    public static final String ROLE = "programs";
-    public static final String PASSWORD = "correct-horse";
+final class FullCluster implements AutoCloseable {
+    static final int NODES = 3;
+    private static final int KAFKA_PORT = 9092;
+    private static final String USER = "shop";
+    static final String ROLE = "programs";
+    private static final String PASSWORD = "correct-horse";
 
     private static final String ADMIN_TOKEN = "the-token-of-the-full-clusters-admin";
 
     private final Path folder;
-    private final Machines machines;
+    private final int network = Networks.claim();
     private final List<String> releasePrefix;
     private final Set<Integer> upgraded = ConcurrentHashMap.newKeySet();
-    private final Set<Path> leftOut = ConcurrentHashMap.newKeySet();
     private final ServerProcesses servers;
     private final WeirlogClient operator;
 
-    /// Three nodes of a release, which are patient enough that a busy machine causes no failover.
+    /// The nodes begin with this release.
     FullCluster(Path folder, Released release) throws IOException, InterruptedException {
-        this(
-                folder,
-                new Machines.Local(NODES, folder),
-                release.prefix(),
-                List.of(
-                        "archive.url=" + folder.resolve("archive"),
-                        // On a busy machine a broker may be silent for longer than a session lasts by default. If
-                        // another one is stopped then, a topic with two replicas is refused.
-                        "broker.session.timeout.ms=60000",
-                        // A starting JVM takes the processors from the others, which must not look like a failure.
-                        "controller.election.timeout.ms=2000",
-                        "disk.timeout.ms=60000"));
-    }
-
-    /// @param releasePrefix runs a node until its upgrade, and is empty for this version
-    /// @param settings of each node, `key=value`, among them those of the archive's store
-    public FullCluster(Path folder, Machines machines, List<String> releasePrefix, List<String> settings)
-            throws IOException {
         this.folder = folder;
-        this.machines = machines;
-        this.releasePrefix = releasePrefix;
-        issueCertificates();
-        Files.writeString(folder.resolve("admin-token"), ADMIN_TOKEN);
-        var all = Stream.concat(features().stream(), settings.stream()).toList();
-        this.servers = new ServerProcesses(folder, NODES, machines::address, this::prefix, all);
-        this.operator = superUser().build();
-    }
-
-    /// Writes a new certificate and key for each machine, in place of the former ones.
-    public void issueCertificates() {
-        var command = new ArrayList<>(List.of("tls", "init", file("tls"), "--renew"));
-        for (var id = 1; id <= machines.count(); id++) {
-            command.addAll(List.of("--node", host(id)));
-        }
+        this.releasePrefix = release.prefix();
+        var command = new ArrayList<>(List.of("tls", "init", file("tls")));
+        ids().forEach(id -> command.addAll(List.of("--node", host(id))));
         Command.run(command.toArray(String[]::new)).success();
+        Files.writeString(folder.resolve("admin-token"), ADMIN_TOKEN);
+        this.servers = new ServerProcesses(folder, NODES, this::host, this::prefix, settings());
+        this.operator = client(servers.addresses()).token(ADMIN_TOKEN).build();
     }
 
-    public Path authority() {
+    private Path authority() {
         return folder.resolve("tls/ca.crt");
     }
 
-    public Path certificate(int id) {
-        return folder.resolve("tls/" + host(id) + ".crt");
-    }
-
-    private List<String> features() {
+    private List<String> settings() {
         return List.of(
                 "tls.mode=on",
                 "tls.ca=" + authority(),
@@ -106,43 +75,27 @@ public final class FullCluster implements AutoCloseable {
                 "group.initial.rebalance.delay.ms=0",
                 "log.cleaner.backoff.ms=1000",
                 "archive.interval.ms=5000",
-                "archive.checkpoint.interval.ms=5000");
+                "archive.checkpoint.interval.ms=5000",
+                "archive.url=" + folder.resolve("archive"),
+                // On a busy machine a broker may be silent for longer than a session lasts by default. If another one
+                // is stopped then, a topic with two replicas is refused.
+                "broker.session.timeout.ms=60000",
+                // A starting JVM takes the processors from the others, which must not look like a failure.
+                "controller.election.timeout.ms=2000",
+                "disk.timeout.ms=60000");
     }
 
     private List<String> prefix(int id) {
-        var prefix = new ArrayList<>(machines.prefix(id));
-        prefix.addAll(List.of(
+        var prefix = new ArrayList<>(List.of(
                 "env",
-                "WEIRLOG_TLS_CERTIFICATE=" + certificate(id),
+                "WEIRLOG_TLS_CERTIFICATE=" + file("tls/" + host(id) + ".crt"),
                 "WEIRLOG_TLS_KEY=" + file("tls/" + host(id) + ".key"),
                 "WEIRLOG_AUTH_TRAIL_FILE=" + file("trail-" + id),
-                "WEIRLOG_DATA_DIRS="
-                        + disks(id)
-                                .filter(disk -> !leftOut.contains(disk))
-                                .map(Path::toString)
-                                .collect(Collectors.joining(","))));
+                "WEIRLOG_DATA_DIRS=" + disks(id).map(Path::toString).collect(Collectors.joining(","))));
         if (!upgraded.contains(id)) {
             prefix.addAll(releasePrefix);
         }
         return prefix;
-    }
-
-    public ServerProcesses servers() {
-        return servers;
-    }
-
-    /// Makes the node's later starts run this version.
-    public void upgrade(int id) {
-        upgraded.add(id);
-    }
-
-    /// Makes later starts lack this disk in `data.dirs`, until [#putBack].
-    public void leaveOut(Path disk) {
-        leftOut.add(disk);
-    }
-
-    public void putBack(Path disk) {
-        leftOut.remove(disk);
     }
 
     /// Starts the three controllers, and switches the safe defaults on.
@@ -153,7 +106,7 @@ public final class FullCluster implements AutoCloseable {
     }
 
     /// Stores the user, its rights and quotas, and the cluster's settings.
-    public void administer() {
+    private void administer() {
         var access = operator.admin().access();
         access.createUser(USER, PASSWORD.toCharArray());
         command("role create " + ROLE);
@@ -207,18 +160,14 @@ public final class FullCluster implements AutoCloseable {
     }
 
     /// Runs a command as the super user at the first node, and returns its output.
-    public List<String> command(String line) {
+    List<String> command(String line) {
         var connection = Stream.of("-b", servers.address(1), "--tls-ca", file("tls/ca.crt"), "--token", ADMIN_TOKEN);
         return Command.run(Stream.concat(Stream.of(line.split(" ")), connection).toArray(String[]::new))
                 .success();
     }
 
-    public WeirlogClient operator() {
+    WeirlogClient operator() {
         return operator;
-    }
-
-    public WeirlogClient.Builder superUser() {
-        return client(servers.addresses()).token(ADMIN_TOKEN);
     }
 
     /// Returns a new client of the super user, which asks this node.
@@ -247,7 +196,7 @@ public final class FullCluster implements AutoCloseable {
                         .formatted(USER, PASSWORD));
     }
 
-    public WeirlogClient.Builder client(List<String> addresses) {
+    private WeirlogClient.Builder client(List<String> addresses) {
         return WeirlogClient.builder()
                 .bootstrap(addresses)
                 .requestTimeout(Duration.ofSeconds(60))
@@ -286,7 +235,7 @@ public final class FullCluster implements AutoCloseable {
     }
 
     private Stream<Path> disks(int id) {
-        return machines.disks(id).stream();
+        return Stream.of(folder.resolve("disk-" + id + "a"), folder.resolve("disk-" + id + "b"));
     }
 
     private static Stream<Integer> ids() {
@@ -294,7 +243,7 @@ public final class FullCluster implements AutoCloseable {
     }
 
     private String host(int id) {
-        return machines.address(id);
+        return "127.75." + network + "." + id;
     }
 
     private String file(String name) {

@@ -145,6 +145,16 @@ public final class InstalledCluster implements AutoCloseable {
         onEach(ids, "systemctl start weirlog");
     }
 
+    /// Waits until systemd has started the node, and returns its process as the real machine sees it.
+    public ProcessHandle awaitProcess(int id) throws IOException {
+        var found = new ArrayList<ProcessHandle>();
+        await("a process of node " + id, () -> {
+            hosts.mainProcess(id, "weirlog").ifPresent(found::add);
+            return !found.isEmpty();
+        });
+        return found.getFirst();
+    }
+
     /// Stops the nodes' services at once, and waits for their end.
     public void stop(int... ids) throws InterruptedException {
         onEach(ids, "systemctl stop --no-block weirlog");

@@ -7,11 +7,13 @@ import io.weirlog.deploy.artifact.Bundle;
 import io.weirlog.deploy.cluster.Namespaces;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -111,6 +113,23 @@ public final class SystemdHosts implements AutoCloseable {
     /// Returns the path by which the test reaches a file on a machine's own disk, also while the machine is off.
     public Path file(int id, String absolute) {
         return folder.resolve(name(id) + "/root" + absolute);
+    }
+
+    /// Returns the main process of a running machine's service, if it has one.
+    Optional<ProcessHandle> mainProcess(int id, String service) throws IOException {
+        long systemd = Long.parseLong(
+                Files.readString(folder.resolve(name(id) + "/pid")).strip());
+        var group = Path.of("/proc/" + systemd + "/root/sys/fs/cgroup/system.slice", service + ".service");
+        try {
+            return Files.readAllLines(group.resolve("cgroup.procs")).stream()
+                    .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())
+                    .filter(process -> process.parent()
+                            .filter(parent -> parent.pid() == systemd)
+                            .isPresent())
+                    .findFirst();
+        } catch (NoSuchFileException _) {
+            return Optional.empty();
+        }
     }
 
     /// Boots a machine, which is empty the first time.

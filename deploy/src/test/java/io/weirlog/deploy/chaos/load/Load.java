@@ -70,11 +70,13 @@ abstract class Load implements AutoCloseable {
         }
     }
 
-    /// Retention is off, so that a clock step excuses no loss.
+    /// Retention is off, so that a clock step excuses no loss. So is the archive, unless the configs ask for it: the
+    /// judge compares the replicas' logs, and the archive could hide a loss.
     final void createTopic(String topic, int partitions, Map<String, String> configs) {
         var wanted = new NewTopic(topic, partitions, target.replicas(), configs)
                 .withConfig("min.insync.replicas", Integer.toString(Math.min(2, target.replicas())))
-                .withConfig("retention.ms", "-1");
+                .withConfig("retention.ms", "-1")
+                .withConfig("remote.storage.enable", configs.getOrDefault("remote.storage.enable", "false"));
         createTopic(wanted);
     }
 

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 ///
 /// The first partition gets ordinary records, the second one records with wrong timestamps, and the third one large
 /// records. The topic sets no `min.insync.replicas`, so the cluster's defaults decide it. That excuses no loss, because
-/// each fault leaves a replica that was in sync.
+/// each fault leaves a replica that was in sync. The topic with the default retention is archived, like any new topic.
 final class RetentionLoad extends Load {
     static final String TOPIC_PREFIX = "load-expiring-";
 
@@ -69,7 +69,9 @@ final class RetentionLoad extends Load {
                 "segment.bytes",
                 "16384",
                 "segment.ms",
-                "20000");
+                "20000",
+                "remote.storage.enable",
+                "false");
         createTopic(new NewTopic(topic, PARTITIONS, target.replicas(), hasConfigs ? configs : Map.of()));
     }
 
