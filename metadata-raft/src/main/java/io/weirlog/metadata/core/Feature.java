@@ -53,8 +53,8 @@ public enum Feature {
     /// Group coordinators store negative offsets, which older coordinators fail to load.
     NEGATIVE_OFFSETS(3, "Kafka clients can commit negative offsets, as KafkaJS does to reset a group."),
     /// Topics take [LenientConfigs], keep inherited configs apart from their own, and can stop being compacted.
-    /// Below the level, the Kafka port accepts such configs without storing them, and refuses values that only Kafka
-    /// allows. A value inherited there counts as the topic's own until the config is deleted.
+    /// Below the level, the Kafka port accepts such configs without storing them, and refuses values that only
+    /// Kafka allows. A value inherited there counts as the topic's own until the config is deleted.
     LENIENT_CONFIGS(
             3,
             "Kafka clients can set the topic configs that Kafka accepts, and a compacted topic can stop being"
@@ -89,13 +89,14 @@ public enum Feature {
     /// The metadata keep the heads of the archive, and leaders send producer state to empty replicas.
     ARCHIVE(3, "Topics can keep their history in an object store, and can be restored from it."),
     /// The metadata keep the data directory of each replica (R10).
-    /// Below the level, one missing or older directory makes all replicas of its broker untrusted, and a log can move
-    /// between disks without a controller.
+    /// Below the level, one missing or older directory makes all replicas of its broker untrusted, and a log can
+    /// move between disks without a controller.
     REPLICA_DIRECTORIES(
             4, "A broker that returns without one of its disks stays trusted with the replicas on the others."),
 
     /// The metadata record each restore, and a restored topic may name the objects of another topic.
-    /// Repeating a restore that first ran below the level brings back users, tokens and rules that were deleted since.
+    /// Repeating a restore that first ran below the level brings back users, tokens and rules that were deleted
+    /// since.
     RECORDED_RESTORES(4, "A restore can choose a point in time, and its repetition revives nothing that was deleted."),
 
     /// A cluster can move to a new folder of the archive, and take the heads of another history (A8).
@@ -116,8 +117,8 @@ public enum Feature {
     HISTORY(4, "Metadata that went back are noticed: ids and epochs do not repeat, and the brokers' logs are adopted."),
 
     /// Queues store more state, which older coordinators would drop or fail to load.
-    /// Below the level, a job gets five attempts, keys are ordered only within a partition, waiting jobs count against
-    /// `max_open_jobs`, a kick can repeat or miss letters, and a queue stores only its creator's rights.
+    /// Below the level, a job gets five attempts, keys are ordered only within a partition, waiting jobs count
+    /// against `max_open_jobs`, a kick can repeat or miss letters, and a queue stores only its creator's rights.
     QUEUE_CONTROLS(4, "Queues can be paused, retry failed jobs for hours, and account for every job."),
 
     /// Fenced and draining brokers get replicas of new partitions if too few others are in service.
@@ -187,9 +188,9 @@ public enum Feature {
             5,
             "A follower of a compacted topic keeps no copy of records that its leader has, and health reports more losses."),
     /// Leader epochs leap after a cold start of the controllers, and partitions record their forks (M5, M7).
-    /// Below the level, readers can skip records of the chosen log, and a recovery also stops a partition if compaction
-    /// or retention has removed what two logs share. Schema ids do not leap there either, so only `force-single` or the
-    /// archive reveals that copies of all nodes are old.
+    /// Below the level, readers can skip records of the chosen log, and a recovery also stops a partition if
+    /// compaction or retention has removed what two logs share. Schema ids do not leap there either, so only
+    /// `force-single` or the archive reveals that copies of all nodes are old.
     UNIQUE_EPOCHS(
             5,
             "Metadata that went back use no leader epoch twice, and a recovery moves groups and queues back to the fork."),
@@ -206,7 +207,8 @@ public enum Feature {
     /// Brokers coordinate the schema registry, and own the topic `__schemas`.
     SCHEMAS(4, "Brokers with schemas.port serve a schema registry."),
     /// The registry stores texts that 0.4.0 cannot parse, and written-out map entries that its lookups would miss.
-    /// Below the level, it stores each map as `map<…>`, and equates two spellings of an Avro schema only in lookups.
+    /// Below the level, it stores each map as `map<…>`, and equates two spellings of an Avro schema only in
+    /// lookups.
     SCHEMAS_AS_WRITTEN(
             5,
             "The registry takes Protobuf editions and Debezium's names, and keeps the positions of nested messages."),
