@@ -1,4 +1,4 @@
-# Runs the gate for each change, and both tiers each night. docs/internals/testing.md describes them.
+# Runs the gate for each change, and both tiers and the search each night. docs/internals/testing.md describes them.
 name: ci
 
 on:
@@ -13,6 +13,10 @@ permissions:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        task: ${{ fromJSON(github.event_name == 'schedule' && '["all", "search"]' || '["gate"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ github.event_name == 'schedule' && 350 || 100 }}
     container:
@@ -42,22 +46,26 @@ jobs:
         with:
           init-shell: none
       - name: Run the gate
-        if: github.event_name != 'schedule'
-        env:
-          GATE_RUN: ${{ github.run_number }}
+        if: matrix.task == 'gate'
         run: .ci/run
       - name: Run both tiers
-        if: github.event_name == 'schedule'
+        if: matrix.task == 'all'
         env:
           WEIRLOG_REQUIRE_TOOLS: 1
         run: |
           export PATH="$PATH:$PWD/.ci/target/bin"
           .ci/install
           ./check all
+      - name: Search for new faults
+        if: matrix.task == 'search'
+        run: |
+          .ci/install
+          ./check search --minutes 120
+          deploy/librdkafka/run
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: test-output
+          name: test-output-${{ matrix.task }}
           path: |
             target/gate
             target/chaos

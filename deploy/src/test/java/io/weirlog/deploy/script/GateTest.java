@@ -1,7 +1,6 @@
 package io.weirlog.deploy.script;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.List;
@@ -21,27 +20,25 @@ class GateTest extends StandIns {
         for (var step : List.of(
                 ".ci/install",
                 ".ci/without-tools",
-                ".ci/chaos",
                 "jdk/bin/shellcheck",
                 "jdk/bin/npm",
                 "jdk/bin/gcc",
                 "weirlog",
                 "api/python/lint",
-                "api/examples/lint",
-                "deploy/librdkafka/run")) {
+                "api/examples/lint")) {
             checkout.program(step, "");
         }
         // A process of idle priority would starve beside other tests.
         checkout.program("jdk/bin/chrt", "shift 2; exec \"$@\"");
-        checkout.simulator("echo '600 seeds'");
+        checkout.simulator("echo '200 seeds'");
         checkout.testClass("log", "ATest", "long");
+        checkout.testClass("log", "PowerCutTest", "long");
     }
 
     @Test
-    void itPassesWithEnoughMethodsAlthoughLongClassesAreLeft() throws Exception {
-        checkout.write("LONG.exit", "3");
-        assertEnds(0, ".ci/run", "./check sim --from 20", "passed, with 90 % of all test methods (90 of 100)");
-        assertEquals(List.of("ATest.java"), checkout.lines("LONG.classes"));
+    void itPassesWithEnoughMethodsAndRunsOnlyItsFixedLongClasses() throws Exception {
+        assertEnds(0, ".ci/run", "passed, with 90 % of all test methods (90 of 100)");
+        assertEquals(List.of("PowerCutTest.java"), checkout.lines("LONG.classes"));
     }
 
     @Test
@@ -82,61 +79,21 @@ class GateTest extends StandIns {
     @Test
     void aSweepWithoutASeedFailsIt() throws Exception {
         checkout.simulator("echo '0 seeds'");
-        assertEnds(1, ".ci/run", "FAILED: only 0 seeds ran");
+        assertEnds(1, ".ci/run", "FAILED: the sweep ran no seed");
     }
 
     @Test
     void aFailedSweepFailsIt() throws Exception {
-        checkout.simulator("echo '600 seeds'; exit 1");
-        assertEnds(1, ".ci/run", "FAILED: ./check sim --from");
+        checkout.simulator("echo '200 seeds'; exit 1");
+        assertEnds(1, ".ci/run", "FAILED: ./check sim --from 1 ");
     }
 
     @Test
-    void theChaosSuiteRunsBeforeTheLongTierWhileTheSweepPauses() throws Exception {
-        chaosBesideASweep("""
-            echo "begins chaos $(($1 % 1000000)) $2" >>events
-            echo 'skipped: hung disk: needs loop devices'
-            echo 'PASSED: no anomaly, 1 skipped'
-            touch api/simulation/enough
-            """);
-        assertEnds(
-                0,
-                "GATE_RUN=41 .ci/run",
-                "chaos: skipped: hung disk: needs loop devices\nchaos: PASSED: no anomaly, 1 skipped\nci: ",
-                "000041 --minutes 5");
-        assertEquals(List.of("build", "SLOW", "chaos 41 5", "LONG", "LONG"), begun());
-    }
-
-    @Test
-    void aFailedChaosSuiteFailsItAndEndsThePausedSweep() throws Exception {
-        chaosBesideASweep("""
-            echo 'skipped: hung disk: needs loop devices'
-            seq 100
-            echo 'FAILED: LOST'
-            exit 1
-            """);
-        var run = checkout.run("GATE_RUN=42 .ci/run");
-        assertEquals(1, run.exitCode(), run::output);
-        var end = String.join("\n", run.lines().reversed().subList(0, 25).reversed());
-        assertTrue(end.contains("chaos: skipped: hung disk") && end.contains("chaos: FAILED: LOST"), end);
-        assertTrue(run.lines().getLast().matches(".* FAILED: ./check chaos --seed \\d+000042 --minutes 5"), end);
-    }
-
-    /// The sweep lasts until the file `enough` exists, and the suite's script begins once the sweep is paused.
-    private void chaosBesideASweep(String script) throws IOException {
-        // A shell that is paused while it starts a program has another state, so the sweep starts none.
-        checkout.simulator("""
-            exec perl -e 'open F, ">pid"; print F $$; close F;
-                select undef, undef, undef, 0.05 until -e "enough"; print "600 seeds\\n"'
-            """);
-        // The gate waits for the sweep with `tail -s`.
-        checkout.program("jdk/bin/tail", """
-            [ "$1" = -s ] || exec /usr/bin/tail "$@"
-            until [ -s api/simulation/pid ]; do sleep 0.05; done
-            """);
-        checkout.program(".ci/chaos", """
-            timeout 10 sh -c 'until grep -q "^State:.T" "/proc/$(cat api/simulation/pid)/status"; do sleep 0.05; done' ||
-                { echo 'the sweep runs on'; exit 1; }
-            """ + script);
+    void theSearchRunsBothPartsAndNamesTheOneThatFailed() throws Exception {
+        checkout.program(".ci/chaos", "echo \"begins chaos $2\" >>events");
+        assertEnds(0, "./check search --minutes 10", "search: no fault was found");
+        checkout.simulator("exit 1");
+        assertEnds(1, "./check search", "search: FAILED: ./check sim --from 20");
+        assertEquals(List.of("build", "chaos 5", "chaos 30"), begun());
     }
 }

@@ -19,9 +19,7 @@ abstract class StandIns {
         mkdir -p "$2"
         echo "$(cat $1.methods 2>/dev/null || echo 45) of their 100 test methods ran" >"$2/summary"
         echo "7 passed, 0 failed, 0 skipped" >>"$2/summary"
-        code=$(cat $1.exit 2>/dev/null || echo 0)
-        # Without an end, no class is left.
-        [ "$code$3" = 3 ] || exit "$code"
+        exit "$(cat $1.exit 2>/dev/null || echo 0)"
         """;
 
     private static final String MAVEN = """
@@ -37,7 +35,7 @@ abstract class StandIns {
         checkout = Checkout.in(folder);
         checkout.program(".ci/pool", POOL);
         checkout.program("jdk/bin/mvn", MAVEN);
-        checkout.program("jdk/bin/git", "[ $1 = diff ] && cat changed");
+        checkout.program("jdk/bin/git", "exit 1");
     }
 
     /// Returns the tiers and the runs of Maven that have begun since the last call.
