@@ -91,7 +91,7 @@ class ReleasedChartsTest {
                     released.resolve("values.yaml"),
                     reusing.resolve("values.yaml"),
                     StandardCopyOption.REPLACE_EXISTING);
-            var page = release.compareTo(Released.V0_5_0) < 0 ? "docs/kubernetes.md" : "docs/guides/kubernetes.md";
+            var page = (release.compareTo(Released.V0_5_0) < 0 ? "docs" : "docs/guides") + "/kubernetes.md";
             var commands = documented(release.extract(page, files), released);
             commands.addAll(COMBINATIONS.getOrDefault(release.version(), List.of()));
             for (var command : commands) {
