@@ -18,6 +18,9 @@ public final class DeletedLog {
     private final Path directory;
     private final OptionalLong knownEnd;
     private volatile @Nullable Extent extent;
+    private volatile @Nullable Unended unended;
+
+    private record Unended(long end, List<ProducerTable.Entry> producers) {}
 
     /// @param soundEnd the end of the batches that a crash has left
     /// @param end the end that the log is known to have had, at least `soundEnd`
@@ -85,6 +88,19 @@ public final class DeletedLog {
             extent = known;
         }
         return known;
+    }
+
+    /// Returns the producers that have a transaction open at an offset. The first call reads a segment's headers.
+    public List<ProducerTable.Entry> unendedAt(long end) throws IOException {
+        var known = unended;
+        if (known == null || known.end() != end) {
+            var producers = DeletedProducers.tableAt(storage, segments(), end).entries().stream()
+                    .filter(producer -> producer.transactionStart().isPresent())
+                    .toList();
+            known = new Unended(end, producers);
+            unended = known;
+        }
+        return known.producers();
     }
 
     /// Returns the end of the sound batches, in the segments from that of the synced offset on.

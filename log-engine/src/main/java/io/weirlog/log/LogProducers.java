@@ -212,17 +212,25 @@ final class LogProducers {
         var aborted = new ArrayList<AbortedTransaction>();
         try (var headers = new HeaderCursor(part.segment(), 0, part.endPosition(), part.endOffset())) {
             while (headers.next() && headers.header().baseOffset() < end) {
-                var header = headers.header();
-                if (header.baseOffset() >= from && header.hasProducer()) {
-                    if (mayBeDamaged(header, table)) {
-                        headers.validateCrc();
-                    }
-                    table.take(header.isControl() ? headers.readBatch() : header)
-                            .ifPresent(aborted::add);
-                    table.forgetSurplus();
+                if (headers.header().baseOffset() >= from) {
+                    replay(headers, table).ifPresent(aborted::add);
                 }
             }
         }
+        return aborted;
+    }
+
+    /// Applies the cursor's batch to the table, and returns the transaction that it aborts.
+    static Optional<AbortedTransaction> replay(HeaderCursor cursor, ProducerTable table) throws IOException {
+        var header = cursor.header();
+        if (!header.hasProducer()) {
+            return Optional.empty();
+        }
+        if (mayBeDamaged(header, table)) {
+            cursor.validateCrc();
+        }
+        var aborted = table.take(header.isControl() ? cursor.readBatch() : header);
+        table.forgetSurplus();
         return aborted;
     }
 }

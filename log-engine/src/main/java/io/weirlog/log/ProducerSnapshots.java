@@ -32,7 +32,7 @@ final class ProducerSnapshots {
     /// This many of the newest snapshots are kept even inside a segment, in case the very newest is damaged.
     private static final int LATEST_KEPT = 2;
     /// Enough for more than a million producers.
-    private static final int BYTES_MAX = 64 << 20;
+    static final int BYTES_MAX = 64 << 20;
 
     private final LogContext context;
     private final UnsyncedFiles unsynced;

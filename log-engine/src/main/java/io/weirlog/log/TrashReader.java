@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /// Reads the committed records of one partition from segments in the trash, and from the front of its live log.
 ///
@@ -62,9 +63,10 @@ public final class TrashReader {
     /// Reads about `bytesMax` bytes, and leaves out markers and the batches of transactions that were aborted, or open
     /// when their topic was deleted.
     ///
+    /// @param committed the producers whose open transaction was committed after the topic's deletion
     /// @throws UndecidedException if a transaction may still be committed
     /// @throws CorruptLogException if a batch is damaged or missing
-    public Batches read(long from, long end, int bytesMax) throws IOException {
+    public Batches read(long from, long end, int bytesMax, Set<Long> committed) throws IOException {
         var read = new Read(bytesMax);
         var next = walk(from, end, read::add);
         if (!read.undecided.isEmpty()) {
@@ -76,6 +78,7 @@ public final class TrashReader {
                         + read.undecided.keySet().iterator().next() + " has deleted records from offset " + from
                         + " on, and has not ended on this replica");
             }
+            read.undecided.keySet().removeAll(committed);
             read.undecided.values().forEach(open -> open.forEach(index -> read.batches.set(index, Optional.empty())));
         }
         return new Batches(read.batches.stream().flatMap(Optional::stream).toList(), Math.min(next, end));

@@ -3,10 +3,12 @@ package io.weirlog.metadata.codec;
 import io.weirlog.metadata.command.TrashRequest;
 import io.weirlog.metadata.image.TrashEntry;
 import io.weirlog.metadata.image.TrashTable;
+import io.weirlog.metadata.image.TrashedMarkers;
 import io.weirlog.storage.v1.AlterTrashRecord;
 import io.weirlog.storage.v1.ErasedOffsetRecord;
 import io.weirlog.storage.v1.TrashEntryRecord;
 import io.weirlog.storage.v1.TrashErasureRecord;
+import io.weirlog.storage.v1.TrashMarkerRecord;
 import io.weirlog.storage.v1.TrashStampRecord;
 import io.weirlog.storage.v1.TrashTableRecord;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import org.pcollections.TreePSet;
 
 /// Encodes the trash table and its changes.
 final class TrashCodec {
@@ -29,6 +32,10 @@ final class TrashCodec {
                         .addAllErasures(
                                 erasures.stream().map(TrashCodec::encoded).toList())
                         .setUpToIndex(upTo);
+            case TrashRequest.KeepMarkers(var topic, var markers) ->
+                record.getKeepMarkersBuilder()
+                        .setTopicId(Fields.bytes(topic.value()))
+                        .addAllMarkers(markers.stream().map(TrashCodec::encoded).toList());
             case TrashRequest.BeginRestore(var source, var topic, var lacksRecords) ->
                 record.getBeginRestoreBuilder()
                         .setSource(Fields.bytes(source.value()))
@@ -52,6 +59,10 @@ final class TrashCodec {
                 new TrashRequest.Erase(
                         Fields.list(record.getErase().getErasuresList(), TrashCodec::erasure),
                         record.getErase().getUpToIndex());
+            case KEEP_MARKERS ->
+                new TrashRequest.KeepMarkers(
+                        Fields.topicId(record.getKeepMarkers().getTopicId()),
+                        Fields.list(record.getKeepMarkers().getMarkersList(), TrashCodec::marker));
             case BEGIN_RESTORE -> {
                 var begin = record.getBeginRestore();
                 yield new TrashRequest.BeginRestore(
@@ -89,8 +100,12 @@ final class TrashCodec {
                 .setTopicId(Fields.bytes(entry.id().value()))
                 .addAllErasedBefore(encoded(entry.erasedBefore()));
         entry.deletion()
-                .ifPresent(one ->
-                        record.setDeletedTopic(ImageCodec.record(one.topic())).setDeletion(encoded(one.stamp())));
+                .ifPresent(one -> record.setDeletedTopic(ImageCodec.record(one.topic()))
+                        .setDeletion(encoded(one.stamp()))
+                        .setMarkersAreComplete(one.markers().isComplete())
+                        .addAllMarkers(one.markers().all().stream()
+                                .map(TrashCodec::encoded)
+                                .toList()));
         entry.formers()
                 .forEach(one -> record.addFormersBuilder()
                         .addAllConfigs(Fields.configs(one.configs()))
@@ -104,11 +119,14 @@ final class TrashCodec {
 
     private static TrashEntry entry(TrashEntryRecord record) throws MalformedRecordException {
         var restore = record.getRestore();
+        var markers = new TrashedMarkers(
+                record.getMarkersAreComplete(),
+                TreePSet.from(Fields.list(record.getMarkersList(), TrashCodec::marker)));
         return new TrashEntry(
                 Fields.topicId(record.getTopicId()),
                 record.hasDeletedTopic()
                         ? Optional.of(new TrashEntry.Deletion(
-                                ImageCodec.image(record.getDeletedTopic()), stamp(record.getDeletion())))
+                                ImageCodec.image(record.getDeletedTopic()), stamp(record.getDeletion()), markers))
                         : Optional.empty(),
                 Fields.list(
                         record.getFormersList(),
@@ -118,6 +136,25 @@ final class TrashCodec {
                         ? Optional.of(
                                 new TrashEntry.Restore(Fields.topicId(restore.getTarget()), restore.getLacksRecords()))
                         : Optional.empty());
+    }
+
+    private static TrashMarkerRecord encoded(TrashedMarkers.Marker marker) {
+        return TrashMarkerRecord.newBuilder()
+                .setPartition(marker.partition())
+                .setProducerId(marker.producerId())
+                .setProducerEpoch(marker.producerEpoch())
+                .setTransactionNumber(marker.number())
+                .setCommitted(marker.commits())
+                .build();
+    }
+
+    private static TrashedMarkers.Marker marker(TrashMarkerRecord record) {
+        return new TrashedMarkers.Marker(
+                record.getPartition(),
+                record.getProducerId(),
+                record.getProducerEpoch(),
+                record.getTransactionNumber(),
+                record.getCommitted());
     }
 
     private static TrashErasureRecord encoded(TrashRequest.Erasure erasure) {

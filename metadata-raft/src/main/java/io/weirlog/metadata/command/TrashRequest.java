@@ -1,6 +1,7 @@
 package io.weirlog.metadata.command;
 
 import io.weirlog.common.TopicId;
+import io.weirlog.metadata.image.TrashedMarkers;
 import java.util.List;
 import java.util.Map;
 import org.pcollections.TreePMap;
@@ -27,6 +28,13 @@ public sealed interface TrashRequest {
 
     /// Opens a restored topic. Unless it lacks records, the source is erased as by [Erase].
     record FinishRestore(Erasure source, TopicId target, long upToIndex) implements TrashRequest {}
+
+    /// Keeps transaction markers in a deleted topic's entry. It does nothing if the entry is gone or records none.
+    record KeepMarkers(TopicId topic, List<TrashedMarkers.Marker> markers) implements TrashRequest {
+        public KeepMarkers {
+            markers = List.copyOf(markers);
+        }
+    }
 
     /// @param before by partition, an offset that is at most the start of its log
     record Erasure(TopicId topic, Map<Integer, Long> before) {

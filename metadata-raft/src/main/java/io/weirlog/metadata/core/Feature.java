@@ -215,7 +215,9 @@ public enum Feature {
     /// A committed offset also stores where the group began to read its leader epoch.
     /// Below the level, only the member that read the lost records can go back to that offset.
     COMMITS_LOCATE_EPOCHS(
-            4, "A group notices that an unclean election has lost a whole leader epoch while it was away.");
+            4, "A group notices that an unclean election has lost a whole leader epoch while it was away."),
+    /// The trash's entry of a deleted topic keeps the transaction markers that its logs lack (ADR 107).
+    TRASHED_MARKERS(6, "A restore from the trash brings back the transactions that commit after a topic's deletion.");
 
     private static final String NO_CHANGE = "Nothing that users notice.";
 

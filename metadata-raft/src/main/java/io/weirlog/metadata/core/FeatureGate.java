@@ -36,6 +36,7 @@ import io.weirlog.metadata.command.MetadataCommand.UnregisterController;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.command.TrashRequest;
 import io.weirlog.metadata.image.FeatureRange;
 import java.util.List;
 import java.util.Map;
@@ -133,6 +134,7 @@ public final class FeatureGate {
             case FenceBrokers _ -> 2;
             case AlterArchive(var _, ArchiveRequest.Move _), AlterArchive(var _, ArchiveRequest.TakeHeads _) ->
                 Feature.ARCHIVE_OWNERS.since();
+            case MetadataCommand.AlterTrash(var _, TrashRequest.KeepMarkers _) -> Feature.TRASHED_MARKERS.since();
             case MetadataCommand.AlterTrash _ -> Feature.TRASH.since();
             case MetadataCommand.AlterHistory _ -> Feature.HISTORY.since();
             case MetadataCommand.ReserveSchemaIds _ -> Feature.SCHEMAS.since();

@@ -51,6 +51,12 @@ public final class MetadataLimits {
 
     public static final int TRASH_PARTITIONS_MAX = 50_000;
 
+    /// The trash keeps this many transaction markers for one topic, and for all. Each takes at most 32 bytes of a
+    /// snapshot.
+    public static final int TRASH_TOPIC_MARKERS_MAX = 20_000;
+
+    public static final int TRASH_MARKERS_MAX = 100_000;
+
     public static final int ADOPTED_PREFIXES_MAX = 100;
 
     /// The recorded restores of whole backups. The oldest is forgotten first.

@@ -15,6 +15,7 @@ import io.weirlog.metadata.image.TopicArchive;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TrashEntry;
 import io.weirlog.metadata.image.TrashTable;
+import io.weirlog.metadata.image.TrashedMarkers;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -128,7 +129,7 @@ public final class TrashRules {
     static Decision alter(MetadataState state, TrashRequest request) {
         var changed = new MetadataEvent.TrashChanged(request);
         return switch (request) {
-            case TrashRequest.Sweep _, TrashRequest.Erase _ ->
+            case TrashRequest.Sweep _, TrashRequest.Erase _, TrashRequest.KeepMarkers _ ->
                 after(state, request).equals(state.trash())
                         ? ArchiveRules.done(state)
                         : ArchiveRules.done(state, changed);
@@ -224,6 +225,9 @@ public final class TrashRules {
                     trash = erased(state, trash, erasure, upTo);
                 }
             }
+            case TrashRequest.KeepMarkers(var topic, var markers) ->
+                trash = trash.withMarkers(
+                        topic, markers, MetadataLimits.TRASH_TOPIC_MARKERS_MAX, MetadataLimits.TRASH_MARKERS_MAX);
             case TrashRequest.BeginRestore(var source, var topic, var lacksRecords) -> {
                 var entry = entry(trash, source);
                 var restore = new TrashEntry.Restore(topic.topicId(), lacksRecords || lacksRecords(entry));
@@ -254,7 +258,7 @@ public final class TrashRules {
                 .toList());
         return entry.deletion()
                 .map(one -> stamped.with(
-                        new TrashEntry.Deletion(one.topic(), one.stamp().orAt(nowMillis))))
+                        new TrashEntry.Deletion(one.topic(), one.stamp().orAt(nowMillis), one.markers())))
                 .orElse(stamped);
     }
 
@@ -294,8 +298,10 @@ public final class TrashRules {
         if (!trash.isOn() || ReservedTopics.contains(topic.name())) {
             return trash.without(topic.id());
         }
+        var markers = state.has(Feature.TRASHED_MARKERS) ? TrashedMarkers.NONE_YET : TrashedMarkers.UNRECORDED;
         // The archive's own table has the heads.
-        var deletion = new TrashEntry.Deletion(topic.withArchive(TopicArchive.empty(topic.id())), stamp(state));
+        var deletion =
+                new TrashEntry.Deletion(topic.withArchive(TopicArchive.empty(topic.id())), stamp(state), markers);
         trash = trash.with(entry(trash, topic.id()).with(deletion));
         while (trash.deleted().size() > MetadataLimits.TRASH_TOPICS_MAX
                 || trash.deletedPartitions() > MetadataLimits.TRASH_PARTITIONS_MAX) {

@@ -28,7 +28,7 @@ public record TrashEntry(
     }
 
     /// @param topic the topic as it was at its deletion
-    public record Deletion(TopicImage topic, Stamp stamp) {}
+    public record Deletion(TopicImage topic, Stamp stamp, TrashedMarkers markers) {}
 
     /// @param configs the effective values of the configs that decide which records are deleted
     public record Former(Map<String, String> configs, Stamp stamp) {

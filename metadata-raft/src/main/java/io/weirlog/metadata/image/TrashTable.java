@@ -84,6 +84,29 @@ public record TrashTable(
                 entry.restore().map(one -> rest.sources.plus(one.target(), id)).orElse(rest.sources));
     }
 
+    /// Returns the markers of a deleted topic. Nothing is recorded for a topic that is not in the trash.
+    public TrashedMarkers markers(TopicId id) {
+        return entry(id)
+                .flatMap(TrashEntry::deletion)
+                .map(TrashEntry.Deletion::markers)
+                .orElse(TrashedMarkers.UNRECORDED);
+    }
+
+    /// Adds markers to a deleted topic, which stops recording if they exceed its own limit or that of the table.
+    public TrashTable withMarkers(TopicId id, Collection<TrashedMarkers.Marker> added, int topicMax, int tableMax) {
+        var entry = deleted.get(id);
+        if (entry == null) {
+            return this;
+        }
+        int others = deleted.keySet().stream()
+                .filter(other -> !other.equals(id))
+                .mapToInt(other -> markers(other).all().size())
+                .sum();
+        var deletion = entry.deletion().orElseThrow();
+        var markers = deletion.markers().with(added, Math.min(topicMax, tableMax - others));
+        return with(entry.with(new TrashEntry.Deletion(deletion.topic(), deletion.stamp(), markers)));
+    }
+
     public TrashTable without(TopicId id) {
         return entry(id)
                 .map(entry -> new TrashTable(

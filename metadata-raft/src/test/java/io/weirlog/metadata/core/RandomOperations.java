@@ -28,6 +28,7 @@ import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.RebalanceImage.State;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.metadata.image.TrashedMarkers;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -109,6 +110,10 @@ public final class RandomOperations {
         var erasure = new TrashRequest.Erasure(source, Map.of(random.nextInt(3), (long) random.nextInt(9)));
         long upTo = random.nextBoolean() ? state.index() : state.index() / 2;
         var restore = state.trash().entry(source).flatMap(entry -> entry.restore());
+        if (state.trash().markers(source).isComplete() && random.nextBoolean()) {
+            var marker = new TrashedMarkers.Marker(0, random.nextInt(3), 0, random.nextInt(3), random.nextBoolean());
+            return new MetadataCommand.AlterTrash(id, new TrashRequest.KeepMarkers(source, List.of(marker)));
+        }
         return new MetadataCommand.AlterTrash(
                 id,
                 switch (random.nextInt(4)) {

@@ -3,6 +3,7 @@ package io.weirlog.replication.trash;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.DeletedLog;
 import io.weirlog.log.PartitionLog;
+import io.weirlog.log.ProducerTable;
 import io.weirlog.log.TrashReader;
 import io.weirlog.log.TrashedSegment;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -73,6 +75,13 @@ public final class Holdings {
     /// @throws TrashReader.NotHeldException if the trash lacks `from`, or the marker of a transaction
     public TrashReader.Batches read(TopicPartition id, long from, long end, int bytesMax, OptionalLong committedEnd)
             throws IOException {
+        return read(id, from, end, bytesMax, committedEnd, Set.of());
+    }
+
+    /// @param committed the producers whose transaction has no marker before `committedEnd`, but is committed
+    public TrashReader.Batches read(
+            TopicPartition id, long from, long end, int bytesMax, OptionalLong committedEnd, Set<Long> committed)
+            throws IOException {
         var contents = new Contents(id);
         var heldEnd = contents.spans().stream()
                 .filter(span -> span.start() <= from && from < span.end())
@@ -80,7 +89,18 @@ public final class Holdings {
                 .orElseThrow(() -> new TrashReader.NotHeldException("the trash lacks offset " + from + " of " + id))
                 .end();
         trash.reads().put(id, new Trash.Read(from, trash.clock().nanoTime()));
-        return contents.reader(committedEnd).read(from, Math.min(end, heldEnd), bytesMax);
+        return contents.reader(committedEnd).read(from, Math.min(end, heldEnd), bytesMax, committed);
+    }
+
+    /// See [DeletedLog#unendedAt].
+    ///
+    /// @throws TrashReader.NotHeldException if the trash lacks the deleted topic's log
+    public List<ProducerTable.Entry> unended(TopicPartition id, long committedEnd) throws IOException {
+        return trash.items(id)
+                .log()
+                .orElseThrow(() -> new TrashReader.NotHeldException("the trash lacks the log of " + id))
+                .log()
+                .unendedAt(committedEnd);
     }
 
     private record Span(long start, long end, long sinceMillis, long untilMillis) {}

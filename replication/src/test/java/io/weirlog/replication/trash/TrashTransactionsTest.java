@@ -12,8 +12,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.weirlog.log.TrashReader;
 import io.weirlog.log.fault.FaultyStorage;
+import io.weirlog.record.RecordBatch;
+import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class TrashTransactionsTest {
@@ -39,6 +42,39 @@ class TrashTransactionsTest {
         assertEquals(List.of(2L, 3L, 9L, 10L), one.read());
         var beforeTheCommit = one.holdings.read(ID, 0, 8, 1 << 20, OptionalLong.of(11));
         assertEquals(List.of(), beforeTheCommit.batches());
+    }
+
+    /// The marker at offset 9 was written, but not replicated.
+    @Test
+    void aDeletedLogNamesItsUnendedTransactionsAndReadsTheCommittedOnes() throws Exception {
+        var one = new TrashedLog(disk, ROOT).open();
+        one.append(one.nowMillis, 1);
+        one.end(1, ABORT);
+        one.append(one.nowMillis, 2);
+        one.log().roll();
+        one.append(one.nowMillis, 1);
+        one.append(one.nowMillis, 2);
+        one.end(1, COMMIT);
+        one.follow(DELETED, 0);
+        one.deleteLog();
+
+        assertEquals(List.of("1 from 5", "2 from 3"), unended(one, 9));
+        assertEquals(List.of("2 from 3"), unended(one, 10));
+        assertEquals(List.of("1 from 0"), unended(one, 2));
+        assertEquals(List.of(5L), baseOffsets(one, Set.of(1L)));
+        assertEquals(List.of(3L, 7L), baseOffsets(one, Set.of(2L)));
+    }
+
+    private static List<String> unended(TrashedLog log, long end) throws IOException {
+        return log.holdings.unended(ID, end).stream()
+                .map(one -> one.producerId() + " from " + one.transactionStart().orElseThrow())
+                .toList();
+    }
+
+    private static List<Long> baseOffsets(TrashedLog log, Set<Long> committed) throws IOException {
+        return log.holdings.read(ID, 0, 9, 1 << 20, OptionalLong.of(9), committed).batches().stream()
+                .map(batch -> RecordBatch.of(batch).baseOffset())
+                .toList();
     }
 
     @Test

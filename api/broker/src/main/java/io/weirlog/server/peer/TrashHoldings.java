@@ -11,11 +11,14 @@ import io.weirlog.internal.v1.HeldRange;
 import io.weirlog.internal.v1.Holding;
 import io.weirlog.internal.v1.ListHoldingsRequest;
 import io.weirlog.internal.v1.ListHoldingsResponse;
+import io.weirlog.internal.v1.ListUnendedRequest;
+import io.weirlog.internal.v1.ListUnendedResponse;
 import io.weirlog.internal.v1.ReadTrashRequest;
 import io.weirlog.internal.v1.ReadTrashResponse;
 import io.weirlog.internal.v1.SyncTopicRequest;
 import io.weirlog.internal.v1.SyncTopicResponse;
 import io.weirlog.log.DamagedLogException;
+import io.weirlog.log.ProducerTable.Appended;
 import io.weirlog.log.TrashReader;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.trash.Holdings;
@@ -30,6 +33,7 @@ import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -62,6 +66,7 @@ public final class TrashHoldings {
         return new ServiceBuilder(BrokerTrashServiceGrpc.getServiceDescriptor())
                 .unary(BrokerTrashServiceGrpc.getListHoldingsMethod(), this::list)
                 .unary(BrokerTrashServiceGrpc.getReadTrashMethod(), this::read)
+                .unary(BrokerTrashServiceGrpc.getListUnendedMethod(), this::unended)
                 .unary(BrokerTrashServiceGrpc.getSyncTopicMethod(), this::sync)
                 .build();
     }
@@ -183,21 +188,47 @@ public final class TrashHoldings {
                             Math.clamp(request.getMaxBytes(), 1, READ_BYTES_MAX),
                             request.hasCommittedEndOffset()
                                     ? OptionalLong.of(request.getCommittedEndOffset())
-                                    : OptionalLong.empty());
+                                    : OptionalLong.empty(),
+                            Set.copyOf(request.getCommittedProducerIdsList()));
             return ReadTrashResponse.newBuilder()
                     .setBatches(ByteString.copyFrom(read.batches().stream()
                             .map(UnsafeByteOperations::unsafeWrap)
                             .toList()))
                     .setNextOffset(read.nextOffset())
                     .build();
-        } catch (TrashReader.NotHeldException | NoSuchFileException e) {
-            throw new ProblemException(ServerProblems.notInTrash(String.valueOf(e.getMessage())));
-        } catch (TrashReader.UndecidedException e) {
-            throw new ProblemException(ServerProblems.trashUndecided(String.valueOf(e.getMessage())));
-        } catch (DamagedLogException e) {
-            throw new ProblemException(ServerProblems.logCorrupt(String.valueOf(e.getMessage())));
         } catch (IOException e) {
-            throw new ProblemException(ServerProblems.storageFailed(e.toString()));
+            throw problem(e);
         }
+    }
+
+    private ListUnendedResponse unended(ListUnendedRequest request) {
+        identity.require(request.getCaller());
+        var id = partition(request.getTopicId(), request.getPartition());
+        var response = ListUnendedResponse.newBuilder();
+        try {
+            for (var producer : partitions.trashKeeper().holdings().unended(id, request.getCommittedEndOffset())) {
+                long start = producer.transactionStart().orElseThrow();
+                response.addTransactionsBuilder()
+                        .setProducerId(producer.producerId())
+                        .setProducerEpoch(producer.epoch())
+                        .setLastTransactionNumber(producer.coordinatorEpoch().orElse(0))
+                        .setStartOffset(start)
+                        .setEndOffset(producer.last().map(Appended::lastOffset).orElse(start) + 1);
+            }
+        } catch (IOException e) {
+            throw problem(e);
+        }
+        return response.build();
+    }
+
+    private static ProblemException problem(IOException failure) {
+        var message = String.valueOf(failure.getMessage());
+        return new ProblemException(
+                switch (failure) {
+                    case TrashReader.NotHeldException _, NoSuchFileException _ -> ServerProblems.notInTrash(message);
+                    case TrashReader.UndecidedException _ -> ServerProblems.trashUndecided(message);
+                    case DamagedLogException _ -> ServerProblems.logCorrupt(message);
+                    default -> ServerProblems.storageFailed(failure.toString());
+                });
     }
 }

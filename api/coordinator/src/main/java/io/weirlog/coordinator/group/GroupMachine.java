@@ -236,7 +236,8 @@ public final class GroupMachine {
             case GroupRequest.Disconnected closed -> Optional.of(membership.disconnected(closed, changes.now()));
             case GroupRequest.CommitOffsets commit -> Optional.of(offsets.commit(commit, changes));
             case GroupRequest.FetchOffsets fetch -> Optional.of(offsets.fetch(fetch, changes.caller()));
-            case GroupRequest.EndTransaction end -> Optional.of(transactional.end(end, changes));
+            case GroupRequest.EndTransaction end ->
+                Optional.of(transactional.end(end, group -> expiry.forgetVanished(group, changes), changes));
             case GroupRequest.Classic(var classicRequest) -> answer(requestNumber, classicRequest, changes);
             case GroupRequest.DescribeGroup(var group) -> Optional.of(descriptions.describe(group, changes.now()));
             case GroupRequest.ListGroups(var after, var countMax) -> Optional.of(descriptions.list(after, countMax));

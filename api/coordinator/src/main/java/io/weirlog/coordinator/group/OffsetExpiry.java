@@ -76,7 +76,7 @@ final class OffsetExpiry {
     }
 
     /// Removes the offsets of deleted topics, except during a cluster recovery, which may still find an unknown topic.
-    /// Those of a topic in the trash are kept for its restore.
+    /// Those of a topic in the trash are kept for its restore. Its pending ones stay until their transactions end.
     void forgetVanished(Group group, Changes changes) {
         if (topics.topics().isRecovering()) {
             return;
@@ -90,7 +90,7 @@ final class OffsetExpiry {
         }
         for (var producer : List.copyOf(group.pending().keySet())) {
             for (var partition : List.copyOf(group.pending(producer).keySet())) {
-                if (topics.topics().topic(partition.topicId()).isEmpty()) {
+                if (topics.topics().isGone(partition.topicId())) {
                     changes.put(new GroupRecord.PendingRemoved(group.id(), producer, partition));
                     changes.endPart();
                 }

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Manages transactional offset commits. They stay pending until the transaction ends, even across coordinator changes.
@@ -93,7 +94,9 @@ final class TransactionalOffsets {
     ///
     /// If a coordinator failure loses some of these records, their offsets stay pending and the request is
     /// repeated.
-    GroupReply end(GroupRequest.EndTransaction end, Changes changes) {
+    ///
+    /// @param ofDeletedTopic receives each group whose transaction had an offset in a deleted topic
+    GroupReply end(GroupRequest.EndTransaction end, Consumer<Group> ofDeletedTopic, Changes changes) {
         var last = store.ended(end.producerId());
         if (last.isPresent() && end.transaction() <= last.get().transaction()) {
             return new GroupReply.TransactionEnded(last.get().transaction());
@@ -114,6 +117,11 @@ final class TransactionalOffsets {
                 }
                 changes.put(new GroupRecord.PendingRemoved(id, end.producerId(), each.getKey()));
                 changes.endPart();
+            }
+            if (pending.stream()
+                    .anyMatch(each ->
+                            topics.topics().topic(each.getKey().topicId()).isEmpty())) {
+                store.group(id).ifPresent(ofDeletedTopic);
             }
         }
         changes.put(new GroupRecord.TransactionEnded(

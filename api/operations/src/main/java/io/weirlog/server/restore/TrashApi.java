@@ -2,6 +2,7 @@ package io.weirlog.server.restore;
 
 import io.grpc.Channel;
 import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.ServerCalls;
@@ -32,6 +33,7 @@ import io.weirlog.server.security.CallRights;
 import io.weirlog.server.trash.Holdings;
 import io.weirlog.server.trash.TrashHolders;
 import io.weirlog.server.trash.TrashedTopic;
+import io.weirlog.server.trash.UnendedTransactions;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.EmptyTrashRequest;
 import io.weirlog.v1.EmptyTrashResponse;
@@ -62,6 +64,9 @@ public final class TrashApi {
     private static final int RESTORES_MAX = 2;
     /// A command with this many topics and offsets, and one more topic, stays below a megabyte.
     private static final int ERASED_ITEMS_MAX = 20_000;
+
+    /// How long a listing looks for transactions without a known outcome. The brokers remember what they have found.
+    private static final long TRANSACTIONS_SECONDS_MAX = 3;
 
     private static final Duration CONFIRM_MAX = Duration.ofSeconds(10);
     private static final Duration CONFIRM_INTERVAL = Duration.ofMillis(200);
@@ -110,10 +115,16 @@ public final class TrashApi {
             return topics.stream().filter(TrashedTopic::isEntry).toList();
         }
 
-        List<TrashEntry> describe(CallRights rights) {
+        List<TrashEntry> describe(CallRights rights, TrashHolders holders) {
+            var deadline = Deadline.after(TRANSACTIONS_SECONDS_MAX, TimeUnit.SECONDS);
             return entries().stream()
-                    .map(entry ->
-                            entry.describe(rights.seesTopicConfigs(entry.topic().name())))
+                    .map(entry -> {
+                        var shown = entry.describe(
+                                rights.seesTopicConfigs(entry.topic().name()));
+                        return UnendedTransactions.areOmitted(entry, holders, deadline)
+                                ? shown.toBuilder().setComplete(false).build()
+                                : shown;
+                    })
                     .toList();
         }
     }
@@ -141,7 +152,7 @@ public final class TrashApi {
                     .setKeep(ProtoTimes.duration(image.trash().keepMillis()));
             if (image.trash().isOn()) {
                 var survey = parts.survey(image, request.getTopic(), rights::seesTopic);
-                response.addAllEntries(survey.describe(rights))
+                response.addAllEntries(survey.describe(rights, parts.holders()))
                         .addAllAbsentBrokers(survey.holdings().absent().stream()
                                 .map(BrokerId::value)
                                 .toList());
@@ -205,7 +216,7 @@ public final class TrashApi {
         return work.later(() -> {
             var image = imageWithTrash();
             var survey = parts.survey(image, request.getTopic(), name -> rights.may(Operation.DELETE, name));
-            var response = EmptyTrashResponse.newBuilder().addAllEntries(survey.describe(rights));
+            var response = EmptyTrashResponse.newBuilder().addAllEntries(survey.describe(rights, parts.holders()));
             if (!request.getValidateOnly()) {
                 erase(calls, survey, image.index());
                 confirm(calls, survey, endNanos, response);

@@ -1,5 +1,6 @@
 package io.weirlog.server.restore;
 
+import io.grpc.Deadline;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ReservedTopics;
@@ -18,12 +19,14 @@ import io.weirlog.server.security.CallRights;
 import io.weirlog.server.security.RequiredPermission;
 import io.weirlog.server.trash.TrashedPartition;
 import io.weirlog.server.trash.TrashedTopic;
+import io.weirlog.server.trash.UnendedTransactions;
 import io.weirlog.v1.RestoreTrashRequest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -45,6 +48,8 @@ final class TrashPlan {
     /// The partitions of a live source whose latest deleted records may be only on an absent broker.
     private List<Integer> doubtful = List.of();
 
+    private UnendedTransactions unended;
+
     /// @throws ProblemException if the request is invalid, or the caller lacks a right
     TrashPlan(
             TrashApi.Parts parts,
@@ -58,6 +63,7 @@ final class TrashPlan {
         this.notes = notes;
         this.request = request;
         this.source = source;
+        unended = UnendedTransactions.none(source.topic().id());
         name = request.getNewName().isEmpty()
                 ? source.target().map(TopicImage::name).orElseGet(source::freeName)
                 : request.getNewName();
@@ -174,12 +180,34 @@ final class TrashPlan {
                             : "the trash has only the deleted records that were not archived yet. `weirlog archive"
                                     + " restore TOPIC --at TIME --as NAME` brings back archived ones");
         }
+        decideTransactions();
         requireComplete();
         ClusterCalls.requireAccepted(source.image().dryRun(begin(false)));
         if (!source.holdings().haveRoom(remainingBytes(), topic.replicationFactor())) {
             throw RestoreProblems.refused("the brokers' disks lack the room for %s copies of %s bytes"
                     .formatted(topic.replicationFactor(), remainingBytes()));
         }
+    }
+
+    /// Waits for the outcomes of the transactions that were open at the source's deletion. A dry run does not wait.
+    private void decideTransactions() {
+        unended = calls.retry(() -> UnendedTransactions.find(
+                source, parts.holders(), Deadline.after(ClusterCalls.ATTEMPT_SECONDS, TimeUnit.SECONDS)));
+        if (!request.getValidateOnly()) {
+            try {
+                unended = calls.retry(() -> unended.requireEnded(parts.image()));
+            } catch (ProblemException e) {
+                if (!request.getAcceptLoss()) {
+                    throw e;
+                }
+                unended = unended.decidedBy(parts.image()).withoutWaiting();
+            }
+        }
+        unended.notes().forEach(notes);
+    }
+
+    UnendedTransactions unended() {
+        return unended;
     }
 
     void requireComplete() {
@@ -218,6 +246,7 @@ final class TrashPlan {
         // The source may have got more partitions, and been deleted, since the copy was created.
         return (source.isDeleted() && topic.partitions() < source.partitions().size())
                 || !doubtful.isEmpty()
+                || unended.mayLackRecords()
                 || numbers()
                         .anyMatch(one ->
                                 partition(one).mayHaveMore() || partition(one).losesFrom(position(one)));

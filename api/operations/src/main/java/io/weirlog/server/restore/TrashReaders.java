@@ -12,11 +12,13 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.Positions;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.group.GroupRecordCodec;
 import io.weirlog.server.group.OffsetHistory;
 import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.server.partition.RestoredTopics;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.trash.Holdings;
 import io.weirlog.server.trash.TrashedTopic;
 import io.weirlog.storage.v1.CheckpointPosition;
@@ -81,7 +83,8 @@ final class TrashReaders implements ReaderRestore.Target {
                 .flatMap(Optional::stream)
                 .map(this::restoreOf)
                 .toList();
-        var groups = groups(image).stream().map(this::restoreOf).toList();
+        var groups =
+                calls.retry(() -> groups(image)).stream().map(this::restoreOf).toList();
         ClusterCalls.concurrently(
                 queues,
                 queue -> queue.attempt(() -> {
@@ -110,6 +113,10 @@ final class TrashReaders implements ReaderRestore.Target {
                         .forEach(partition -> new LeaderLog(
                                         calls, topic.name(), new TopicPartition(topic.id(), partition.partition()))
                                 .readAll(record -> add(record, history))));
+        if (history.hasPending()) {
+            throw new ProblemException(
+                    ServerProblems.trashUndecided("a transaction with a group's offsets in the topic has not ended"));
+        }
         var readers = new ArrayList<CheckpointReader>();
         history.positions().forEach((group, positions) -> {
             var reader = CheckpointReader.newBuilder().setName(group.value());

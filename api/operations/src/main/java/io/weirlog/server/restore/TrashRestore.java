@@ -78,6 +78,7 @@ final class TrashRestore {
         }
         try {
             plan.check();
+            plan.unended().omitted().forEach(part -> report.addUnread(part.partition(), part.offsets()));
             if (!request.getValidateOnly()) {
                 carryOut();
             }
@@ -240,7 +241,8 @@ final class TrashRestore {
                     .setEndOffset(piece.end())
                     .setMaxBytes(READ_BYTES);
             if (plan.source().isDeleted()) {
-                read.setCommittedEndOffset(plan.partition(number).end());
+                read.setCommittedEndOffset(plan.partition(number).end())
+                        .addAllCommittedProducerIds(plan.unended().committedProducers(number));
             }
             return parts.holders().read(parts.image(), broker, read);
         });

@@ -1,5 +1,6 @@
 package io.weirlog.server.trash;
 
+import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.stub.AbstractStub;
 import io.weirlog.common.BrokerId;
@@ -7,9 +8,11 @@ import io.weirlog.common.TopicId;
 import io.weirlog.internal.v1.BrokerTrashServiceGrpc;
 import io.weirlog.internal.v1.ListHoldingsRequest;
 import io.weirlog.internal.v1.ListHoldingsResponse;
+import io.weirlog.internal.v1.ListUnendedRequest;
 import io.weirlog.internal.v1.ReadTrashRequest;
 import io.weirlog.internal.v1.ReadTrashResponse;
 import io.weirlog.internal.v1.SyncTopicRequest;
+import io.weirlog.internal.v1.UnendedTransaction;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ListenerNames;
@@ -91,14 +94,27 @@ public record TrashHolders(
 
     /// @throws io.grpc.StatusRuntimeException if the broker cannot answer
     public ReadTrashResponse read(MetadataImage image, BrokerId broker, ReadTrashRequest.Builder request) {
+        return stub(image, broker)
+                .withDeadlineAfter(READ_SECONDS_MAX, TimeUnit.SECONDS)
+                .readTrash(request.setCaller(identity.callerTo(broker)).build());
+    }
+
+    /// @throws io.grpc.StatusRuntimeException if the broker cannot answer
+    List<UnendedTransaction> unended(
+            MetadataImage image, BrokerId broker, ListUnendedRequest.Builder request, Deadline deadline) {
+        return stub(image, broker)
+                .withDeadline(deadline.minimum(Deadline.after(READ_SECONDS_MAX, TimeUnit.SECONDS)))
+                .listUnended(request.setCaller(identity.callerTo(broker)).build())
+                .getTransactionsList();
+    }
+
+    private BrokerTrashServiceGrpc.BrokerTrashServiceBlockingStub stub(MetadataImage image, BrokerId broker) {
         var address = image.broker(broker)
                 .map(one -> one.endpoints().get(ListenerNames.INTERNAL))
                 .orElseThrow(() -> Status.NOT_FOUND
                         .withDescription("there is no broker " + broker)
                         .asRuntimeException());
         return BrokerTrashServiceGrpc.newBlockingStub(connections.toBroker(broker, address))
-                .withMaxInboundMessageSize(RESPONSE_BYTES_MAX)
-                .withDeadlineAfter(READ_SECONDS_MAX, TimeUnit.SECONDS)
-                .readTrash(request.setCaller(identity.callerTo(broker)).build());
+                .withMaxInboundMessageSize(RESPONSE_BYTES_MAX);
     }
 }

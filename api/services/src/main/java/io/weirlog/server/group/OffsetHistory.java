@@ -6,9 +6,11 @@ import io.weirlog.coordinator.group.CommittedOffset;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupRecord;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -26,6 +28,9 @@ public final class OffsetHistory {
     private final boolean isDeleted;
     private final Map<Integer, Trim> trims;
     private final Map<GroupId, Map<Integer, Commits>> groups = new HashMap<>();
+    private final Set<Pending> pending = new HashSet<>();
+
+    private record Pending(GroupId group, long producerId, TopicPartition partition) {}
 
     /// The records that a partition has lost while its topic existed.
     ///
@@ -82,7 +87,18 @@ public final class OffsetHistory {
             change(group, partition, commits -> commits.isCommitted = false);
         } else if (record instanceof GroupRecord.KeptRemoved(var group, var partition)) {
             change(group, partition, commits -> commits.isKept = false);
+        } else if (record instanceof GroupRecord.OffsetPending(var group, var producer, var partition, var _)) {
+            if (isDeleted && partition.topicId().equals(topic)) {
+                pending.add(new Pending(group, producer, partition));
+            }
+        } else if (record instanceof GroupRecord.PendingRemoved(var group, var producer, var partition)) {
+            pending.remove(new Pending(group, producer, partition));
         }
+    }
+
+    /// Returns whether an open transaction may still change a position in the deleted topic.
+    public boolean hasPending() {
+        return !pending.isEmpty();
     }
 
     private Optional<Trim> trim(int partition) {

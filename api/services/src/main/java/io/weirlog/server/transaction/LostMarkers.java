@@ -176,7 +176,8 @@ public final class LostMarkers {
 
         private CompletableFuture<Void> write(TransactionMarker marker) {
             return switch (leaders.place(partition)) {
-                case MarkerLeaders.Place.Gone() -> ProblemException.failed(ServerProblems.unknownTopic(topic));
+                case MarkerLeaders.Place.Gone _, MarkerLeaders.Place.Trash _ ->
+                    ProblemException.failed(ServerProblems.unknownTopic(topic));
                 case MarkerLeaders.Place.Nowhere() ->
                     ProblemException.failed(ServerProblems.opening(topic, partition.partition()));
                 case MarkerLeaders.Place.At(var leader) ->

@@ -1,6 +1,7 @@
 package io.weirlog.server.transaction;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,9 @@ public interface MarkerLeaders {
 
         /// The partition currently has no leader.
         record Nowhere() implements Place {}
+
+        /// The partition was deleted, and its entry in the trash keeps the marker for a restore (ADR 107).
+        record Trash() implements Place {}
 
         /// The partition was deleted: it needs no marker.
         record Gone() implements Place {}
@@ -27,4 +31,7 @@ public interface MarkerLeaders {
 
     /// Sends the markers and returns, in order, whether each is done and needs no retry. The future may fail.
     CompletableFuture<List<Boolean>> write(BrokerId leader, List<PartitionMarker> markers);
+
+    /// Records the markers of one deleted topic in the trash, and answers like [#write].
+    CompletableFuture<List<Boolean>> keep(TopicId topic, List<PartitionMarker> markers);
 }

@@ -2,6 +2,7 @@ package io.weirlog.server.transaction;
 
 import io.weirlog.common.Backoff;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.transaction.TransactionReply;
 import io.weirlog.coordinator.transaction.TransactionRequest;
@@ -136,49 +137,62 @@ public final class MarkerWriter {
                 return;
             }
             Map<BrokerId, List<Pending>> byLeader = new TreeMap<>();
+            Map<TopicId, List<Pending>> byDeletedTopic = new TreeMap<>();
             List<Pending> homeless = new ArrayList<>();
             for (var one : all) {
                 switch (leaders.place(one.marker().partition())) {
                     case MarkerLeaders.Place.At(var leader) ->
                         byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(one);
+                    case MarkerLeaders.Place.Trash() ->
+                        byDeletedTopic
+                                .computeIfAbsent(one.marker().partition().topicId(), _ -> new ArrayList<>())
+                                .add(one);
                     case MarkerLeaders.Place.Nowhere() -> homeless.add(one);
                     case MarkerLeaders.Place.Gone() -> written(one);
                 }
             }
             again(homeless, attempt, "it has no leader");
-            byLeader.forEach((leader, some) -> {
-                for (int from = 0; from < some.size(); from += MARKERS_MAX) {
-                    write(leader, some.subList(from, Math.min(some.size(), from + MARKERS_MAX)), attempt);
-                }
-            });
+            byLeader.forEach((leader, some) -> write(
+                    some,
+                    attempt,
+                    markers -> leaders.write(leader, markers),
+                    failure -> failure == null
+                            ? "broker " + leader + ", its leader, cannot commit them"
+                            : Relay.problem(leader, failure).getMessage()));
+            byDeletedTopic.forEach((topic, some) -> write(
+                    some,
+                    attempt,
+                    markers -> leaders.keep(topic, markers),
+                    _ -> "its topic is in the trash, and the controllers have not recorded them"));
         }
 
-        private void write(BrokerId leader, List<Pending> some, int attempt) {
-            var _ = leaders.write(leader, some.stream().map(Pending::marker).toList())
-                    .whenCompleteAsync(
-                            (results, failure) -> answered(leader, some, attempt, results, failure), executor);
-        }
-
-        private void answered(
-                BrokerId leader,
-                List<Pending> some,
+        /// @param why explains a failure, or without one a marker that is not done
+        private void write(
+                List<Pending> all,
                 int attempt,
-                @Nullable List<Boolean> results,
-                @Nullable Throwable failure) {
+                Function<List<PartitionMarker>, CompletableFuture<List<Boolean>>> destination,
+                Function<@Nullable Throwable, String> why) {
+            for (int from = 0; from < all.size(); from += MARKERS_MAX) {
+                var some = all.subList(from, Math.min(all.size(), from + MARKERS_MAX));
+                var _ = destination
+                        .apply(some.stream().map(Pending::marker).toList())
+                        .whenCompleteAsync(
+                                (results, failure) -> answered(
+                                        some, attempt, failure == null ? results : List.of(), why.apply(failure)),
+                                executor);
+            }
+        }
+
+        private void answered(List<Pending> some, int attempt, List<Boolean> results, String why) {
             List<Pending> left = new ArrayList<>();
             for (int i = 0; i < some.size(); i++) {
-                if (failure == null && results != null && i < results.size() && results.get(i)) {
+                if (i < results.size() && results.get(i)) {
                     written(some.get(i));
                 } else {
                     left.add(some.get(i));
                 }
             }
-            again(
-                    left,
-                    attempt,
-                    failure == null
-                            ? "broker " + leader + ", its leader, cannot commit them"
-                            : Relay.problem(leader, failure).getMessage());
+            again(left, attempt, why);
         }
 
         /// @param why the reason why the first marker was not written

@@ -1,24 +1,33 @@
 package io.weirlog.server.transaction;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.MarkerResult;
 import io.weirlog.internal.v1.ProducerRef;
 import io.weirlog.internal.v1.TransactionCoordinatorServiceGrpc;
 import io.weirlog.internal.v1.WriteMarkersRequest;
+import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.TrashRequest;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TrashedMarkers;
 import io.weirlog.record.TransactionMarker;
 import io.weirlog.record.TransactionMarker.Outcome;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /// Sends markers to the leaders in the current metadata: directly to this broker, or in one call to each other broker.
+/// The markers of deleted topics go to the controllers.
 public final class RelayedMarkers implements MarkerLeaders {
     /// The timeout of a marker. A partition that takes longer has no quorum, and the marker is retried.
     public static final int WAIT_MILLIS_MAX = 1_000;
@@ -28,11 +37,13 @@ public final class RelayedMarkers implements MarkerLeaders {
     private final TopicLookup topics;
     private final LocalMarkers local;
     private final Relay relay;
+    private final MetadataClient metadata;
 
-    public RelayedMarkers(TopicLookup topics, LocalMarkers local, Relay relay) {
+    public RelayedMarkers(TopicLookup topics, LocalMarkers local, Relay relay, MetadataClient metadata) {
         this.topics = topics;
         this.local = local;
         this.relay = relay;
+        this.metadata = metadata;
     }
 
     /// Locates the partition's leader. A coordinator replies only once its broker has the metadata under which the
@@ -50,7 +61,11 @@ public final class RelayedMarkers implements MarkerLeaders {
     static Place place(TopicPartition partition, MetadataImage image) {
         return image.partition(partition)
                 .map(RelayedMarkers::place)
-                .orElseGet(() -> image.mayAdopt(partition.topicId()) ? new Place.Nowhere() : new Place.Gone());
+                .orElseGet(() -> image.mayAdopt(partition.topicId()) ? new Place.Nowhere() : deleted(partition, image));
+    }
+
+    private static Place deleted(TopicPartition partition, MetadataImage image) {
+        return image.trash().markers(partition.topicId()).isComplete() ? new Place.Trash() : new Place.Gone();
     }
 
     private static Place place(PartitionImage partition) {
@@ -78,6 +93,24 @@ public final class RelayedMarkers implements MarkerLeaders {
                 .thenApply(response -> response.getResultsList().stream()
                         .map(MarkerResult::getWritten)
                         .toList());
+    }
+
+    @Override
+    public CompletableFuture<List<Boolean>> keep(TopicId topic, List<PartitionMarker> markers) {
+        var request = new TrashRequest.KeepMarkers(
+                topic, markers.stream().map(RelayedMarkers::trashed).toList());
+        return metadata.propose(new MetadataCommand.AlterTrash(Uuids.newRequestId(), request))
+                .thenApply(reply -> Collections.nCopies(markers.size(), reply instanceof MetadataReply.Done));
+    }
+
+    private static TrashedMarkers.Marker trashed(PartitionMarker marker) {
+        var what = marker.marker();
+        return new TrashedMarkers.Marker(
+                marker.partition().partition(),
+                what.producerId(),
+                what.producerEpoch() - (marker.epochRises() ? 1 : 0),
+                what.coordinatorEpoch(),
+                what.outcome() == Outcome.COMMIT);
     }
 
     private static io.weirlog.internal.v1.TransactionMarker message(PartitionMarker marker) {

@@ -12,6 +12,7 @@ import io.weirlog.internal.v1.CommitWriteRequest;
 import io.weirlog.internal.v1.WriteBegun;
 import io.weirlog.internal.v1.WriteDone;
 import io.weirlog.server.InternalTopics;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.coordinator.CoordinatorCalls;
 import io.weirlog.server.coordinator.CoordinatorTopic;
@@ -22,6 +23,7 @@ import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.EndTransactionRequest;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.Problem;
 import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.TransactionOutcome;
 import io.weirlog.v1.TransactionRef;
@@ -109,14 +111,25 @@ final class WriteAttempt {
                             case DONE -> done(answer.getDone());
                             case BEGUN -> write(answer.getBegun());
                             case ANSWER_NOT_SET ->
-                                ProblemException.failed(refusal.orElseGet(TransactionProblems::clientGone));
+                                ProblemException.failed(
+                                        refusal.or(this::deletedTopic).orElseGet(TransactionProblems::clientGone));
                         },
                         executor);
     }
 
     /// Makes the request a mere lookup if the call was cancelled, because beginning would abort the client's retry.
+    /// So does a topic's deletion, which the coordinator would take for a lag of its metadata until the timeout.
     private BeginWriteRequest wanted(BeginWriteRequest begin) {
-        return call.isCancelled() ? begin.toBuilder().setFindOnly(true).build() : begin;
+        return call.isCancelled() || deletedTopic().isPresent()
+                ? begin.toBuilder().setFindOnly(true).build()
+                : begin;
+    }
+
+    private Optional<Problem> deletedTopic() {
+        return plan.parts().stream()
+                .filter(part -> topics.image().partition(part.id()).isEmpty())
+                .findFirst()
+                .map(part -> ServerProblems.unknownTopic(part.topic()));
     }
 
     private CompletableFuture<WriteResponse> done(WriteDone done) {

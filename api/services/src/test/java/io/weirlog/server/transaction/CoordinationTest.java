@@ -141,6 +141,25 @@ class CoordinationTest {
         await(() -> state() == TransactionReply.State.COMMITTED);
     }
 
+    @Test
+    void theMarkerOfATrashedTopicIsRecordedBeforeItsTransactionEnds() {
+        var producer = init();
+        write(producer, 0, 1);
+        var trashed = new TopicPartition(topic, 1);
+        leaders.places.put(trashed, new MarkerLeaders.Place.Trash());
+        leaders.failing.put(trashed, Integer.MAX_VALUE);
+        commit(producer, 0);
+        await(() -> leaders.failing.getOrDefault(trashed, 0) < Integer.MAX_VALUE - 1);
+        assertEquals(TransactionReply.State.COMMITTING, state());
+
+        broker.elect(InternalTopics.TRANSACTIONS, LoneBroker.ANOTHER);
+        leaders.failing.clear();
+        broker.elect(InternalTopics.TRANSACTIONS, LoneBroker.SELF);
+
+        await(() -> Set.copyOf(marked()).equals(partitions(0, 1)));
+        await(() -> state() == TransactionReply.State.COMMITTED);
+    }
+
     private TransactionReply.State state() {
         return assertInstanceOf(TransactionReply.Described.class, ask(new TransactionRequest.Describe(ID)))
                 .summary()

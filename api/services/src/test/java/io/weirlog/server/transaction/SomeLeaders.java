@@ -1,6 +1,7 @@
 package io.weirlog.server.transaction;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,5 +40,10 @@ public final class SomeLeaders implements MarkerLeaders {
             }
         }
         return CompletableFuture.completedFuture(results);
+    }
+
+    @Override
+    public CompletableFuture<List<Boolean>> keep(TopicId topic, List<PartitionMarker> markers) {
+        return write(LEADER, markers);
     }
 }

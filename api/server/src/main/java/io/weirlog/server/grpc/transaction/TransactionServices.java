@@ -63,7 +63,7 @@ public final class TransactionServices implements AutoCloseable {
             NodeConfig.Coordination config) {
         this.topics = topics;
         this.markers = new LocalMarkers(log);
-        var leaders = new RelayedMarkers(topics, markers, relay);
+        var leaders = new RelayedMarkers(topics, markers, relay, metadata);
         this.coordinators = new Coordinators<>(
                 topics.self(),
                 new TransactionKind(
