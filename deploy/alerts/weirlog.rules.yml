@@ -25,7 +25,7 @@ groups:
           summary: The metadata went back, and a recovery is open
           description: Revoked tokens may be valid again, and disks fill until an operator ends the recovery.
           explain: weirlog explain cluster
-          runbook: docs/runbooks/recovery.md
+          runbook: docs/runbooks/controllers-lost.md#cluster-recovery
 
       - alert: WeirlogPartitionsUnderMinIsr
         expr: sum by (cluster) (weirlog_partitions_under_min_isr) > 0
@@ -77,7 +77,7 @@ groups:
           summary: '{{ $value }} voters of the metadata are silent or far behind'
           description: When a majority is lost, nothing about topics or brokers can change.
           explain: weirlog explain cluster
-          runbook: docs/runbooks/controller-lost.md
+          runbook: docs/runbooks/node-down.md
 
       - alert: WeirlogBrokersFenced
         expr: max by (cluster) (weirlog_cluster_brokers_fenced) > 0
@@ -95,7 +95,7 @@ groups:
         annotations:
           summary: 'a broker is slow, or a link between two brokers is broken'
           explain: weirlog explain cluster
-          runbook: docs/runbooks/broken-link.md
+          runbook: docs/runbooks/slow-broker.md#repair-the-link
 
       - alert: WeirlogVersionsDiffer
         expr: count by (cluster) (count by (cluster, version) (weirlog_version)) > 1
@@ -140,7 +140,7 @@ groups:
         annotations:
           summary: 'node {{ $labels.node }} has lost the data directory {{ $labels.directory }}'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/runbooks/disk-failed.md
+          runbook: docs/runbooks/disk.md#a-disk-has-failed
 
       - alert: WeirlogDiskHangs
         expr: weirlog_disk_late > 0
@@ -149,7 +149,7 @@ groups:
         annotations:
           summary: 'the disk under {{ $labels.directory }} of node {{ $labels.node }} hangs or is too slow'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/runbooks/disk-hangs.md
+          runbook: docs/runbooks/disk.md#a-disk-hangs
 
       - alert: WeirlogPartitionsFailed
         expr: weirlog_partitions_failed > 0 or weirlog_partitions_unreadable > 0
@@ -158,7 +158,7 @@ groups:
         annotations:
           summary: '{{ $value }} replicas on node {{ $labels.node }} are out of service or cannot be read'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/runbooks/disk-failed.md
+          runbook: docs/runbooks/disk.md#a-disk-has-failed
 
       - alert: WeirlogDamageUnrepairable
         expr: weirlog_partitions_unrepairable > 0
@@ -195,7 +195,7 @@ groups:
         annotations:
           summary: 'node {{ $labels.node }} refuses producers: {{ $labels.directory }} is full up to disk.reserve'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/runbooks/disk-full.md
+          runbook: docs/runbooks/disk.md#a-disk-is-full
 
       - alert: WeirlogDiskAlmostFull
         expr: weirlog_data_directory_usable_bytes / weirlog_data_directory_total_bytes < 0.1
@@ -204,7 +204,7 @@ groups:
         annotations:
           summary: 'node {{ $labels.node }} has {{ $value | humanizePercentage }} of {{ $labels.directory }} left'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/runbooks/disk-full.md
+          runbook: docs/runbooks/disk.md#a-disk-is-full
 
       - alert: WeirlogDiskFillsWithinADay
         expr: >-
@@ -215,7 +215,7 @@ groups:
         annotations:
           summary: 'at this rate {{ $labels.directory }} of node {{ $labels.node }} is full within a day'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/runbooks/disk-full.md
+          runbook: docs/runbooks/disk.md#a-disk-is-full
 
       - alert: WeirlogOpenFilesNearLimit
         expr: process_files_open_files / process_files_max_files > 0.8 and on (instance) weirlog_version
@@ -242,7 +242,7 @@ groups:
         annotations:
           summary: 'node {{ $labels.node }} still has {{ $value }} partitions to open, and opens none'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/runbooks/disk-hangs.md#a-start-makes-no-progress
+          runbook: docs/runbooks/disk.md#a-start-makes-no-progress
 
   - name: weirlog-tls
     rules:
@@ -292,7 +292,7 @@ groups:
         annotations:
           summary: 'in-sync sets led by node {{ $labels.node }} lost {{ $value }} replicas within 15 minutes'
           explain: weirlog explain cluster
-          runbook: docs/runbooks/broken-link.md#replicas-keep-leaving-the-in-sync-set
+          runbook: docs/runbooks/slow-broker.md#replicas-keep-leaving-the-in-sync-set
 
       - alert: WeirlogCommitsSlow
         expr: >-
@@ -322,7 +322,7 @@ groups:
         annotations:
           summary: 'node {{ $labels.node }} got {{ $labels.kind }} from other brokers that make no sense'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/runbooks/broken-link.md#a-broker-receives-invalid-messages
+          runbook: docs/runbooks/slow-broker.md#a-broker-receives-invalid-messages
 
       - alert: WeirlogCompactionFails
         expr: weirlog_log_cleaner_uncleanable_logs > 0

@@ -96,7 +96,7 @@ zabbix_export:
               name: 'Weirlog: a broker is slow, or a link between two brokers is broken'
               expression: 'min(/Weirlog by HTTP/weirlog.cluster.brokers.demoted,1m)>0'
               priority: WARNING
-              description: 'To see the cause: weirlog explain cluster. What to do: docs/runbooks/broken-link.md'
+              description: 'To see the cause: weirlog explain cluster. What to do: docs/runbooks/slow-broker.md#repair-the-link'
               tags: [{tag: alert, value: WeirlogBrokerDemoted}]
         - uuid: 669a9639fc5749e3a70c8561b51686b1
           name: 'Partitions of the cluster'
@@ -143,7 +143,7 @@ zabbix_export:
               name: 'Weirlog: a recovery is open'
               expression: 'min(/Weirlog by HTTP/weirlog.cluster.recovery.open,1m)>0 and last(/Weirlog by HTTP/weirlog.metadata.active.controller)=1'
               priority: HIGH
-              description: 'The metadata went back to an older state. To see the cause: weirlog explain cluster. What to do: docs/runbooks/recovery.md'
+              description: 'The metadata went back to an older state. To see the cause: weirlog explain cluster. What to do: docs/runbooks/controllers-lost.md#cluster-recovery'
               tags: [{tag: alert, value: WeirlogRecoveryOpen}]
         - uuid: cd8adb1cb8654d439af5134d92b64b1d
           name: 'Partitions with a replica out of sync'
@@ -183,7 +183,7 @@ zabbix_export:
               name: 'Weirlog: voters of the metadata are silent or far behind'
               expression: 'min(/Weirlog by HTTP/weirlog.metadata.voters.unwell,5m)>0'
               priority: WARNING
-              description: 'When a majority is lost, nothing about topics or brokers can change. To see the cause: weirlog explain cluster. What to do: docs/runbooks/controller-lost.md'
+              description: 'When a majority is lost, nothing about topics or brokers can change. To see the cause: weirlog explain cluster. What to do: docs/runbooks/node-down.md'
               tags: [{tag: alert, value: WeirlogVotersUnwell}]
         - uuid: 570d38907e934c01951580205e827a60
           name: 'Active controller'
@@ -507,7 +507,7 @@ zabbix_export:
               name: 'Weirlog: replicas on this node are out of service or cannot be read'
               expression: 'min(/Weirlog by HTTP/weirlog.partitions.failed,1m)>0 or min(/Weirlog by HTTP/weirlog.partitions.unreadable,1m)>0'
               priority: HIGH
-              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk-failed.md'
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk.md#a-disk-has-failed'
               tags: [{tag: alert, value: WeirlogPartitionsFailed}]
         - uuid: f88a4afc096c40069bd0540715c106d4
           name: 'Replicas with damage that no other replica repairs'
@@ -545,7 +545,7 @@ zabbix_export:
               name: 'Weirlog: a disk of this node hangs or is too slow'
               expression: 'min(/Weirlog by HTTP/weirlog.disks.late,1m)>0'
               priority: HIGH
-              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk-hangs.md'
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk.md#a-disk-hangs'
               tags: [{tag: alert, value: WeirlogDiskHangs}]
         - uuid: 0fb357a4c2504f6e9552f48fc53c6199
           name: 'Partitions led here with too few replicas in sync'
@@ -583,7 +583,7 @@ zabbix_export:
               name: 'Weirlog: the node still has partitions to open, and opens none'
               expression: 'min(/Weirlog by HTTP/weirlog.recovery.remaining,20m)>0 and max(/Weirlog by HTTP/weirlog.recovery.remaining,20m)=min(/Weirlog by HTTP/weirlog.recovery.remaining,20m)'
               priority: WARNING
-              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk-hangs.md#a-start-makes-no-progress'
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk.md#a-start-makes-no-progress'
               tags: [{tag: alert, value: WeirlogRecoveryStandsStill}]
         - uuid: cd1572b7213743898ae3cc549899bfaa
           name: 'Replicas that left in-sync sets'
@@ -603,7 +603,7 @@ zabbix_export:
               name: 'Weirlog: in-sync sets led here lose replicas again and again'
               expression: 'sum(/Weirlog by HTTP/weirlog.isr.shrinks,15m)>20'
               priority: WARNING
-              description: 'To see the cause: weirlog explain cluster. What to do: docs/runbooks/broken-link.md#replicas-keep-leaving-the-in-sync-set'
+              description: 'To see the cause: weirlog explain cluster. What to do: docs/runbooks/slow-broker.md#replicas-keep-leaving-the-in-sync-set'
               tags: [{tag: alert, value: WeirlogIsrFlaps}]
         - uuid: c6b8a54163d74494beff9a6747a48175
           name: 'Refused from other brokers'
@@ -624,7 +624,7 @@ zabbix_export:
               name: 'Weirlog: other brokers send what makes no sense'
               expression: 'sum(/Weirlog by HTTP/weirlog.replication.refused,15m)>0'
               priority: WARNING
-              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/broken-link.md#a-broker-receives-invalid-messages'
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/slow-broker.md#a-broker-receives-invalid-messages'
               tags: [{tag: alert, value: WeirlogPeersRefused}]
         - uuid: 43708f1eed36485c9cbda6df0eb8e47d
           name: 'Writes replicated'
@@ -974,13 +974,13 @@ zabbix_export:
                   name: 'Weirlog: less than 10 % of {#DIRECTORY} is left'
                   expression: 'max(/Weirlog by HTTP/weirlog.directory.usable[{#DIRECTORY}],5m)<0.1*last(/Weirlog by HTTP/weirlog.directory.total[{#DIRECTORY}])'
                   priority: HIGH
-                  description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk-full.md'
+                  description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk.md#a-disk-is-full'
                   tags: [{tag: alert, value: WeirlogDiskAlmostFull}]
                 - uuid: 0ad94768e2cf460b90c1da21e8dc1cba
                   name: 'Weirlog: at this rate {#DIRECTORY} is full within a day'
                   expression: 'forecast(/Weirlog by HTTP/weirlog.directory.usable[{#DIRECTORY}],6h,1d)<0 and last(/Weirlog by HTTP/weirlog.directory.usable[{#DIRECTORY}])<0.4*last(/Weirlog by HTTP/weirlog.directory.total[{#DIRECTORY}])'
                   priority: WARNING
-                  description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk-full.md'
+                  description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk.md#a-disk-is-full'
                   tags: [{tag: alert, value: WeirlogDiskFillsWithinADay}]
             - uuid: 8a8ef38adb7a47078b608688f894fe39
               name: '{#DIRECTORY}: full'
@@ -998,7 +998,7 @@ zabbix_export:
                   name: 'Weirlog: producers are refused, {#DIRECTORY} is full up to disk.reserve'
                   expression: 'last(/Weirlog by HTTP/weirlog.directory.full[{#DIRECTORY}])>0'
                   priority: HIGH
-                  description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk-full.md'
+                  description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk.md#a-disk-is-full'
                   tags: [{tag: alert, value: WeirlogDiskFull}]
             - uuid: 93135b9e9683411a886ff38cebe15296
               name: '{#DIRECTORY}: offline'
@@ -1016,7 +1016,7 @@ zabbix_export:
                   name: 'Weirlog: the node has lost the data directory {#DIRECTORY}'
                   expression: 'last(/Weirlog by HTTP/weirlog.directory.offline[{#DIRECTORY}])>0'
                   priority: HIGH
-                  description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk-failed.md'
+                  description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk.md#a-disk-has-failed'
                   tags: [{tag: alert, value: WeirlogDataDirectoryOffline}]
         - uuid: f739f5773544484facf204a13b170189
           name: 'Followers'

@@ -82,10 +82,14 @@ class DiskFullTest {
         }
     }
 
-    /// Runs every block of the runbook in the page's order.
+    /// Runs the runbook's blocks for a full disk in the page's order.
     @Test
     void theRunbookMakesRoom() throws Exception {
-        var blocks = PageCommand.allOf(Repository.ROOT.resolve("docs/runbooks/disk-full.md"));
+        var sections = List.of(
+                "a-disk-is-full", "add-space", "delete-old-records", "lower-the-retention", "delete-a-topic", "verify");
+        var blocks = PageCommand.allOf(Repository.ROOT.resolve("docs/runbooks/disk.md")).stream()
+                .filter(block -> sections.contains(block.section()))
+                .toList();
         try (var disk = SmallDisk.mount(folder.resolve("data"));
                 var node = disk.start(node(List.of("disk.reserve=32MiB")))) {
             var address = node.awaitReady();

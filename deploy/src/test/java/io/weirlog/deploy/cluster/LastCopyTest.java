@@ -86,7 +86,7 @@ class LastCopyTest {
         Files.move(second, folder.resolve("broken"));
         servers.start(1, both);
         assertHealth(1, "t-1");
-        var giveUp = PageCommand.allOf(Repository.ROOT.resolve("docs/runbooks/disk-failed.md")).stream()
+        var giveUp = PageCommand.allOf(Repository.ROOT.resolve("docs/runbooks/disk.md")).stream()
                 .filter(block -> block.section().equals("give-up-a-lost-directory"))
                 .findFirst()
                 .orElseThrow();

@@ -128,11 +128,16 @@ class LostMetadataTest {
     }
 
     private void followTheManual(WeirlogClient client) throws Exception {
+        var sections = List.of(
+                "most-controllers-are-lost-for-good",
+                "start-all-brokers",
+                "continue-without-lost-brokers",
+                "end-the-recovery");
         var lines = PageCommand.allOf(Repository.ROOT.resolve("docs/runbooks/controllers-lost.md")).stream()
-                .filter(block -> block.section().equals("most-controllers-are-lost-for-good"))
+                .filter(block -> sections.contains(block.section()))
                 .map(block -> block.text().replace("sudo ", ""))
                 .toList();
-        assertFalse(lines.isEmpty(), "the runbook has the section");
+        assertEquals(5, lines.size(), lines::toString);
         for (var line : lines) {
             var command = line.contains(DATA)
                     ? line.replace(DATA, servers.dataDir(3).toString())

@@ -12,19 +12,18 @@ class CanaryDrillsTest extends DrillBase {
 
     @Test
     @Drill(of = ALERTS + "symptoms", runs = "explain cluster", withOutput = true)
-    @Drill(of = ALERTS + "the-canary-cannot-write-read-or-commit", withOutput = true)
+    @Drill(of = ALERTS + "the-canary-cannot-write-read-or-commit", runs = "explain cluster")
     @Drill(of = ALERTS + "the-canary-has-found-wrong-records", runs = "explain cluster")
-    @Drill(of = ALERTS + "the-canary-does-not-report", runs = "explain cluster")
     @Drill(of = ALERTS + "verify", withOutput = true)
     void anOutageEndsWhenTheBrokerReturns() throws Exception {
         beginIdle(cluster(2, 1));
-        operator.varying("(?m)( +[\\d.-]+){6}$").varying(RECORDS_READ);
+        operator.varying(RECORDS_READ);
         topics.create("weirlog-canary", Map.of(), 2);
         nodes.stop(2);
         awaitProblem("LEADERLESS_PARTITIONS");
 
         operator.awaitStep("canary", "unavailable: ");
-        operator.awaitStep("explain cluster", "Broker 2 is down");
+        operator.awaitOutput("explain cluster", "Broker 2 is down");
         operator.awaitOutput("explain cluster", "weirlog-canary-0");
 
         nodes.start(2);

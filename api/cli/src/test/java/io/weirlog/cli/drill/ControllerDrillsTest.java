@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 /// Controllers lose their logs or a part of them.
 @Tag("slow")
 class ControllerDrillsTest extends DrillBase {
-    private static final String LOST_DISK = "runbooks/controller-lost.md#replace-the-controller";
-    private static final String DAMAGED_LOG = "runbooks/controller-lost.md#repair-the-log-of-the-only-controller";
+    private static final String LOST_DISK = "runbooks/node-down.md#replace-the-controller";
+    private static final String DAMAGED_LOG = "runbooks/node-down.md#repair-the-log-of-the-only-controller";
     private static final String DATA = "/var/lib/weirlog";
     private static final String REPAIR = "metadata repair " + DATA;
 
@@ -45,10 +45,8 @@ class ControllerDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = "runbooks/controller-lost.md#a-controller-comes-back-from-an-older-copy")
-    @Drill(of = "runbooks/controller-lost.md#symptoms", withOutput = true)
+    @Drill(of = "runbooks/node-down.md#symptoms", runs = "explain cluster")
     @Drill(of = LOST_DISK, withOutput = true)
-    @Drill(of = "runbooks/controller-lost.md#verify", withOutput = true)
     void anOlderCopyReturnsWithAListThatDoesNotNameIt() throws Exception {
         begin(cluster(3, 3));
         topics.create(ORDERS, Map.of(), 3, 1);
@@ -61,7 +59,7 @@ class ControllerDrillsTest extends DrillBase {
         nodes.with(3, ControllerKeys.CONTROLLER_QUORUM, "1@" + Bundles.host(1) + ",2@" + Bundles.host(2));
 
         operator.showing(dataDir(3), DATA);
-        operator.awaitStep("explain cluster", "controllers are unreachable");
+        operator.awaitOutput("explain cluster", "1 of 3 controllers are unreachable or far behind: 3.");
         operator.step("metadata set-aside", DATA, dataDir(3));
         var started = launch(3);
         operator.awaitStep("controller remove", "are now");
@@ -74,7 +72,7 @@ class ControllerDrillsTest extends DrillBase {
 
     @Test
     @Drill(
-            of = "runbooks/controller-lost.md#the-controllers-disagree",
+            of = "runbooks/node-down.md#the-controllers-disagree",
             runs = {"metadata hash", "metadata dump", "metadata export"},
             withOutput = true)
     @Drill(of = DAMAGED_LOG, runs = REPAIR)
@@ -149,6 +147,9 @@ class ControllerDrillsTest extends DrillBase {
     @Test
     @Drill(of = "runbooks/controllers-lost.md#symptoms", withOutput = true)
     @Drill(of = "runbooks/controllers-lost.md#most-controllers-are-lost-for-good", withOutput = true)
+    @Drill(of = "runbooks/controllers-lost.md#start-all-brokers", runs = "recovery status")
+    @Drill(of = "runbooks/controllers-lost.md#continue-without-lost-brokers", runs = "recovery continue")
+    @Drill(of = "runbooks/controllers-lost.md#end-the-recovery", withOutput = true)
     @Drill(of = "runbooks/controllers-lost.md#verify", withOutput = true)
     void twoOfThreeControllersAreLostForGood() throws Exception {
         beginIdle(cluster(3, 3));
@@ -167,8 +168,8 @@ class ControllerDrillsTest extends DrillBase {
         operator.step("metadata force-single --dry-run", DATA, dataDir(3));
         operator.step("metadata force-single", DATA, dataDir(3));
         nodes.start(3);
-        operator.awaitStep("recovery status", "Start brokers 1, 2.");
-        operator.step("recovery continue");
+        operator.awaitOutput("recovery status", "Start brokers 1, 2.");
+        assertContains(operator.run("recovery continue"), "continues without brokers 1, 2");
         nodes.start(1, 2);
         await(() -> operator.improvise("recovery status").out().contains("weirlog recovery end"));
         operator.step("recovery end");

@@ -20,8 +20,7 @@ import org.junit.jupiter.api.Test;
 /// A data directory of broker 2 fails, hangs, is missing, or is older than it should be.
 @Tag("slow")
 class DirectoryDrillsTest extends DrillBase {
-    private static final String FAILED = "runbooks/disk-failed.md#";
-    private static final String HANGS = "runbooks/disk-hangs.md#";
+    private static final String DISK = "runbooks/disk.md#";
     private static final String OLDER = "runbooks/older-data-directory.md#";
     private static final String HOME = "/var/lib/weirlog";
     private static final String DISK_1 = "/disk1/weirlog";
@@ -30,10 +29,10 @@ class DirectoryDrillsTest extends DrillBase {
     private static final String REPLICA_COUNTS = "(?<=in service) +\\d+";
 
     @Test
-    @Drill(of = FAILED + "symptoms", runs = "explain broker ID", withOutput = true)
-    @Drill(of = FAILED + "repair-or-replace-the-disk")
-    @Drill(of = FAILED + "put-a-missing-directory-back", withOutput = true)
-    @Drill(of = FAILED + "verify", withOutput = true)
+    @Drill(of = DISK + "symptoms", runs = "explain broker ID")
+    @Drill(of = DISK + "a-disk-has-failed", withOutput = true)
+    @Drill(of = DISK + "repair-or-replace-the-disk")
+    @Drill(of = DISK + "put-a-missing-directory-back", runs = "disk list", withOutput = true)
     @Drill(
             of = "guides/scaling.md#a-directory-is-missing",
             runs = {"cluster health", "explain cluster", "disk list"})
@@ -54,7 +53,6 @@ class DirectoryDrillsTest extends DrillBase {
         operator.awaitOutput("explain cluster", failed.toString());
         operator.awaitOutput("disk list", "offline");
         operator.awaitStep("cluster health", DISK_2);
-        operator.awaitStep("disk list", "offline");
         nodes.with(2, NodeKeys.DATA_DIRS, disks.getLast() + "," + repaired).restart(2);
         operator.awaitStep("disk list", DISK_2);
 
@@ -64,10 +62,10 @@ class DirectoryDrillsTest extends DrillBase {
 
     @Test
     @Drill(
-            of = FAILED + "give-up-a-lost-directory",
+            of = DISK + "give-up-a-lost-directory",
             runs = {"disk give-up", "cluster health"},
             withOutput = true)
-    @Drill(of = FAILED + "choose-between-two-copies-of-a-log", withOutput = true)
+    @Drill(of = DISK + "choose-between-two-copies-of-a-log", withOutput = true)
     void aDirectoryIsGivenUpAndFoundLater() throws Exception {
         var disks = beginWithTwoDisks();
         var lost = disks.getFirst();
@@ -157,7 +155,7 @@ class DirectoryDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = FAILED + "continue-without-the-journal", withOutput = true)
+    @Drill(of = DISK + "continue-without-the-journal", withOutput = true)
     void aJournalIsMissing() throws Exception {
         var partitions = beginWithTwoDisks().getFirst().resolve("partitions");
         nodes.stop(2);
@@ -178,9 +176,9 @@ class DirectoryDrillsTest extends DrillBase {
     /// of `deploy` freezes a real one.
     @Test
     @Drill(of = "guides/scaling.md#data-directories", withOutput = true)
-    @Drill(of = HANGS + "symptoms", runs = "explain broker ID", withOutput = true)
-    @Drill(of = HANGS + "one-disk-is-late", withOutput = true)
-    @Drill(of = HANGS + "verify", withOutput = true)
+    @Drill(of = DISK + "symptoms", runs = "explain broker ID")
+    @Drill(of = DISK + "a-disk-hangs", withOutput = true)
+    @Drill(of = DISK + "verify", withOutput = true)
     void aDiskHangsAndAnswersAgain() throws Exception {
         var disks = List.of(folder.resolve("disk1"), folder.resolve("disk2"));
         beginIdle(cluster(2, 1)

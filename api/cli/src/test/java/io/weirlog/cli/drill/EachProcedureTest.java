@@ -27,8 +27,12 @@ class EachProcedureTest {
     private static final List<String> GUIDES =
             List.of("guides/backups.md", "guides/monitoring.md", "guides/scaling.md");
 
-    /// These runbooks need real processes. The named test of `deploy` runs all their blocks, and compares the output.
-    private static final Map<String, String> ON_PROCESSES = Map.of("runbooks/disk-full.md", "DiskFullTest");
+    /// These sections of the runbook on disks need a small disk. [#DISK_FULL_TEST] runs their blocks there.
+    private static final List<String> FULL_DISK =
+            List.of("a-disk-is-full", "add-space", "delete-old-records", "lower-the-retention", "delete-a-topic");
+
+    private static final Path DISK_FULL_TEST =
+            Path.of("../../deploy/src/test/java/io/weirlog/deploy/DiskFullTest.java");
 
     /// These sections of the guides describe daily work, and recover from nothing.
     private static final Set<String> NO_RECOVERY = Set.of(
@@ -52,21 +56,6 @@ class EachProcedureTest {
             "guides/scaling.md#controllers",
             "guides/scaling.md#emptying-a-disk"); // DiskCommandsTest
 
-    /// The steps of these sections have no command. The named tests show the fault and its end with real nodes.
-    private static final Set<String> NO_COMMAND = Set.of(
-            "runbooks/broken-link.md#a-broker-is-cut-off", // BrokenLinkTest
-            "runbooks/controller-lost.md#the-log-cannot-be-written", // MetadataDiskFullTest
-            "runbooks/controllers-lost.md#start-the-controllers-again", // ControllersAwayTest
-            "runbooks/disk-hangs.md#all-disks-are-late",
-            "runbooks/disk-hangs.md#a-start-makes-no-progress",
-            "runbooks/group-lags.md#all-partitions-lag",
-            "runbooks/recovery.md#steps",
-            "runbooks/registry-full.md#raise-the-limit",
-            "runbooks/separate-clusters.md#two-controllers-report-that-they-are-active",
-            "runbooks/slow-broker.md#the-broker-answers-late",
-            "runbooks/slow-broker.md#the-heap-is-nearly-full",
-            "runbooks/slow-broker.md#open-files-run-out");
-
     @Test
     void hasADrill() throws Exception {
         var drilled = commandsThatRun();
@@ -79,12 +68,9 @@ class EachProcedureTest {
                 }
             }
         }
-        for (var link : Stream.concat(NO_RECOVERY.stream(), NO_COMMAND.stream()).toList()) {
+        for (var link : NO_RECOVERY) {
             assertTrue(links.remove(link), link + " has no procedure");
             assertFalse(drilled.containsKey(link), link + " has a drill, and needs no exception");
-        }
-        for (var link : NO_COMMAND) {
-            assertEquals(List.of(), Section.at(link).commands(), link);
         }
 
         var missing = new ArrayList<String>();
@@ -175,11 +161,11 @@ class EachProcedureTest {
     private static Set<String> comparedSections() throws IOException, ClassNotFoundException {
         var links = new TreeSet<String>();
         drills().stream().filter(Drill::withOutput).map(Drill::of).forEach(links::add);
-        for (var entry : ON_PROCESSES.entrySet()) {
-            var sources = DrillBase.find(Path.of("../../deploy/src/test/java"), entry.getValue() + ".java");
-            var source = Files.readString(sources.getFirst());
-            assertTrue(source.contains(entry.getKey()) && source.contains(".assertPrinted("), entry::toString);
-            Section.allOf(entry.getKey()).forEach(section -> links.add(section.link()));
+        var source = Files.readString(DISK_FULL_TEST);
+        assertTrue(source.contains("runbooks/disk.md") && source.contains(".assertPrinted("));
+        for (var section : FULL_DISK) {
+            assertTrue(source.contains('"' + section + '"'), section);
+            links.add("runbooks/disk.md#" + section);
         }
         return links;
     }

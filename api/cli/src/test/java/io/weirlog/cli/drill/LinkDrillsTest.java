@@ -14,20 +14,18 @@ import org.junit.jupiter.api.Test;
 /// The other nodes reach broker 2 through a proxy, which loses or delays their traffic.
 @Tag("slow")
 class LinkDrillsTest extends DrillBase {
-    private static final String BROKEN = "runbooks/broken-link.md#";
     private static final String SLOW = "runbooks/slow-broker.md#";
     private static final String PROXY_HOST = "127.0.0.2";
 
     @Test
     @Drill(
-            of = BROKEN + "symptoms",
-            runs = {"explain cluster", "explain broker ID"},
-            withOutput = true)
-    @Drill(of = BROKEN + "repair-the-link")
-    @Drill(of = BROKEN + "no-broker-reaches-the-active-controller", runs = "controller list")
-    @Drill(of = BROKEN + "replicas-keep-leaving-the-in-sync-set", runs = "explain cluster")
-    @Drill(of = BROKEN + "a-broker-receives-invalid-messages", runs = "explain broker ID")
-    @Drill(of = BROKEN + "verify", withOutput = true)
+            of = SLOW + "symptoms",
+            runs = {"explain cluster", "explain broker ID"})
+    @Drill(of = SLOW + "repair-the-link", withOutput = true)
+    @Drill(of = SLOW + "no-broker-reaches-the-active-controller", runs = "controller list")
+    @Drill(of = SLOW + "replicas-keep-leaving-the-in-sync-set", runs = "explain cluster")
+    @Drill(of = SLOW + "a-broker-receives-invalid-messages", runs = "explain broker ID")
+    @Drill(of = SLOW + "verify", withOutput = true)
     void aBrokerIsDemotedUntilItsLinkIsRepaired() throws Exception {
         var cluster = cluster(3, 1, "-c broker.session.timeout.ms=3000 --name", PROXY_HOST);
         try (var proxy = proxyBeforeBroker2(cluster)) {
@@ -52,10 +50,8 @@ class LinkDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = SLOW + "symptoms", runs = "explain broker ID", withOutput = true)
     @Drill(of = SLOW + "writes-are-slow", runs = "explain broker ID", withOutput = true)
     @Drill(of = SLOW + "a-follower-stays-behind", runs = "explain broker ID")
-    @Drill(of = SLOW + "verify", withOutput = true)
     void aSlowLinkShowsInTheStageOfReplication() throws Exception {
         // The long session keeps the slow broker from being demoted.
         var cluster = cluster(2, 1, "-c broker.session.timeout.ms=60000 --name", PROXY_HOST);

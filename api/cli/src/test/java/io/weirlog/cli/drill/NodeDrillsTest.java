@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class NodeDrillsTest extends DrillBase {
     private static final String DOWN = "runbooks/node-down.md#";
-    private static final String LOST = "runbooks/node-lost.md#";
+    private static final String LOST = "runbooks/node-down.md#";
     private static final String LEADERLESS = "runbooks/partition-without-leader.md#";
     private static final String CUT = "runbooks/records-cut.md#";
     private static final String DATA_DIR_ON_PAGES = "/var/lib/weirlog";
@@ -92,8 +92,7 @@ class NodeDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = LOST + "symptoms", withOutput = true)
-    @Drill(of = LOST + "remove-the-node-for-good", withOutput = true)
+    @Drill(of = LOST + "remove-the-node-for-good", runs = "broker list", withOutput = true)
     @Drill(of = LOST + "verify", withOutput = true)
     @Drill(of = LOST + "an-unregistered-broker-comes-back", withOutput = true)
     void theTargetOfAMoveIsGoneForGoodAndReturnsAsANewBroker() throws Exception {
@@ -104,8 +103,7 @@ class NodeDrillsTest extends DrillBase {
         load.liftThrottle();
 
         operator.showing(Load.MOVING, "invoices").showing(dataDir(3), DATA_DIR_ON_PAGES);
-        operator.varying("(?m)(?<=service) +\\d+ +\\d+$");
-        operator.awaitStep("broker list", "out of service");
+        operator.awaitOutput("broker list", "out of service");
         operator.step("broker cordon");
         assertContains(operator.improvise("broker evacuate 3 --yes").err(), Load.MOVING);
         operator.step("topic reassign", "invoices", Load.MOVING);

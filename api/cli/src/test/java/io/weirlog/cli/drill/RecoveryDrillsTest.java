@@ -26,7 +26,7 @@ class RecoveryDrillsTest extends DrillBase {
     private static final String CHOOSE_ALL = "recovery choose-history";
     private static final String END = "recovery end";
     private static final String RESUME = "archive resume --newer-heads";
-    private static final String ARCHIVED = "runbooks/recovery.md#make-the-archived-records-readable";
+    private static final String ARCHIVED = "runbooks/controllers-lost.md#make-the-archived-records-readable";
     private static final String FORCE = "metadata force-single";
     private static final String DATA = "/var/lib/weirlog";
     private static final String ONLY_CONTROLLER = "runbooks/controllers-lost.md#the-only-controller-is-lost";
@@ -36,9 +36,9 @@ class RecoveryDrillsTest extends DrillBase {
     @Test
     @Timeout(300)
     @Drill(of = ONLY_CONTROLLER, runs = FORCE)
-    @Drill(of = "runbooks/recovery.md#start-all-brokers", runs = STATUS)
+    @Drill(of = "runbooks/controllers-lost.md#start-all-brokers", runs = STATUS)
     @Drill(of = ARCHIVED, runs = RESUME)
-    @Drill(of = "runbooks/recovery.md#end-the-recovery", runs = END)
+    @Drill(of = "runbooks/controllers-lost.md#end-the-recovery", runs = END)
     void theOnlyControllerIsRestored() throws Exception {
         beginIdle(cluster(4, 1));
         nodes.stop(4);
@@ -77,9 +77,9 @@ class RecoveryDrillsTest extends DrillBase {
 
     /// The operator neither stops the brokers nor runs `force-single`.
     @Test
-    @Drill(of = "runbooks/recovery.md#start-all-brokers", runs = STATUS)
+    @Drill(of = "runbooks/controllers-lost.md#start-all-brokers", runs = STATUS)
     @Drill(of = ARCHIVED, runs = RESUME)
-    @Drill(of = "runbooks/recovery.md#end-the-recovery", runs = END)
+    @Drill(of = "runbooks/controllers-lost.md#end-the-recovery", runs = END)
     void aCopyOfTheControllerMeetsRunningBrokers() throws Exception {
         begin(cluster(3, 1));
         var copy = copyOf(1);
@@ -113,20 +113,19 @@ class RecoveryDrillsTest extends DrillBase {
 
     @Test
     @Drill(of = ONLY_CONTROLLER, runs = FORCE)
-    @Drill(of = "runbooks/recovery.md#symptoms", withOutput = true)
-    @Drill(of = "runbooks/recovery.md#start-all-brokers", runs = STATUS, withOutput = true)
+    @Drill(of = "runbooks/controllers-lost.md#symptoms", runs = "explain cluster")
+    @Drill(of = "runbooks/controllers-lost.md#start-all-brokers", runs = STATUS, withOutput = true)
     @Drill(
-            of = "runbooks/recovery.md#continue-without-lost-brokers",
+            of = "runbooks/controllers-lost.md#continue-without-lost-brokers",
             runs = {CONTINUE, "explain partition"},
             withOutput = true)
     @Drill(
-            of = "runbooks/recovery.md#choose-a-log",
+            of = "runbooks/controllers-lost.md#choose-a-log",
             runs = {CHOOSE, CHOOSE_ALL},
             withOutput = true)
     @Drill(of = ARCHIVED, runs = RESUME)
-    @Drill(of = "runbooks/recovery.md#end-the-recovery", withOutput = true)
-    @Drill(of = "runbooks/recovery.md#verify", withOutput = true)
-    @Drill(of = "runbooks/recovery.md#saving-the-records-of-a-stray", withOutput = true)
+    @Drill(of = "runbooks/controllers-lost.md#end-the-recovery", withOutput = true)
+    @Drill(of = "runbooks/controllers-lost.md#saving-the-records-of-a-stray", withOutput = true)
     void aSkippedBrokerReturnsWithOtherRecords() throws Exception {
         beginIdle(cluster(3, 1));
         assertContains(operator.run(STATUS), "no recovery is open");
@@ -154,7 +153,7 @@ class RecoveryDrillsTest extends DrillBase {
         resumeArchive();
         awaitLastStep();
         operator.step(END);
-        operator.awaitStep(STATUS, "no recovery is open");
+        operator.awaitOutput(STATUS, "no recovery is open; the last one began at");
         operator.step("log export", DATA + "/partitions/orders-0.stray", stray);
         var exported = folder.resolve("stray.jsonl");
         Files.write(exported, Files.readAllLines(exported).stream().skip(3).toList());
@@ -169,7 +168,7 @@ class RecoveryDrillsTest extends DrillBase {
         operator.awaitOutput(STATUS, "Start broker 2.");
         // The status promises no order of the two topics.
         operator.varying("lone-0, orders-0|orders-0, lone-0").varying("(?<=records of )(lone|orders)");
-        operator.awaitStep("explain cluster", "A recovery is open");
+        operator.awaitOutput("explain cluster", "A recovery is open");
         operator.awaitStep(STATUS, "Start broker 2.");
         assertAdvice("once all brokers have reported");
         assertRefused(END + " --yes", CONTINUE);
@@ -201,7 +200,7 @@ class RecoveryDrillsTest extends DrillBase {
     @Drill(of = "runbooks/controllers-lost.md#all-nodes-come-back-from-copies", runs = STATUS)
     @Drill(of = ONLY_CONTROLLER, withOutput = true)
     @Drill(of = ARCHIVED, runs = RESUME)
-    @Drill(of = "runbooks/recovery.md#end-the-recovery", runs = END)
+    @Drill(of = "runbooks/controllers-lost.md#end-the-recovery", runs = END)
     void allNodesAreRestoredFromCopiesOfDifferentTimes() throws Exception {
         beginIdle(cluster(3, 1));
         topics.create(ORDERS, Map.of(), 1, 2, 3);
