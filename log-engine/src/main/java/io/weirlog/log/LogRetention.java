@@ -40,6 +40,8 @@ final class LogRetention {
     /// The damaged segments that were logged.
     private final Set<Long> reportedBaseOffsets = new HashSet<>();
 
+    private volatile long finishedEnd;
+
     LogRetention(
             LogContext context,
             LogState state,
@@ -207,6 +209,11 @@ final class LogRetention {
         }
     }
 
+    /// See [PartitionLog#markFinished].
+    void markFinished(Offset end) {
+        finishedEnd = end.value();
+    }
+
     /// See [PartitionLog#deleteRecordsBefore].
     void deleteRecordsBefore(Offset offset) throws IOException {
         deleteRecordsBefore(offset, true);
@@ -273,15 +280,22 @@ final class LogRetention {
         if (offset <= view.logStartOffset()) {
             return;
         }
-        var keptFrom = areCommitted ? trashRule.keptFrom(offset, segment -> ageStart(view, segment)) : offset;
-        if (keptFrom > view.logStartOffset()) {
+        var kept = areCommitted
+                ? trashRule.kept(offset, finishedEnd, segment -> ageStart(view, segment))
+                : TrashRule.Kept.nothingBefore(offset);
+        if (kept.from() > view.logStartOffset()) {
             context.trash().skipFrom(new Offset(view.logStartOffset()));
         }
-        if (keptFrom < offset) {
-            context.trash().keep(OffsetRange.of(keptFrom, offset));
-            if (view.segmentIndexOf(offset) > 0 && context.config().durability() == Durability.FSYNC) {
-                syncer.syncJournaledBefore(offset);
-            }
+        if (kept.from() < kept.routineEnd()) {
+            context.trash().keep(OffsetRange.of(kept.from(), kept.routineEnd()), true);
+        }
+        if (kept.routineEnd() < offset) {
+            context.trash().keep(OffsetRange.of(kept.routineEnd(), offset), false);
+        }
+        if (kept.from() < offset
+                && view.segmentIndexOf(offset) > 0
+                && context.config().durability() == Durability.FSYNC) {
+            syncer.syncJournaledBefore(offset);
         }
     }
 

@@ -14,7 +14,7 @@ public interface LogTrash {
         }
 
         @Override
-        public void keep(OffsetRange range) {}
+        public void keep(OffsetRange range, boolean isRoutine) {}
 
         @Override
         public void skipFrom(Offset start) {}
@@ -33,6 +33,14 @@ public interface LogTrash {
         public void take(TrashedSegment segment) {}
     };
 
+    /// What becomes of the jobs that `retention.queue` deletes.
+    enum Jobs {
+        /// The topic has no such queue, or has not had it for long.
+        NONE,
+        DROPPED,
+        ROUTINE
+    }
+
     /// The deletions that need no trash.
     ///
     /// @param retentionMillis the most generous `retention.ms` of late; empty if there was no limit
@@ -40,14 +48,23 @@ public interface LogTrash {
     /// @param end no record before it is kept
     /// @param follows whether the log deletes what its leader has deleted, whose segments end elsewhere
     /// @param nowMillis the time by which records expire
+    /// @param trustsArchive whether the archive will keep its records, so that their local copies are needless
     record Ordinary(
-            OptionalLong retentionMillis, OptionalLong retentionBytes, Offset end, boolean follows, long nowMillis) {}
+            OptionalLong retentionMillis,
+            OptionalLong retentionBytes,
+            Offset end,
+            boolean follows,
+            long nowMillis,
+            boolean trustsArchive,
+            Jobs jobs) {}
 
     /// Returns empty if no deleted record is to be kept.
     Optional<Ordinary> ordinary();
 
     /// Notes durably that these committed records are about to leave the log, and are to be kept.
-    void keep(OffsetRange range);
+    ///
+    /// @param isRoutine whether they are finished jobs, as far as this replica knows
+    void keep(OffsetRange range, boolean isRoutine);
 
     /// Notes durably that the records from the log's start on are about to leave it, and are not to be kept.
     void skipFrom(Offset start);

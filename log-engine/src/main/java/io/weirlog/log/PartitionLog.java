@@ -226,6 +226,11 @@ public final class PartitionLog implements AutoCloseable {
         retention.deleteRecordsBefore(offset);
     }
 
+    /// Says that the records before an offset are finished jobs, whose deletion is no mistake. Any thread may call it.
+    public void markFinished(Offset end) {
+        retention.markFinished(end);
+    }
+
     /// Deletes the oldest segments as far as `retention.ms` and `retention.bytes` say, the active one only if
     /// everything in it is too old. Also closes an active segment that is overdue. To be called every few minutes.
     ///

@@ -10,6 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /// Decides which of the records that leave the front of a log go to the trash: all, unless the archive has them or
 /// ordinary retention would have deleted them. The rule ignores the cause of a deletion, which followers do not know.
+/// Only a queue's finished jobs are set apart, as routine. A follower takes all deleted jobs for finished ones.
 ///
 /// A segment's age counts from its last write as well as from its timestamps, so that wrong timestamps lose nothing.
 final class TrashRule {
@@ -31,17 +32,36 @@ final class TrashRule {
         this.tier = tier;
     }
 
-    /// Returns the first offset to keep if the log starts at `newStart` from now on; `newStart` if there is none.
-    long keptFrom(long newStart, LatestTimestamps timestamps) {
+    /// The offsets to keep, which end at the log's new start. Those before `routineEnd` are routine.
+    record Kept(long from, long routineEnd) {
+        static Kept nothingBefore(long newStart) {
+            return new Kept(newStart, newStart);
+        }
+    }
+
+    /// Decides for a log that starts at `newStart` from now on.
+    ///
+    /// @param finishedEnd see [PartitionLog#markFinished]
+    Kept kept(long newStart, long finishedEnd, LatestTimestamps timestamps) {
         var ordinary = context.trash().ordinary().orElse(null);
         // An import deletes only to match the start of its source.
         if (ordinary == null || context.config().importing()) {
-            return newStart;
+            return Kept.nothingBefore(newStart);
         }
+        var from = keptFrom(ordinary, newStart, timestamps);
+        var jobsEnd = ordinary.follows() ? newStart : Math.clamp(finishedEnd, from, newStart);
+        return switch (ordinary.jobs()) {
+            case NONE -> new Kept(from, from);
+            case DROPPED -> new Kept(jobsEnd, jobsEnd);
+            case ROUTINE -> new Kept(from, jobsEnd);
+        };
+    }
+
+    private long keptFrom(LogTrash.Ordinary ordinary, long newStart, LatestTimestamps timestamps) {
         var view = state.view();
         var from = Math.max(view.logStartOffset(), ordinary.end().value());
         var head = tier.head().orElse(null);
-        if (head != null && head.start().value() <= from) {
+        if (ordinary.trustsArchive() && head != null && head.start().value() <= from) {
             from = Math.max(from, head.end().value());
         }
         try {

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /// Administers topics and the cluster. Every call blocks for at most the client's request timeout and throws a
@@ -435,6 +436,12 @@ public final class Admin {
     /// @return empty if no replica has such records there
     /// @throws WeirlogException `UNKNOWN_TOPIC`, `UNKNOWN_PARTITION`
     public List<SkippedRange> skipLostRecords(PartitionRef partition, long firstOffset, long lastOffset) {
+        return skipLostRecords(partition, firstOffset, lastOffset, ignored -> {});
+    }
+
+    /// Like [#skipLostRecords(PartitionRef, long, long)], and passes on each broker whose replica did not answer.
+    public List<SkippedRange> skipLostRecords(
+            PartitionRef partition, long firstOffset, long lastOffset, Consumer<BrokerId> silent) {
         var request = SkipLostRecordsRequest.newBuilder()
                 .setTopic(partition.topic())
                 .setPartition(partition.partition())
@@ -442,6 +449,7 @@ public final class Admin {
                 .setLastOffset(lastOffset)
                 .build();
         var answer = calls.callOnce(AdminServiceGrpc.getSkipLostRecordsMethod(), request, timeout);
+        answer.getSilentBrokersList().forEach(broker -> silent.accept(new BrokerId(broker)));
         return answer.getSkippedList().stream()
                 .map(one ->
                         new SkippedRange(new BrokerId(one.getBrokerId()), one.getFirstOffset(), one.getLastOffset()))

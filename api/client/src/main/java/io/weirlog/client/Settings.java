@@ -11,6 +11,7 @@ import io.weirlog.v1.StoredSetting;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -71,6 +72,20 @@ public final class Settings {
     /// Fails as [#set(Map)] would, and changes nothing.
     public void validate(Map<String, String> values) {
         alter(AlterSettingsRequest.newBuilder().putAllSet(values).setValidateOnly(true));
+    }
+
+    /// Says what setting and unsetting these keys would lose for good, such as entries of the trash. It changes
+    /// nothing, and fails as the change would. Brokers before version 0.6.0 give no warnings.
+    public List<String> warnings(Map<String, String> set, Collection<String> unset) {
+        var request = AlterSettingsRequest.newBuilder()
+                .putAllSet(set)
+                .addAllUnset(unset)
+                .setValidateOnly(true)
+                .setWithWarnings(true);
+        node.ifPresent(id -> request.setNodeId(id.value()));
+        // The broker may wait for an absent one for longer than an ordinary attempt lasts.
+        return List.copyOf(calls.callOnce(SettingsServiceGrpc.getAlterSettingsMethod(), request.build(), timeout)
+                .getWarningsList());
     }
 
     /// Removes the permanent and temporary values of these keys, if there are any.

@@ -18,10 +18,22 @@ public final class Trash {
 
     private final UnaryCalls calls;
     private final Duration requestTimeout;
+    private final boolean routine;
 
     Trash(UnaryCalls calls) {
+        this(calls, false);
+    }
+
+    private Trash(UnaryCalls calls, boolean routine) {
         this.calls = calls;
         this.requestTimeout = calls.connections().config().requestTimeout();
+        this.routine = routine;
+    }
+
+    /// Returns a trash whose lists and restores include the routine records: the jobs that `retention.queue` has
+    /// deleted, whether they ran or were skipped. The brokers keep these from feature level 6 on.
+    public Trash withRoutine() {
+        return new Trash(calls, true);
     }
 
     public ListTrashResponse list() {
@@ -30,7 +42,7 @@ public final class Trash {
 
     /// @param topic a topic's name or id
     public ListTrashResponse list(String topic) {
-        var request = ListTrashRequest.newBuilder().setTopic(topic);
+        var request = ListTrashRequest.newBuilder().setTopic(topic).setRoutine(routine);
         // The broker may wait for an absent one for longer than an ordinary attempt lasts.
         return calls.callOnce(TrashServiceGrpc.getListTrashMethod(), request.build(), requestTimeout);
     }
@@ -66,12 +78,13 @@ public final class Trash {
         return calls.callOnce(TrashServiceGrpc.getEmptyTrashMethod(), request.build(), requestTimeout);
     }
 
-    private static RestoreTrashRequest.Builder request(TrashRestore restore) {
+    private RestoreTrashRequest.Builder request(TrashRestore restore) {
         return RestoreTrashRequest.newBuilder()
                 .setTopic(restore.topic())
                 .setNewName(restore.newName().orElse(""))
                 .setWithoutOffsets(!restore.offsets())
                 .putAllConfigs(restore.configs())
+                .setRoutine(routine)
                 .setAcceptLoss(restore.acceptLoss())
                 .setKeepSourceConfigs(restore.keepSourceConfigs());
     }

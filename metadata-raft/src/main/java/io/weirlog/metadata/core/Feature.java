@@ -170,6 +170,9 @@ public enum Feature {
     SAFE_DEFAULTS(5, "The setting cluster.defaults=safe can switch on safer defaults for all topics and groups."),
     /// The metadata keep the trash table, and data directories have a trash folder ([TrashRules]).
     TRASH(5, "With the setting trash.keep.ms, deleted topics and records can be restored for a while."),
+    /// The trash has routine ranges, whose files older versions would ignore, and whose records they would list.
+    FINISHED_JOBS_IN_TRASH(
+            6, "The trash also keeps the jobs that retention.queue deletes, such as those after a seek."),
     /// The metadata may hold settings that 0.4.0 lacks. That version would restore no setting of such a backup.
     /// These keys work at every level in a node's own configuration.
     FURTHER_SETTINGS(5, "The run-time keys that are new in 0.5.0, such as cluster.name, can be set for the cluster."),

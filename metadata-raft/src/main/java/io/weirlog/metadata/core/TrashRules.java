@@ -93,6 +93,17 @@ public final class TrashRules {
                                 !TopicConfigs.effective(former.configs()).isCompacted());
     }
 
+    /// Returns whether a topic is to be compacted, and [waits][#defersCompaction] for that.
+    public static boolean awaitsCompaction(TrashTable trash, TopicImage topic) {
+        return defersCompaction(trash, topic)
+                && TopicConfigs.effective(topic.configs()).isCompacted();
+    }
+
+    /// Returns whether Kafka Streams has named the topic as one whose records it purges after handling them.
+    public static boolean isRepartition(TopicImage topic) {
+        return topic.name().endsWith("-repartition");
+    }
+
     private static List<TrashEntry.Former> formers(TrashTable trash, TopicImage topic) {
         return trash.entry(topic.id()).map(TrashEntry::formers).orElse(List.of());
     }

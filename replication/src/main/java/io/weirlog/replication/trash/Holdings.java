@@ -1,5 +1,6 @@
 package io.weirlog.replication.trash;
 
+import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.DeletedLog;
 import io.weirlog.log.PartitionLog;
@@ -42,7 +43,8 @@ public final class Holdings {
             long sizeBytes,
             long sinceMillis,
             long untilMillis,
-            OptionalLong oldestSegmentMillis) {}
+            OptionalLong oldestSegmentMillis,
+            boolean isRoutine) {}
 
     /// @param isFinal whether no replica can have had a higher watermark
     public record Replica(DeletedLog.Extent extent, long highWatermark, boolean isFinal) {}
@@ -103,12 +105,17 @@ public final class Holdings {
                 .unendedAt(committedEnd);
     }
 
-    private record Span(long start, long end, long sinceMillis, long untilMillis) {}
+    private record Span(long start, long end, long sinceMillis, long untilMillis, boolean isRoutine) {
+        Span part(long from, long to) {
+            return new Span(Math.max(start, from), Math.min(end, to), sinceMillis, untilMillis, isRoutine);
+        }
+    }
 
     /// One partition's items and open log at one moment.
     private final class Contents {
         private final TrashPolicy policy = trash.policy();
         private final long erasedEnd;
+        private final Optional<ArchiveHead> archived;
         private final Optional<PartitionLog> live;
         private final PartitionItems items;
         private final Optional<Replica> replica;
@@ -118,6 +125,7 @@ public final class Holdings {
 
         Contents(TopicPartition id) {
             erasedEnd = policy.erasedEnd(id);
+            archived = policy.archived(id);
             live = logs.apply(id);
             // The front comes first, because segments move from there into the trash.
             var front = live.map(TrashReader::frontOf).orElse(List.of());
@@ -140,21 +148,31 @@ public final class Holdings {
                 for (var range : items.ranges()) {
                     var end = Math.min(range.end(), rangesEnd);
                     var untilMillis = range.expiresMillis(policy.keepMillis());
-                    add(spans, new Span(range.start(), end, range.sinceMillis(), untilMillis));
+                    var span = new Span(
+                            range.start(),
+                            end,
+                            range.sinceMillis(),
+                            untilMillis,
+                            range.cause().isRoutine());
+                    archived.filter(head -> head.start().isBefore(head.end()))
+                            .map(head -> List.of(
+                                    span.part(0, head.start().value()),
+                                    span.part(head.end().value(), end)))
+                            .orElse(List.of(span))
+                            .forEach(deleted -> add(spans, deleted));
                 }
             }
             if (extent.isPresent()) {
                 var sinceMillis = items.log().orElseThrow().sinceMillis();
                 var untilMillis = TrashItem.later(sinceMillis, policy.keepMillis());
-                add(spans, new Span(extent.get().start(), extent.get().soundEnd(), sinceMillis, untilMillis));
+                add(spans, new Span(extent.get().start(), extent.get().soundEnd(), sinceMillis, untilMillis, false));
             }
             return spans;
         }
 
         private void add(List<Span> spans, Span wanted) {
             PartitionItems.covered(files, Math.max(erasedEnd, wanted.start()), wanted.end())
-                    .forEach(part ->
-                            spans.add(new Span(part.start(), part.end(), wanted.sinceMillis(), wanted.untilMillis())));
+                    .forEach(part -> spans.add(wanted.part(part.start(), part.end())));
         }
 
         TrashReader reader(OptionalLong committedEnd) {
@@ -187,7 +205,8 @@ public final class Holdings {
                     (long) Math.ceil(bytes),
                     span.sinceMillis(),
                     span.untilMillis(),
-                    oldestSegmentMillis(span, own));
+                    oldestSegmentMillis(span, own),
+                    span.isRoutine());
         }
 
         private OptionalLong oldestSegmentMillis(Span span, List<TrashedSegment> own) {

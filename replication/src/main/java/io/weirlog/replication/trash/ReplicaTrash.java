@@ -24,12 +24,9 @@ record ReplicaTrash(
         Supplier<PartitionItems> items,
         Supplier<TrashPolicy> policy,
         ReplicationClock clock,
-        Role role)
+        BooleanSupplier leads)
         implements LogTrash {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaTrash.class);
-
-    /// @param finishedEnd the end of the jobs that `retention.queue` has asked this replica to delete
-    record Role(BooleanSupplier leads, Supplier<Offset> finishedEnd) {}
 
     @Override
     public Optional<Ordinary> ordinary() {
@@ -42,34 +39,37 @@ record ReplicaTrash(
         if (now.keepMillis() == 0 || !(topic instanceof TrashPolicy.Live live)) {
             return Optional.empty();
         }
-        var follows = !role.leads().getAsBoolean();
-        // Only the leader knows which jobs are finished.
-        if (live.byQueue() && follows) {
-            return Optional.empty();
-        }
-        var end = Math.max(
-                now.erasedEnd(id), live.byQueue() ? role.finishedEnd().get().value() : 0);
         return Optional.of(new Ordinary(
-                live.retentionMillis(), live.retentionBytes(), new Offset(end), follows, clock.trustedMillis()));
+                live.retentionMillis(),
+                live.retentionBytes(),
+                new Offset(now.erasedEnd(id)),
+                !leads.getAsBoolean(),
+                clock.trustedMillis(),
+                live.configs() == TrashPolicy.Configs.SETTLED,
+                live.jobs()));
     }
 
     @Override
-    public void keep(OffsetRange range) {
+    public void keep(OffsetRange range, boolean isRoutine) {
         var start = range.from().value();
         var nowMillis = clock.wallMillis();
         var now = policy.get();
+        var purges =
+                !isRoutine && now.topic(id.topicId()) instanceof TrashPolicy.Live live && live.countsPurges() ? 1 : 0;
         var extended = items.get()
                 .openRange()
+                .filter(open -> open.cause().isRoutine() == isRoutine)
                 .filter(open -> open.takesMoreAt(nowMillis, now.keepMillis()))
                 .filter(open -> open.start() <= start && start <= open.end() && now.erasedEnd(id) < start)
-                .filter(open -> folder.replace(open, open.extendedTo(range.to().value(), nowMillis)));
+                .filter(open -> folder.replace(open, open.extendedTo(range.to().value(), nowMillis, purges)));
         if (extended.isPresent()) {
             return;
         }
         skipFrom(range.from());
         try {
+            var cause = new TrashItem.Cause(isRoutine, purges);
             folder.create(new TrashItem.Range(
-                    id, folder.root(), nowMillis, start, range.to().value(), true, OptionalLong.of(nowMillis)));
+                    id, folder.root(), nowMillis, start, range.to().value(), true, OptionalLong.of(nowMillis), cause));
         } catch (IOException e) {
             LOG.warn(
                     "the offsets {} of {} are deleted, because the trash cannot keep them: {}",
@@ -97,7 +97,8 @@ record ReplicaTrash(
             } else {
                 var end = Math.max(open.start(), keptEnd);
                 var nowMillis = Math.max(clock.wallMillis(), open.sinceMillis() + 1);
-                folder.create(new TrashItem.Range(id, folder.root(), nowMillis, end, end, false, OptionalLong.empty()));
+                folder.create(new TrashItem.Range(
+                        id, folder.root(), nowMillis, end, end, false, OptionalLong.empty(), open.cause()));
             }
         } catch (IOException e) {
             LOG.warn("{} cannot be closed: {}", TrashNames.pathOf(open), e.toString());

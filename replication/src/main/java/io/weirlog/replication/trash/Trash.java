@@ -35,8 +35,6 @@ public final class Trash {
     private final DataDirectories directories;
     private final ReplicationClock clock;
     private final Map<Path, TrashFolder> folders = new LinkedHashMap<>();
-    /// The end of each leader's deletion by `retention.queue`, while that is under way.
-    private final Map<TopicPartition, Offset> finishedEnds = new ConcurrentHashMap<>();
     /// The latest read of each partition, while its restore may still run.
     private final Map<TopicPartition, Read> reads = new ConcurrentHashMap<>();
 
@@ -79,18 +77,9 @@ public final class Trash {
     /// @param leads whether the replica leads; must not block
     public LogTrash of(TopicPartition id, Path directory, BooleanSupplier leads) {
         var folder = folders.get(StorageFailures.folderOf(directory));
-        var role = new ReplicaTrash.Role(leads, () -> finishedEnds.getOrDefault(id, Offset.ZERO));
         return folder == null
                 ? LogTrash.NONE
-                : new ReplicaTrash(id, folder, () -> items(id), this::policy, clock, role);
-    }
-
-    /// Notes that the records before an offset are finished jobs, which need no trash.
-    ///
-    /// @return the action that forgets the note, once the deletion has ended
-    public Runnable finished(TopicPartition id, Offset end) {
-        finishedEnds.put(id, end);
-        return () -> finishedEnds.remove(id, end);
+                : new ReplicaTrash(id, folder, () -> items(id), this::policy, clock, leads);
     }
 
     /// Moves a closed log into the trash if its topic is deleted and can be restored. It waits for the disk.
@@ -99,7 +88,7 @@ public final class Trash {
     public boolean keep(Path directory, PartitionIdentity identity, Replica replica) {
         var id = identity.id();
         var folder = folders.get(StorageFailures.folderOf(directory));
-        if (folder == null || !(policy.topic(id.topicId()) instanceof TrashPolicy.Deleted(var lastEpochs))) {
+        if (folder == null || !(policy.topic(id.topicId()) instanceof TrashPolicy.Deleted(var lastEpochs, var _))) {
             return false;
         }
         var sinceMillis = clock.wallMillis();

@@ -16,6 +16,12 @@ sealed interface TrashItem {
     /// When it entered the trash.
     long sinceMillis();
 
+    /// Why the records of a range were deleted.
+    ///
+    /// @param isRoutine whether they are finished jobs
+    /// @param purges how many of the range's deletions since the broker's start may be those of a steady program
+    record Cause(boolean isRoutine, long purges) {}
+
     /// Offsets that have left a live log, and are to be kept. Their records lie in segments of the trash, or still in
     /// the log's first segment.
     ///
@@ -29,7 +35,8 @@ sealed interface TrashItem {
             long start,
             long end,
             boolean isOpen,
-            OptionalLong lastMillis)
+            OptionalLong lastMillis,
+            Cause cause)
             implements TrashItem {
         /// An open range takes the deletions of this part of `trash.keep.ms`.
         private static final int WINDOWS = 24;
@@ -42,16 +49,17 @@ sealed interface TrashItem {
             return later(lastMillis.orElse(later(sinceMillis, keepMillis / WINDOWS)), keepMillis);
         }
 
-        Range extendedTo(long newEnd, long nowMillis) {
-            return new Range(id, folder, sinceMillis, start, newEnd, true, OptionalLong.of(nowMillis));
+        Range extendedTo(long newEnd, long nowMillis, int purges) {
+            var more = new Cause(cause.isRoutine(), cause.purges() + purges);
+            return new Range(id, folder, sinceMillis, start, newEnd, true, OptionalLong.of(nowMillis), more);
         }
 
         Range closedAt(long offset) {
-            return new Range(id, folder, sinceMillis, start, Math.min(end, offset), false, lastMillis);
+            return new Range(id, folder, sinceMillis, start, Math.min(end, offset), false, lastMillis, cause);
         }
 
         Range startingAt(long offset) {
-            return new Range(id, folder, sinceMillis, offset, end, isOpen, lastMillis);
+            return new Range(id, folder, sinceMillis, offset, end, isOpen, lastMillis, cause);
         }
 
         boolean overlaps(long from, long to) {

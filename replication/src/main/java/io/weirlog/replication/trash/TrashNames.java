@@ -21,6 +21,7 @@ import java.util.stream.LongStream;
 ///
 /// ```
 /// <topic id>_<partition>_<entered>_<start>_<end>.range
+/// <topic id>_<partition>_<entered>_<start>_<end>.routine
 /// <topic id>_<partition>_<entered>_<base>_<end>_<end of the file>_<latest timestamp>.segment
 /// <topic id>_<partition>_<entered>_<high watermark>_<1 if that is final>_<log end>.topic/
 /// ```
@@ -41,7 +42,7 @@ final class TrashNames {
                 path(
                         range.folder(),
                         range.id(),
-                        "range",
+                        range.cause().isRoutine() ? "routine" : "range",
                         range.sinceMillis(),
                         range.start(),
                         range.isOpen() ? UNKNOWN : range.end());
@@ -98,9 +99,18 @@ final class TrashNames {
         var path = folder.resolve(FOLDER).resolve(name);
         var since = numbers[0];
         return switch (parts.group(4) + numbers.length) {
-            case "range3" ->
-                Optional.of(new TrashItem.Range(
-                        id, folder, since, numbers[1], numbers[2], numbers[2] == OPEN_END, OptionalLong.empty()));
+            case "range3", "routine3" -> {
+                var cause = new TrashItem.Cause(parts.group(4).equals("routine"), 0);
+                yield Optional.of(new TrashItem.Range(
+                        id,
+                        folder,
+                        since,
+                        numbers[1],
+                        numbers[2],
+                        numbers[2] == OPEN_END,
+                        OptionalLong.empty(),
+                        cause));
+            }
             case "segment5" -> {
                 var batches = new TrashedSegment(
                         path, numbers[1], numbers[2], numbers[3], storage.sizeBytes(path), known(numbers[4]));

@@ -1,10 +1,13 @@
 package io.weirlog.replication.trash;
 
+import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.log.LogTrash;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
@@ -26,17 +29,49 @@ public record TrashPolicy(
     /// Applies until the broker has metadata with a trash: nothing enters it, and only pressure removes anything.
     public static final TrashPolicy UNKNOWN = new TrashPolicy(0, true, Map.of(), Set.of(), _ -> new Unknown());
 
-    public sealed interface Topic {}
+    public sealed interface Topic {
+        /// Whether Kafka Streams uses the topic only to pass records on, and purges them afterwards.
+        default boolean isRepartition() {
+            return false;
+        }
+    }
+
+    /// How far a live topic's retention can be taken as intended.
+    public enum Configs {
+        SETTLED,
+        /// A limit is so small that its unit may be missing.
+        TINY,
+        /// A recent change makes the topic delete more.
+        CHANGED
+    }
 
     /// A topic with a trash, and the most generous of its recent configs.
     ///
-    /// @param byQueue whether `retention.queue` has applied all that time
     /// @param defersCompaction whether its logs must not be cleaned yet
+    /// @param archived by partition, the offsets that clients can read from the archive
     public record Live(
-            OptionalLong retentionMillis, OptionalLong retentionBytes, boolean byQueue, boolean defersCompaction)
+            OptionalLong retentionMillis,
+            OptionalLong retentionBytes,
+            LogTrash.Jobs jobs,
+            Configs configs,
+            boolean defersCompaction,
+            boolean isRepartition,
+            Map<Integer, ArchiveHead> archived)
             implements Topic {
         public Live(OptionalLong retentionMillis, OptionalLong retentionBytes, boolean byQueue) {
-            this(retentionMillis, retentionBytes, byQueue, false);
+            this(
+                    retentionMillis,
+                    retentionBytes,
+                    byQueue ? LogTrash.Jobs.ROUTINE : LogTrash.Jobs.NONE,
+                    Configs.SETTLED,
+                    false,
+                    false,
+                    Map.of());
+        }
+
+        /// Whether repeated deletions are likely to be meant. A changed config and wrong timestamps repeat theirs too.
+        boolean countsPurges() {
+            return configs != Configs.CHANGED && retentionMillis.isEmpty();
         }
     }
 
@@ -46,7 +81,11 @@ public record TrashPolicy(
     /// A deleted topic that can be restored.
     ///
     /// @param lastEpochs gives each partition's leader epoch at the deletion
-    public record Deleted(IntFunction<LeaderEpoch> lastEpochs) implements Topic {}
+    public record Deleted(IntFunction<LeaderEpoch> lastEpochs, boolean isRepartition) implements Topic {
+        public Deleted(IntFunction<LeaderEpoch> lastEpochs) {
+            this(lastEpochs, false);
+        }
+    }
 
     /// A deleted topic of which no file may keep records.
     public record Erased() implements Topic {}
@@ -60,6 +99,13 @@ public record TrashPolicy(
 
     public boolean defersCompaction(TopicId id) {
         return topic(id) instanceof Live live && live.defersCompaction();
+    }
+
+    /// Returns the archived part of a live partition. The trash may have copies of it, but these are not deleted yet.
+    Optional<ArchiveHead> archived(TopicPartition id) {
+        return topic(id.topicId()) instanceof Live live
+                ? Optional.ofNullable(live.archived().get(id.partition()))
+                : Optional.empty();
     }
 
     /// Returns the offset before which no file may keep the partition's deleted records.

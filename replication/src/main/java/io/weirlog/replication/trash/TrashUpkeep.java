@@ -1,6 +1,5 @@
 package io.weirlog.replication.trash;
 
-import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -8,7 +7,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -118,7 +116,7 @@ public final class TrashUpkeep {
     }
 
     /// Deletes items until this many bytes are freed, and the trash has few enough files. The segments that a running
-    /// restore has read go first, then the oldest, and last those of topics that are being restored. Thread-safe.
+    /// restore has read go first, then the others by their [EvictionOrder] and their age. Thread-safe.
     public void evict(long neededBytes) {
         evict(neededBytes, FILES_MAX);
     }
@@ -153,13 +151,14 @@ public final class TrashUpkeep {
         }
     }
 
-    private record Ranked(TrashItem item, int rank) {}
+    private record Ranked(TrashItem item, boolean isRead, EvictionOrder.Rank rank) {}
 
     private List<TrashItem> inOrderOfEviction(TrashFolder folder) {
-        var restored = trash.policy().restored();
+        var order = new EvictionOrder(trash);
         return folder.all().stream()
-                .map(item -> new Ranked(item, rank(item, restored)))
-                .sorted(Comparator.comparingInt(Ranked::rank)
+                .map(item -> new Ranked(item, isRead(item), order.of(item)))
+                .sorted(Comparator.comparing((Ranked ranked) -> !ranked.isRead())
+                        .thenComparing(Ranked::rank)
                         .thenComparingLong(ranked -> ranked.item().sinceMillis())
                         // A log goes after its segments, whose order stays.
                         .thenComparing(ranked -> !(ranked.item() instanceof TrashItem.Segment)))
@@ -167,14 +166,11 @@ public final class TrashUpkeep {
                 .toList();
     }
 
-    private int rank(TrashItem item, Set<TopicId> restored) {
+    private boolean isRead(TrashItem item) {
         var read = trash.reads().get(item.id());
-        if (read != null
+        return read != null
                 && item instanceof TrashItem.Segment segment
-                && segment.batches().endOffset() <= read.fromOffset()) {
-            return 0;
-        }
-        return restored.contains(item.id().topicId()) ? 2 : 1;
+                && segment.batches().endOffset() <= read.fromOffset();
     }
 
     /// A segment that was taken before its end has a rewritten successor, which has its offsets without the records. So

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Offset;
 import io.weirlog.log.CorruptLogException;
+import io.weirlog.log.LogTrash;
 import io.weirlog.log.TrashReader;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.Operation;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -114,17 +116,51 @@ class TrashKeepingTest {
     }
 
     @Test
-    void finishedJobsNeedNoTrashButThoseThatAnOperatorDeletesDo() throws Exception {
+    void beforeLevelSixFinishedJobsNeedNoTrashButThoseThatAnOperatorDeletesDo() throws Exception {
         var one = TrashedLog.ofThreeSegments(disk);
-        one.follow(new TrashPolicy.Live(OptionalLong.empty(), OptionalLong.empty(), true), 0);
-        var ended = one.trash.finished(ID, new Offset(4));
+        one.follow(TrashedLog.live(LogTrash.Jobs.DROPPED, TrashPolicy.Configs.SETTLED, false, Map.of()), 0);
+        one.log().markFinished(new Offset(4));
         one.deleteBefore(4);
-        ended.run();
         one.deleteBefore(12);
-        one.trash.finished(ID, new Offset(26));
+        one.log().markFinished(new Offset(26));
         one.deleteBefore(26);
+        one.leads = false;
+        one.deleteBefore(28);
 
         assertEquals(offsets(4, 12), one.read());
+    }
+
+    @Test
+    void finishedJobsAreRoutineAlsoAfterARestartAndAFollowerTakesAllJobsForSuch() throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        one.follow(new TrashPolicy.Live(OptionalLong.empty(), OptionalLong.empty(), true), 0);
+        one.log().markFinished(new Offset(4));
+        one.deleteBefore(12);
+        one.leads = false;
+        one.deleteBefore(20);
+        one.log().close();
+
+        var restarted = new TrashedLog(disk, ROOT);
+        assertEquals(List.of("0-4", "4-12", "12-20"), restarted.held());
+        assertEquals(
+                List.of(true, false, true),
+                restarted.ranges().stream().map(Holdings.Range::isRoutine).toList());
+        assertEquals(offsets(0, 20), restarted.read());
+    }
+
+    @Test
+    void afterAChangeOfConfigsArchivedRecordsAreKeptAndCountOnceTheArchiveDropsThem() throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        var contents = new ArchiveHead.Contents("manifest", 1, one.nowMillis, new Offset(20), 1, one.nowMillis);
+        var head = new ArchiveHead(Offset.ZERO, new Offset(20), Optional.empty(), 1, Optional.of(contents));
+        one.log().tier().setHead(Optional.of(head));
+        one.follow(TrashedLog.live(LogTrash.Jobs.NONE, TrashPolicy.Configs.CHANGED, false, Map.of(0, head)), 0);
+
+        one.deleteBefore(20);
+        assertEquals(List.of(), one.held());
+
+        one.follow(UNLIMITED, 0);
+        assertEquals(offsets(0, 20), one.read());
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.weirlog.replication.trash;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
@@ -10,6 +11,7 @@ import io.weirlog.log.CompactionMemory;
 import io.weirlog.log.DelayedTasks;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.LogHints;
+import io.weirlog.log.LogTrash;
 import io.weirlog.log.OwnerThread;
 import io.weirlog.log.PartitionIdentity;
 import io.weirlog.log.PartitionLog;
@@ -81,6 +83,13 @@ final class TrashedLog implements ReplicationClock {
         var created = new TrashedLog(storage, ROOT).open();
         created.fill(3);
         return created;
+    }
+
+    /// Returns a topic without limits of retention.
+    static TrashPolicy.Live live(
+            LogTrash.Jobs jobs, TrashPolicy.Configs configs, boolean isRepartition, Map<Integer, ArchiveHead> heads) {
+        return new TrashPolicy.Live(
+                OptionalLong.empty(), OptionalLong.empty(), jobs, configs, false, isRepartition, heads);
     }
 
     static List<Long> offsets(long from, long to) {

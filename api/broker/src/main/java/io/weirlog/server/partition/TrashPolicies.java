@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.log.LogTrash;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
@@ -22,6 +23,11 @@ import java.util.function.Supplier;
 
 /// Translates the metadata for the trash of the data directories. One thread calls it.
 final class TrashPolicies {
+    /// A lower retention is never ordinary, because its unit is probably missing.
+    private static final long ORDINARY_MILLIS_MIN = 60_000;
+
+    private static final long ORDINARY_BYTES_MIN = 1024;
+
     private TrashTable table = TrashTable.EMPTY;
     private Map<TopicPartition, Offset> erasedBefore = Map.of();
 
@@ -56,7 +62,8 @@ final class TrashPolicies {
         var kept = image.trash().deletedTopic(id);
         if (kept.isPresent()) {
             return new TrashPolicy.Deleted(
-                    partition -> kept.get().partitions().get(partition).leaderEpoch());
+                    partition -> kept.get().partitions().get(partition).leaderEpoch(),
+                    TrashRules.isRepartition(kept.get()));
         }
         return deleted.get().contains(id) ? new TrashPolicy.Erased() : new TrashPolicy.Unknown();
     }
@@ -64,13 +71,25 @@ final class TrashPolicies {
     private static TrashPolicy.Live live(MetadataImage image, TopicImage topic) {
         var configs = TopicConfigs.effective(TrashRules.generousConfigs(image.trash(), topic));
         var byQueue = !configs.text(TopicConfigs.RETENTION_QUEUE).isEmpty();
-        var defers = TrashRules.defersCompaction(image.trash(), topic);
-        return byQueue || !configs.list(TopicConfigs.CLEANUP_POLICY).contains("delete")
-                ? new TrashPolicy.Live(OptionalLong.empty(), OptionalLong.empty(), byQueue, defers)
-                : new TrashPolicy.Live(
-                        configs.limit(TopicConfigs.RETENTION_MS),
-                        configs.limit(TopicConfigs.RETENTION_BYTES),
-                        false,
-                        defers);
+        var hasLimits = !byQueue && configs.list(TopicConfigs.CLEANUP_POLICY).contains("delete");
+        var millis = hasLimits ? configs.limit(TopicConfigs.RETENTION_MS) : OptionalLong.empty();
+        var bytes = hasLimits ? configs.limit(TopicConfigs.RETENTION_BYTES) : OptionalLong.empty();
+        var isBrief = millis.orElse(Long.MAX_VALUE) < ORDINARY_MILLIS_MIN;
+        var isSmall = bytes.orElse(Long.MAX_VALUE) < ORDINARY_BYTES_MIN;
+        var hasChanged = image.trash().entry(topic.id()).stream()
+                .anyMatch(entry -> !entry.formers().isEmpty());
+        var jobs = Feature.FINISHED_JOBS_IN_TRASH.isIn(image.featureLevel())
+                ? LogTrash.Jobs.ROUTINE
+                : LogTrash.Jobs.DROPPED;
+        return new TrashPolicy.Live(
+                isBrief ? OptionalLong.empty() : millis,
+                isSmall ? OptionalLong.empty() : bytes,
+                byQueue ? jobs : LogTrash.Jobs.NONE,
+                hasChanged
+                        ? TrashPolicy.Configs.CHANGED
+                        : isBrief || isSmall ? TrashPolicy.Configs.TINY : TrashPolicy.Configs.SETTLED,
+                TrashRules.defersCompaction(image.trash(), topic),
+                TrashRules.isRepartition(topic),
+                topic.archive().heads());
     }
 }

@@ -142,7 +142,8 @@ public final class TrashHoldings {
                     .setEndOffset(range.end())
                     .setSizeBytes(range.sizeBytes())
                     .setEnteredMillis(range.sinceMillis())
-                    .setExpiresMillis(range.untilMillis());
+                    .setExpiresMillis(range.untilMillis())
+                    .setRoutine(range.isRoutine());
             range.oldestSegmentMillis().ifPresent(message::setOldestSegmentMillis);
             holding.addRanges(message);
         }

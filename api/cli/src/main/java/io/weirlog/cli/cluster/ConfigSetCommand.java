@@ -2,6 +2,8 @@ package io.weirlog.cli.cluster;
 
 import com.google.gson.JsonObject;
 import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Json;
 import io.weirlog.client.SettingsDescription;
 import io.weirlog.client.WeirlogClient;
@@ -24,7 +26,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "set",
         description =
-                "Set keys at run time. The values are stored in the metadata, and override the nodes' own configuration.")
+                "Set keys at run time. The values are stored in the metadata, and override the nodes' own configuration."
+                        + " If a value would erase entries of the trash, the command asks for confirmation, except in scripts.")
 final class ConfigSetCommand extends ClientCommand {
     @Parameters(
             paramLabel = "KEY=VALUE",
@@ -45,15 +48,21 @@ final class ConfigSetCommand extends ClientCommand {
     @Option(names = "--dry-run", description = "Only check the values.")
     private boolean dryRun;
 
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
     @Override
-    public Integer call() {
+    public Integer call() throws CommandFailed {
         var values = values();
         try (var client = bootstrap.client()) {
             var notices = new ArrayList<String>();
             var settings = target.settings(client).withNotices(notices::add);
+            var warnings = SettingWarnings.of(streams(), settings, values, List.of());
             if (dryRun) {
                 settings.validate(values);
+                warnings.report();
             } else {
+                warnings.confirm(confirmation);
                 time.ifPresentOrElse(limit -> settings.set(values, limit), () -> settings.set(values));
             }
             var json = new JsonObject();

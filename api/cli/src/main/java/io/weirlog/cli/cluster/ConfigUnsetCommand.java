@@ -1,10 +1,13 @@
 package io.weirlog.cli.cluster;
 
 import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Json;
 import io.weirlog.client.SettingsDescription;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -20,10 +23,15 @@ final class ConfigUnsetCommand extends ClientCommand {
     @Mixin
     private final ConfigTarget target = new ConfigTarget();
 
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
     @Override
-    public Integer call() {
+    public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
             var stored = client.settings().describe().stored();
+            SettingWarnings.of(streams(), target.settings(client), Map.of(), keys)
+                    .confirm(confirmation);
             var notices = new ArrayList<String>();
             target.settings(client).withNotices(notices::add).unset(keys);
             print(() -> text(stored, notices), () -> Json.object("unset", Json.strings(keys)));

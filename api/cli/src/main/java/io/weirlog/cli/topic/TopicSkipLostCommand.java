@@ -5,13 +5,17 @@ import io.weirlog.cli.support.BaseCommand;
 import io.weirlog.cli.support.BootstrapOption;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
+import io.weirlog.cli.support.SilentBrokers;
 import io.weirlog.cli.support.TopicCheck;
 import io.weirlog.client.Admin;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.SkippedRange;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.common.BrokerId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -54,7 +58,15 @@ final class TopicSkipLostCommand extends BaseCommand {
             var wanted = new PartitionRef(name, partition);
             var where = wanted + " from offset " + first + " to " + last;
             confirmation.require(streams(), "Permanently skip the lost records of " + where + "?", "skipped");
-            var skipped = skip(client.admin(), wanted);
+            var silent = new ArrayList<Integer>();
+            var skipped = skip(client.admin(), wanted, broker -> silent.add(broker.value()));
+            if (!silent.isEmpty()) {
+                streams()
+                        .report("brokers " + silent
+                                + " did not answer, and may have skipped nothing: repeat the command"
+                                + " if `weirlog explain cluster` names the records again"
+                                + SilentBrokers.contacts(client, silent));
+            }
             if (skipped.isEmpty()) {
                 throw new CommandFailed("no replica has lost records within " + where);
             }
@@ -66,9 +78,9 @@ final class TopicSkipLostCommand extends BaseCommand {
         }
     }
 
-    private List<SkippedRange> skip(Admin admin, PartitionRef wanted) throws CommandFailed {
+    private List<SkippedRange> skip(Admin admin, PartitionRef wanted, Consumer<BrokerId> silent) throws CommandFailed {
         try {
-            return admin.skipLostRecords(wanted, first, last);
+            return admin.skipLostRecords(wanted, first, last, silent);
         } catch (WeirlogException e) {
             if (e.code() != Status.Code.DEADLINE_EXCEEDED && e.code() != Status.Code.UNAVAILABLE) {
                 throw e;

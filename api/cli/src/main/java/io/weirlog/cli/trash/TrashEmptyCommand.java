@@ -48,21 +48,29 @@ final class TrashEmptyCommand extends ClientCommand {
             throw usageError("give either a TOPIC or --all");
         }
         try (var client = bootstrap.client()) {
-            var list = TrashEntries.list(client, topic.orElse(""));
+            var list = TrashEntries.list(client.trash(), topic.orElse(""));
             var none = TrashEntries.none(list, topic.orElse(""));
             var trash = client.trash();
-            var plan = trash.planEmptying(topic).getEntriesList();
+            var planned = trash.planEmptying(topic);
+            var plan = planned.getEntriesList();
             if (dryRun || !output.json()) {
                 print(() -> plan.isEmpty() ? none : TrashEntries.COLUMNS.table(plan), () -> TrashEntries.json(plan));
+            }
+            // Scripts without --yes get no question, and so no erasure, for what no entry shows.
+            boolean warns = planned.getWarningsCount() > 0 && streams().isInteractive();
+            // An absent broker may hold records that no entry shows.
+            boolean asks = !plan.isEmpty() || list.getAbsentBrokersCount() > 0 || warns;
+            if (dryRun || asks || confirmation.isGiven()) {
+                streams().out().flush();
+                planned.getWarningsList().forEach(streams()::report);
             }
             if (dryRun) {
                 return ExitCode.OK;
             }
-            // An absent broker may hold records that no entry shows.
-            if (!plan.isEmpty() || list.getAbsentBrokersCount() > 0) {
+            if (asks) {
                 confirm(trash, plan);
             }
-            var result = plan.isEmpty() && list.getAbsentBrokersCount() == 0 && !confirmation.isGiven()
+            var result = !asks && !confirmation.isGiven()
                     ? EmptyTrashResponse.getDefaultInstance()
                     : topic.map(trash::empty).orElseGet(trash::emptyAll);
             print(() -> text(result), () -> json(result));

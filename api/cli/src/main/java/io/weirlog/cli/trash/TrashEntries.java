@@ -8,6 +8,7 @@ import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.cli.support.SilentBrokers;
+import io.weirlog.client.Trash;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.server.ProtoTimes;
@@ -44,9 +45,9 @@ final class TrashEntries {
     private TrashEntries() {}
 
     /// @param topic a topic's name or id, or empty for all entries
-    static ListTrashResponse list(WeirlogClient client, String topic) throws CommandFailed {
+    static ListTrashResponse list(Trash trash, String topic) throws CommandFailed {
         try {
-            return client.trash().list(topic);
+            return trash.list(topic);
         } catch (WeirlogException e) {
             if (e.code() == Status.Code.UNIMPLEMENTED) {
                 throw new CommandFailed("brokers before version 0.5.0 have no trash: " + e.getMessage(), e);
@@ -65,6 +66,14 @@ final class TrashEntries {
             return "the trash is off: `weirlog config set trash.keep.ms=1d` switches it on for later deletions";
         }
         return topic.isEmpty() ? "the trash is empty" : "the trash has nothing of '" + topic + "'";
+    }
+
+    /// Returns a hint if the list has left routine records out.
+    static Optional<String> omission(ListTrashResponse list) {
+        return list.getOmittedTopics() == 0
+                ? Optional.empty()
+                : Optional.of("--routine adds the finished or skipped jobs of "
+                        + Quantities.count(list.getOmittedTopics(), "topic"));
     }
 
     /// Returns a warning if the list may lack records.

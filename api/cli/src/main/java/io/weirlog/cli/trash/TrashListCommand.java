@@ -9,6 +9,7 @@ import io.weirlog.server.ProtoTimes;
 import io.weirlog.v1.ListTrashResponse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -19,10 +20,15 @@ final class TrashListCommand extends ClientCommand {
     @Parameters(arity = "0..1", paramLabel = "TOPIC", description = "A topic's name or id; default: all.")
     private String topic = "";
 
+    @Option(
+            names = "--routine",
+            description = "Also list the jobs that retention.queue has deleted, whether they ran or were skipped.")
+    private boolean routine;
+
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
-            var list = TrashEntries.list(client, topic);
+            var list = TrashEntries.list(routine ? client.trash().withRoutine() : client.trash(), topic);
             print(
                     () -> list.getEntriesCount() == 0
                             ? TrashEntries.none(list, topic)
@@ -30,6 +36,7 @@ final class TrashListCommand extends ClientCommand {
                     () -> json(list));
             streams().out().flush();
             TrashEntries.absence(client, list).ifPresent(streams()::report);
+            TrashEntries.omission(list).filter(_ -> streams().isInteractive()).ifPresent(streams()::report);
         }
         return ExitCode.OK;
     }

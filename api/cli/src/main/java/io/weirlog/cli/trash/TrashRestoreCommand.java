@@ -65,13 +65,19 @@ final class TrashRestoreCommand extends RestoreCommand {
                     + " change.")
     private boolean keepSourceConfigs;
 
+    @Option(
+            names = "--routine",
+            description = "Also restore the jobs that retention.queue has deleted, whether they ran or were skipped.")
+    private boolean routine;
+
     @Override
     public Integer call() throws CommandFailed {
         if (topic.isEmpty()) {
             throw usageError("TOPIC cannot be empty");
         }
         try (var client = bootstrap.client()) {
-            var entry = choose(client, TrashEntries.list(client, topic));
+            var trash = routine ? client.trash().withRoutine() : client.trash();
+            var entry = choose(client, TrashEntries.list(trash, topic));
             // The id keeps a later deletion under the same name from changing what was confirmed.
             var restore = new TrashRestore(
                     entry.getId(),
@@ -80,7 +86,7 @@ final class TrashRestoreCommand extends RestoreCommand {
                     Converters.plainConfigs(configs),
                     acceptLoss,
                     keepSourceConfigs);
-            return restoreFrom(new Entry(client.trash(), entry, restore, timeout));
+            return restoreFrom(new Entry(trash, entry, restore, timeout));
         }
     }
 
@@ -90,7 +96,8 @@ final class TrashRestoreCommand extends RestoreCommand {
             throw new CommandFailed(TrashEntries.none(list, topic)
                     + TrashEntries.absence(client, list)
                             .map(text -> "; " + text)
-                            .orElse(""));
+                            .orElse("")
+                    + TrashEntries.omission(list).map(text -> "; " + text).orElse(""));
         }
         var chosen = entries.stream()
                 .filter(entry -> !entry.getRestoringAs().isEmpty())

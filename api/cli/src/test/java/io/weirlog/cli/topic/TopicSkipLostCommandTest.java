@@ -53,6 +53,14 @@ class TopicSkipLostCommandTest {
                 run(response -> answer(response, skipped.build())).lines());
     }
 
+    @Test
+    void silentBrokersAreNamed() throws IOException {
+        var skipped = SkipLostRecordsResponse.newBuilder().addSilentBrokers(3);
+        skipped.addSkippedBuilder().setBrokerId(2).setLastOffset(3);
+        var result = run(response -> answer(response, skipped.build()));
+        assertTrue(result.code() == 0 && result.err().contains("brokers [3] did not answer"), result::toString);
+    }
+
     private static <R> void answer(StreamObserver<R> response, R message) {
         response.onNext(message);
         response.onCompleted();

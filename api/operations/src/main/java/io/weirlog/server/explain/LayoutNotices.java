@@ -77,6 +77,22 @@ public final class LayoutNotices {
                 : List.of();
     }
 
+    /// Names the topics whose first compaction waits, while that change can still be taken back.
+    public static List<String> ofCompactions(MetadataImage image, Predicate<String> seesTopic) {
+        var topics = image.trash().live().keySet().stream()
+                .flatMap(id -> image.topic(id).stream())
+                .filter(topic -> TrashRules.awaitsCompaction(image.trash(), topic))
+                .map(TopicImage::name)
+                .filter(seesTopic)
+                .sorted()
+                .toList();
+        return topics.isEmpty()
+                ? List.of()
+                : List.of("the first compaction of these topics waits for trash.keep.ms: " + FindingTexts.names(topics)
+                        + ". Run `weirlog topic alter NAME -c cleanup.policy=delete` if it was a mistake, or"
+                        + " `weirlog trash empty NAME --yes` to let it begin");
+    }
+
     /// Reports a feature level that could be raised. An operator may keep it for a while, to be able to go back.
     public static List<String> ofFeatureLevel(MetadataImage image) {
         return image.featureLevelMax() <= image.featureLevel()

@@ -2,13 +2,11 @@ package io.weirlog.server.restore;
 
 import io.grpc.Channel;
 import io.grpc.Context;
-import io.grpc.Deadline;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
-import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.Operation;
@@ -16,6 +14,7 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.TrashRequest;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.FeatureGate;
+import io.weirlog.metadata.core.TrashRules;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.Positions;
@@ -30,10 +29,10 @@ import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.security.CallRights;
-import io.weirlog.server.trash.Holdings;
 import io.weirlog.server.trash.TrashHolders;
+import io.weirlog.server.trash.TrashSurvey;
+import io.weirlog.server.trash.TrashWarnings;
 import io.weirlog.server.trash.TrashedTopic;
-import io.weirlog.server.trash.UnendedTransactions;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.EmptyTrashRequest;
 import io.weirlog.v1.EmptyTrashResponse;
@@ -43,7 +42,6 @@ import io.weirlog.v1.ListTrashRequest;
 import io.weirlog.v1.ListTrashResponse;
 import io.weirlog.v1.RestoreResponse;
 import io.weirlog.v1.RestoreTrashRequest;
-import io.weirlog.v1.TrashEntry;
 import io.weirlog.v1.TrashServiceGrpc;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
@@ -64,9 +62,6 @@ public final class TrashApi {
     private static final int RESTORES_MAX = 2;
     /// A command with this many topics and offsets, and one more topic, stays below a megabyte.
     private static final int ERASED_ITEMS_MAX = 20_000;
-
-    /// How long a listing looks for transactions without a known outcome. The brokers remember what they have found.
-    private static final long TRANSACTIONS_SECONDS_MAX = 3;
 
     private static final Duration CONFIRM_MAX = Duration.ofSeconds(10);
     private static final Duration CONFIRM_INTERVAL = Duration.ofMillis(200);
@@ -93,39 +88,8 @@ public final class TrashApi {
             return image();
         }
 
-        /// Asks the brokers about the topics that an id or a name selects, or about all.
-        Survey survey(MetadataImage image, String selector, Predicate<String> mayKnow) {
-            var found = TrashedTopic.candidates(image, selector).stream()
-                    .filter(topic -> mayKnow.test(topic.name()))
-                    .toList();
-            var only = found.size() == 1 ? Optional.of(found.getFirst().id()) : Optional.<TopicId>empty();
-            var holdings = holders.list(image, only);
-            return new Survey(
-                    holdings,
-                    only,
-                    found.stream()
-                            .map(topic -> TrashedTopic.of(image, topic, holdings))
-                            .toList());
-        }
-    }
-
-    /// @param only the topic about which the brokers were asked, if they were not asked about all
-    record Survey(Holdings holdings, Optional<TopicId> only, List<TrashedTopic> topics) {
-        List<TrashedTopic> entries() {
-            return topics.stream().filter(TrashedTopic::isEntry).toList();
-        }
-
-        List<TrashEntry> describe(CallRights rights, TrashHolders holders) {
-            var deadline = Deadline.after(TRANSACTIONS_SECONDS_MAX, TimeUnit.SECONDS);
-            return entries().stream()
-                    .map(entry -> {
-                        var shown = entry.describe(
-                                rights.seesTopicConfigs(entry.topic().name()));
-                        return UnendedTransactions.areOmitted(entry, holders, deadline)
-                                ? shown.toBuilder().setComplete(false).build()
-                                : shown;
-                    })
-                    .toList();
+        TrashSurvey survey(MetadataImage image, String selector, Predicate<String> mayKnow, boolean withRoutine) {
+            return TrashSurvey.take(holders, image, selector, mayKnow, withRoutine);
         }
     }
 
@@ -151,8 +115,9 @@ public final class TrashApi {
                     .setFeatureLevel(image.featureLevel())
                     .setKeep(ProtoTimes.duration(image.trash().keepMillis()));
             if (image.trash().isOn()) {
-                var survey = parts.survey(image, request.getTopic(), rights::seesTopic);
+                var survey = parts.survey(image, request.getTopic(), rights::seesTopic, request.getRoutine());
                 response.addAllEntries(survey.describe(rights, parts.holders()))
+                        .setOmittedTopics(survey.omitted().size())
                         .addAllAbsentBrokers(survey.holdings().absent().stream()
                                 .map(BrokerId::value)
                                 .toList());
@@ -169,16 +134,16 @@ public final class TrashApi {
                 throw ProblemException.invalid("`topic` is empty: give a topic's name or id");
             }
             var image = imageWithTrash();
-            var entries = parts.survey(image, request.getTopic(), _ -> true);
+            var entries = parts.survey(image, request.getTopic(), _ -> true, request.getRoutine());
             var source = TrashedTopic.choose(entries.entries())
                     .filter(_ -> image.trash().isOn())
-                    .orElseThrow(() -> notFound(image, request.getTopic(), entries.holdings()));
-            new TrashRestore(parts, calls, caller, request, source)
-                    .run(entries.entries().size() - 1);
+                    .orElseThrow(() -> notFound(image, request.getTopic(), entries));
+            new TrashRestore(parts, calls, caller, request, source).run(entries.notesOn(source));
         });
     }
 
-    private ProblemException notFound(MetadataImage image, String topic, Holdings holdings) {
+    private ProblemException notFound(MetadataImage image, String topic, TrashSurvey survey) {
+        var holdings = survey.holdings();
         var name = ServerProblems.shortened(topic);
         var why = !image.trash().isOn()
                 ? ": it is switched off (trash.keep.ms)"
@@ -189,7 +154,8 @@ public final class TrashApi {
         return new ProblemException(Problems.problem(
                 Status.Code.NOT_FOUND,
                 ErrorReason.ERROR_REASON_UNKNOWN_TOPIC,
-                "the trash has nothing of topic '" + name + "'" + why,
+                "the trash has nothing of topic '" + name + "'" + why
+                        + (survey.omitted().isEmpty() ? "" : "; `routine` restores its finished jobs"),
                 Map.of("topic", name)));
     }
 
@@ -215,40 +181,53 @@ public final class TrashApi {
         long endNanos = System.nanoTime() + waitNanos;
         return work.later(() -> {
             var image = imageWithTrash();
-            var survey = parts.survey(image, request.getTopic(), name -> rights.may(Operation.DELETE, name));
-            var response = EmptyTrashResponse.newBuilder().addAllEntries(survey.describe(rights, parts.holders()));
+            var survey = parts.survey(image, request.getTopic(), name -> rights.may(Operation.DELETE, name), false);
+            var compacted = survey.topics().stream()
+                    .filter(one -> !request.getTopic().isEmpty() && !one.isDeleted())
+                    .map(TrashedTopic::topic)
+                    .filter(topic -> TrashRules.awaitsCompaction(image.trash(), topic))
+                    .toList();
+            var response = EmptyTrashResponse.newBuilder()
+                    .addAllEntries(survey.describe(rights, parts.holders()))
+                    .addAllWarnings(TrashWarnings.ofEmptying(survey, compacted));
             if (!request.getValidateOnly()) {
-                erase(calls, survey, image.index());
+                erase(calls, survey, compacted, image.index());
                 confirm(calls, survey, endNanos, response);
             }
             return response.setMetadataIndex(parts.image().index()).build();
         });
     }
 
-    /// A live topic is erased up to its log starts, because a broker that is away may hold more than the others.
-    private void erase(ClusterCalls calls, Survey survey, long seenIndex) {
+    /// A live topic is erased up to its log starts, because a broker that is away may hold more than the others. It
+    /// keeps its former configs, which protect the records that it still has.
+    ///
+    /// @param compacted the live topics that lose their former configs, so that their compaction begins
+    private void erase(ClusterCalls calls, TrashSurvey survey, List<TopicImage> compacted, long seenIndex) {
         boolean someAreAbsent = !survey.holdings().absent().isEmpty();
+        var forgotten = new ArrayList<TrashRequest.Erasure>();
+        compacted.forEach(topic -> forgotten.add(new TrashRequest.Erasure(topic.id(), Map.of())));
         var erasures = new ArrayList<TrashRequest.Erasure>();
         var leaderless = new ArrayList<String>();
         int items = 0;
         for (var one : survey.topics()) {
             var topic = one.topic();
-            if (one.isEntry()
-                    || someAreAbsent
-                    || one.image().trash().entry(topic.id()).isPresent()) {
-                var starts = one.isDeleted() ? Map.<Integer, Long>of() : logStarts(calls, topic);
-                if (!one.isDeleted() && starts.size() < topic.partitions().size()) {
+            if (one.isDeleted()) {
+                forgotten.add(new TrashRequest.Erasure(topic.id(), Map.of()));
+            } else if (one.isEntry() || someAreAbsent || survey.omitted().containsKey(topic.id())) {
+                var starts = logStarts(calls, topic);
+                if (starts.size() < topic.partitions().size()) {
                     leaderless.add(topic.name());
                 }
                 erasures.add(new TrashRequest.Erasure(topic.id(), starts));
                 items += 1 + starts.size();
             }
             if (items >= ERASED_ITEMS_MAX) {
-                propose(calls, erasures, seenIndex);
+                propose(calls, erasures, 0);
                 items = 0;
             }
         }
-        propose(calls, erasures, seenIndex);
+        propose(calls, erasures, 0);
+        propose(calls, forgotten, seenIndex);
         if (!leaderless.isEmpty()) {
             throw RestoreProblems.refused("all else is erased, but these topics have partitions whose leader did not"
                     + " answer: " + BackupFolder.some(leaderless) + ". Empty the trash again once those have a leader");
@@ -276,7 +255,7 @@ public final class TrashApi {
         return starts;
     }
 
-    private void confirm(ClusterCalls calls, Survey survey, long endNanos, EmptyTrashResponse.Builder response) {
+    private void confirm(ClusterCalls calls, TrashSurvey survey, long endNanos, EmptyTrashResponse.Builder response) {
         var image = parts.image();
         var holdings = parts.holders().list(image, survey.only());
         while (holdings.erased().size() + holdings.absent().size()

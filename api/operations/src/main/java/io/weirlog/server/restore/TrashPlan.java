@@ -275,7 +275,7 @@ final class TrashPlan {
     void survey() {
         TopicId id = source.topic().id();
         boolean wasDeleted = source.isDeleted();
-        source = parts.survey(parts.newestImage(), id.toString(), _ -> true).topics().stream()
+        source = parts.survey(parts.newestImage(), id.toString(), _ -> true, request.getRoutine()).topics().stream()
                 .filter(one -> one.isDeleted() == wasDeleted)
                 .findFirst()
                 .orElseThrow(() -> RestoreProblems.refused("the entry has left the trash, or its topic was deleted"));

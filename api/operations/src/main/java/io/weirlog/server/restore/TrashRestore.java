@@ -30,6 +30,7 @@ import io.weirlog.v1.RestoreTrashRequest;
 import io.weirlog.v1.RestoredTopic;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -69,13 +70,10 @@ final class TrashRestore {
         plan = new TrashPlan(parts, calls, caller.rights(), request, source, report::note);
     }
 
-    /// @param others how many other entries the request's name has
-    void run(int others) {
+    /// @param notes explain the choice of the source
+    void run(List<String> notes) {
         var result = RestoredTopic.newBuilder().setName(plan.name());
-        if (others > 0) {
-            report.note("the trash has %s more of this name. This restore takes the one with the id %s"
-                    .formatted(others, plan.source().topic().id()));
-        }
+        notes.forEach(report::note);
         try {
             plan.check();
             plan.unended().omitted().forEach(part -> report.addUnread(part.partition(), part.offsets()));

@@ -1,5 +1,6 @@
 package io.weirlog.server.trash;
 
+import com.google.common.collect.Maps;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.Holding;
@@ -48,6 +49,21 @@ public record Holdings(
                 .map(ListHoldingsResponse::getFreeBytes)
                 .toList();
         return new Holdings(byPartition, absent, erased, free, nowMillis);
+    }
+
+    /// Leaves out the finished jobs. A mistake stays, because its leader does not report it as routine.
+    public Holdings withoutRoutine() {
+        var rest = new HashMap<TopicPartition, Map<BrokerId, Holding>>();
+        byPartition.forEach(
+                (id, held) -> rest.put(id, new TreeMap<>(Maps.transformValues(held, Holdings::withoutRoutine))));
+        return new Holdings(rest, absent, erased, freeBytes, nowMillis);
+    }
+
+    private static Holding withoutRoutine(Holding holding) {
+        var ranges = holding.getRangesList().stream()
+                .filter(range -> !range.getRoutine())
+                .toList();
+        return holding.toBuilder().clearRanges().addAllRanges(ranges).build();
     }
 
     public Map<BrokerId, Holding> of(TopicPartition partition) {

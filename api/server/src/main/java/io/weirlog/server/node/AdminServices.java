@@ -26,6 +26,8 @@ import io.weirlog.server.topic.ArchiveWaits;
 import io.weirlog.server.topic.DeletionEstimates;
 import io.weirlog.server.topic.PendingSwitchOffs;
 import io.weirlog.server.trash.TrashHolders;
+import io.weirlog.server.trash.TrashTableRoom;
+import io.weirlog.server.trash.TrashWarnings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -54,17 +56,26 @@ final class AdminServices implements BrokerPart {
         var nodes = new ClusterSettings(broker.identity, metadata.settings(), metadata.connections());
         var capacity = new CapacityQuotaCalls(topics, status.topicQuotas, status.observations);
         var brokers = new BalanceCalls(broker.identity, broker.fanOut);
+        var holders = new TrashHolders(broker.identity, broker.fanOut, metadata.connections(), broker.clock);
+        var room = new TrashTableRoom(
+                topics::image, TrashTableRoom.Calls.of(topics, holders, metadata.requests()), executor);
         var own = List.of(
-                topicApi(broker, status, brokers).definition(),
+                topicApi(broker, status, brokers, room).definition(),
                 new BalanceApi(topics, metadata.requests(), brokers, status.reports, metadata.liveConfig(), executor)
                         .definition(),
-                new SettingsApi(topics, metadata.requests(), metadata.liveConfig(), nodes, propagation, executor)
+                new SettingsApi(
+                                topics,
+                                metadata.requests(),
+                                metadata.liveConfig(),
+                                nodes,
+                                propagation,
+                                new TrashWarnings(holders),
+                                executor)
                         .definition(),
                 new AccessApi(topics, metadata.requests(), propagation, broker.access, capacity, executor)
                         .definition());
         var local = connect(broker, Stream.concat(others.stream(), own.stream()).toList());
         var backups = new BackupApi(startCheckpoints(broker, local, delays), executor);
-        var holders = new TrashHolders(broker.identity, broker.fanOut, metadata.connections(), broker.clock);
         var trash = new TrashApi(
                 new TrashApi.Parts(topics, metadata.requests(), broker.openings, local, holders, delays.census()),
                 executor);
@@ -82,7 +93,7 @@ final class AdminServices implements BrokerPart {
         }
     }
 
-    private AdminApi topicApi(BrokerContext broker, StatusServices status, BalanceCalls brokers) {
+    private AdminApi topicApi(BrokerContext broker, StatusServices status, BalanceCalls brokers, TrashTableRoom room) {
         return new AdminApi(
                 broker.topics,
                 broker.metadata.requests(),
@@ -101,6 +112,7 @@ final class AdminServices implements BrokerPart {
                         broker.config.archive().isPresent(),
                         broker.executor),
                 new DeletionEstimates(broker.identity, broker.fanOut, status.expiring),
+                room,
                 () -> broker.metadata.liveConfig().current().newTopics(),
                 broker.executor);
     }

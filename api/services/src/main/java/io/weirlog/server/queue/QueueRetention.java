@@ -115,7 +115,12 @@ public final class QueueRetention implements MetadataListener {
         } else if (view instanceof PartitionView.Leading leader) {
             var before = finishedEnd(queue, id, position, leader.log());
             leader.log().compaction().limitTo(before);
-            if (position.getFirstOffset() > leader.start().value()) {
+            boolean hasEarlier = position.getFirstOffset() > leader.start().value();
+            boolean deletes = !hasEarlier
+                    && before.isAfter(leader.start())
+                    && knowsEndOf(new LeaderEpoch(position.getLastLeaderEpoch()), id, leader);
+            leader.log().markFinished(deletes ? before : Offset.ZERO);
+            if (hasEarlier) {
                 if (keepsEarlierRecords(queue, position, topics.image())
                         && warnings.take(System.nanoTime()).isPresent()) {
                     LOG.warn(
@@ -124,10 +129,8 @@ public final class QueueRetention implements MetadataListener {
                             id.partition(),
                             queue);
                 }
-            } else if (before.isAfter(leader.start())
-                    && knowsEndOf(new LeaderEpoch(position.getLastLeaderEpoch()), id, leader)) {
-                var ended = partitions.disks().trash().finished(id, before);
-                var _ = partitions.deleteRecords(id, Optional.of(before)).whenComplete((_, _) -> ended.run());
+            } else if (deletes) {
+                var _ = partitions.deleteRecords(id, Optional.of(before));
             }
         }
     }

@@ -28,6 +28,7 @@ import io.weirlog.server.status.BrokerObservations;
 import io.weirlog.server.status.BrokerReports;
 import io.weirlog.server.topic.ArchiveWaits;
 import io.weirlog.server.topic.DeletionEstimates;
+import io.weirlog.server.trash.TrashTableRoom;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.AlterTopicResponse;
@@ -69,6 +70,7 @@ public final class AdminApi {
     private final RecordSkips skips;
     private final ArchiveWaits archive;
     private final DeletionEstimates estimates;
+    private final TrashTableRoom room;
     private final TopicMeasures measures;
     private final Supplier<NodeConfig.NewTopics> newTopics;
     private final CreationQuota quota;
@@ -86,6 +88,7 @@ public final class AdminApi {
             RecordSkips skips,
             ArchiveWaits archive,
             DeletionEstimates estimates,
+            TrashTableRoom room,
             Supplier<NodeConfig.NewTopics> newTopics,
             Executor executor) {
         this.topics = topics;
@@ -97,6 +100,7 @@ public final class AdminApi {
         this.skips = skips;
         this.archive = archive;
         this.estimates = estimates;
+        this.room = room;
         this.measures = new TopicMeasures(topics, observations);
         this.newTopics = newTopics;
         this.quota = new CreationQuota(topics);
@@ -270,8 +274,13 @@ public final class AdminApi {
             Function<MetadataReply.TopicDeleted, CompletableFuture<Long>> then) {
         return archive.beforeDeletion(
                         request.getName(), command, !request.getRequestId().isEmpty())
-                .thenCompose(problem -> requests.propose(
-                                command, MetadataReply.TopicDeleted.class, request.getName(), deleted -> deleted)
+                .thenCompose(problem -> room.admit(
+                                request.getName(),
+                                () -> requests.propose(
+                                        command,
+                                        MetadataReply.TopicDeleted.class,
+                                        request.getName(),
+                                        deleted -> deleted))
                         .thenCompose(then)
                         .thenApply(index -> DeleteTopicResponse.newBuilder()
                                 .setMetadataIndex(index)

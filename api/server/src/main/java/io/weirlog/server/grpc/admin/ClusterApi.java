@@ -231,6 +231,9 @@ public final class ClusterApi {
                                         topic -> rights.seesTopic(topic) && rights.seesTopicConfigs(topic)))
                                 .addAllNotices(LayoutNotices.ofDefaults(snapshot.image()))
                                 .addAllNotices(LayoutNotices.ofTrash(snapshot.image()))
+                                .addAllNotices(LayoutNotices.ofCompactions(
+                                        snapshot.image(),
+                                        topic -> rights.seesTopic(topic) && rights.seesTopicConfigs(topic)))
                                 .addAllNotices(ExpiryNotices.of(snapshot, rights::seesTopic))
                                 .addAllNotices(rights.seesSettings() ? SetupChecks.notices(snapshot) : List.of())
                                 .addAllProductionChecks(

@@ -25,15 +25,21 @@ public record RecordSkips(TopicLookup topics, LostOffsets lost) {
         }
         var topic = topics.require(request.getTopic(), ByteString.EMPTY, OptionalInt.of(request.getPartition()));
         var id = new TopicPartition(topic.id(), request.getPartition());
-        return lost.skip(topics.image(), id, OffsetRange.of(first, last + 1)).thenApply(RecordSkips::answer);
+        var replicas = topic.partitions().get(request.getPartition()).replicas();
+        return lost.skip(topics.image(), id, OffsetRange.of(first, last + 1))
+                .thenApply(skipped -> answer(replicas, skipped));
     }
 
-    private static SkipLostRecordsResponse answer(Map<BrokerId, List<OffsetRange>> skipped) {
+    private static SkipLostRecordsResponse answer(List<BrokerId> replicas, Map<BrokerId, List<OffsetRange>> skipped) {
         var answer = SkipLostRecordsResponse.newBuilder();
         skipped.forEach((broker, ranges) -> ranges.forEach(range -> answer.addSkipped(SkippedRecords.newBuilder()
                 .setBrokerId(broker.value())
                 .setFirstOffset(range.from().value())
                 .setLastOffset(range.to().value() - 1))));
+        replicas.stream()
+                .filter(broker -> !skipped.containsKey(broker))
+                .sorted()
+                .forEach(broker -> answer.addSilentBrokers(broker.value()));
         return answer.build();
     }
 }

@@ -17,6 +17,7 @@ import io.weirlog.server.settings.ClusterSettings;
 import io.weirlog.server.settings.DefaultNotices;
 import io.weirlog.server.settings.SettingChecks;
 import io.weirlog.server.settings.SettingMessages;
+import io.weirlog.server.trash.TrashWarnings;
 import io.weirlog.v1.AlterSettingsRequest;
 import io.weirlog.v1.AlterSettingsResponse;
 import io.weirlog.v1.DescribeSettingsRequest;
@@ -40,6 +41,7 @@ public final class SettingsApi {
     private final LiveConfig own;
     private final ClusterSettings nodes;
     private final MetadataPropagation propagation;
+    private final TrashWarnings warnings;
     private final Executor executor;
 
     /// @param executor runs blocking tasks
@@ -49,12 +51,14 @@ public final class SettingsApi {
             LiveConfig own,
             ClusterSettings nodes,
             MetadataPropagation propagation,
+            TrashWarnings warnings,
             Executor executor) {
         this.topics = topics;
         this.requests = new MetadataRequests(metadata, executor);
         this.own = own;
         this.nodes = nodes;
         this.propagation = propagation;
+        this.warnings = warnings;
         this.executor = executor;
     }
 
@@ -78,10 +82,18 @@ public final class SettingsApi {
                 MetadataRequests.id(request.getRequestId()), request, System.currentTimeMillis());
         var rights = CallRights.current();
         return topics.newest()
-                .thenRunAsync(() -> validate(request, command), executor)
-                .thenCompose(_ -> {
+                .thenApplyAsync(
+                        _ -> {
+                            validate(request, command);
+                            return request.getWithWarnings()
+                                    ? warnings.of(topics.image(), command, rights::seesTopic)
+                                    : List.<String>of();
+                        },
+                        executor)
+                .thenCompose(losses -> {
                     var image = topics.image();
                     var answer = AlterSettingsResponse.newBuilder()
+                            .addAllWarnings(losses)
                             .addAllNotices(DefaultNotices.of(
                                     image.state(),
                                     command,

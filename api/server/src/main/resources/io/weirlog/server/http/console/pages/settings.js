@@ -2,7 +2,7 @@
 import {Component, a, button, code, div, h, h1, header, link, nav, p, span} from '../js/dom.js';
 import {rpc} from '../js/api.js';
 import {act, choice, field} from '../js/action.js';
-import {duration, number, plural, sentence, word} from '../js/format.js';
+import {duration, sentence, word} from '../js/format.js';
 import {Live} from '../js/live.js';
 import {offers} from '../js/rights.js';
 import {contains, finder, table} from '../js/table.js';
@@ -24,14 +24,6 @@ const shown = ({key, values, hidden}) => values && !hidden ? withUnit(key, value
 const source = ({source: from, expire_time: until}) => span({class: 'faint'}, ' ', word(from, 'SETTING_SOURCE_'),
   until && `, ${duration((Date.parse(until) - Date.now()) / 1000)} left`);
 
-async function trashAtStake() {
-  /** @type {{entries?: {records?: string}[]}} */
-  const {entries = []} = await rpc('TrashService/ListTrash');
-  return entries.length > 0 && p({class: 'notice warn'},
-    `The trash holds ${plural(entries.reduce((sum, one) => sum + number(one.records), 0), 'record')}.`
-    + ' Those that were deleted longer ago than the new value are erased.');
-}
-
 /**
  * @param {number | undefined} node absent: the cluster
  * @param {Setting} setting
@@ -49,14 +41,15 @@ function alter(node, setting) {
       field('Value', entries.value, value => set({value}), {autofocus: true, hint: `It takes ${allowed}. Empty: unset it.`}),
       entries.value !== '' && choice('Applies', entries.ttl, ttl => set({ttl}), DURATIONS)),
     plan: async entries => {
-      const {notices = []} = await rpc('SettingsService/AlterSettings', {...request(entries), validate_only: true});
+      const {notices = [], warnings = []} = await rpc('SettingsService/AlterSettings',
+        {...request(entries), validate_only: true, with_warnings: true});
       return div(
         entries.value === '' ? p(`Any value that was set at run time for ${where} is removed. Now in effect: `, shown(setting))
           : p(code(key), ` of ${where} changes from `, shown(setting), ' to ', withUnit(key, entries.value),
             `, ${Object.fromEntries(DURATIONS)[entries.ttl]}.`),
         missingUnit(key, entries.value),
         notices.map((/** @type {string} */ text) => p({class: 'notice'}, sentence(text))),
-        key === 'trash.keep.ms' && await trashAtStake());
+        warnings.map((/** @type {string} */ text) => p({class: 'notice warn'}, sentence(text))));
     },
     apply: async entries => {
       await rpc('SettingsService/AlterSettings', request(entries));

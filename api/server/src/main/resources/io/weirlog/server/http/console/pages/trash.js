@@ -48,9 +48,9 @@ const gaps = ({partitions = []}) => partitions.flatMap(({partition = 0, missing 
   p({class: 'notice bad'}, `Partition ${partition} lacks the offsets ${number(range.start_offset)} to`
     + ` ${number(range.end_offset) - 1}: ${word(range.cause, 'MISSING_CAUSE_')}.`)));
 
-function restore(entry) {
+function restore(entry, routine) {
   const request = values => ({
-    topic: entry.id, new_name: values.name.trim(), without_offsets: values.readers === 'without',
+    topic: entry.id, routine, new_name: values.name.trim(), without_offsets: values.readers === 'without',
     accept_loss: values.loss === 'accept', keep_source_configs: values.source === 'keep'});
   const formers = Object.entries(entry.former_configs ?? {}).map(([key, value]) => `${key}=${value}`);
   let planned = [];
@@ -85,22 +85,24 @@ function restore(entry) {
 /** Without an entry it erases all. */
 function empty(entry) {
   const target = entry ? {topic: entry.id} : {all: true};
-  const list = async () => (await rpc('TrashService/EmptyTrash', {...target, validate_only: true})).entries ?? [];
+  const plan = () => rpc('TrashService/EmptyTrash', {...target, validate_only: true});
   let shown = [];
   act({
     title: entry ? `Erase ${entry.topic}` : 'Empty the trash',
     verb: entry ? 'Erase it' : 'Erase all',
     danger: true,
     plan: async () => {
-      shown = await list();
-      return shown.length === 0 ? 'The trash has nothing that you may erase.' : div(
-        table({label: 'Plan', rows: shown.slice(0, ROWS_MAX), key: one => one.id, columns: CONTENTS}),
-        p({class: 'notice bad'}, `${plural(shown.length, 'entry is', 'entries are')} erased from all disks.`
-          + ' This cannot be undone.'));
+      const {entries = [], warnings = []} = await plan();
+      shown = entries;
+      return shown.length + warnings.length === 0 ? 'The trash has nothing that you may erase.' : div(
+        shown.length > 0 && table({label: 'Plan', rows: shown.slice(0, ROWS_MAX), key: one => one.id, columns: CONTENTS}),
+        warnings.map(text => p({class: 'notice warn'}, sentence(text))),
+        p({class: 'notice bad'}, shown.length > 0 && `${plural(shown.length, 'entry is', 'entries are')} erased from all disks. `,
+          'This cannot be undone.'));
     },
     apply: async () => {
       const ids = new Set(shown.map(one => one.id));
-      if ((await list()).some(one => !ids.has(one.id))) {
+      if (((await plan()).entries ?? []).some(one => !ids.has(one.id))) {
         throw new Error('Nothing was erased, because the trash has new entries.');
       }
       const {entries = [], pending_brokers: pending = []} = await rpc('TrashService/EmptyTrash', target);
@@ -120,14 +122,14 @@ const CONTENTS = [
 const state = entry => entry.restoring_as ? span({class: 'tag warn'}, `restoring as ${entry.restoring_as}`)
   : entry.complete ? span({class: 'tag good'}, 'complete') : span({class: 'tag warn'}, 'incomplete');
 
-const columns = may => [
+const columns = (may, routine) => [
   ...CONTENTS,
   {title: 'Since', wide: true, cell: one => one.since && span({title: time(one.since)}, ago(one.since))},
   {title: 'Expires in', wide: true,
     cell: one => one.until && span({title: time(one.until)}, duration((Date.parse(one.until) - Date.now()) / 1000))},
   {title: 'State', wide: true, cell: state},
   serves('TrashService/RestoreTrash') && {title: 'Actions', cell: one => may('DELETE', one.topic) && [
-    may('READ', one.topic) && button({type: 'button', 'aria-label': `Restore ${one.topic}`, onClick: () => restore(one)}, 'Restore'), ' ',
+    may('READ', one.topic) && button({type: 'button', 'aria-label': `Restore ${one.topic}`, onClick: () => restore(one, routine)}, 'Restore'), ' ',
     button({type: 'button', 'aria-label': `Erase ${one.topic}`, onClick: () => empty(one)}, 'Erase')]},
 ];
 
@@ -138,21 +140,24 @@ const none = ({keep, feature_level: level}) => level < TRASH_LEVEL
     : nothing('The trash is off.', span('The setting ', code('trash.keep.ms'), ' switches it on for later deletions.'));
 
 function show(list) {
-  const {entries = [], absent_brokers: absent = [], may} = list;
+  const {entries = [], absent_brokers: absent = [], omitted_topics: omitted = 0, may, routine} = list;
   return div(
     absent.length > 0 && div({class: 'notice warn'}, `No answer from ${brokers(absent)}, which may hold more.`,
       contacts(absent)),
     entries.length === 0 ? none(list)
-      : table({label: 'Trash', rows: entries.slice(0, ROWS_MAX), key: one => one.id, columns: columns(may)}),
+      : table({label: 'Trash', rows: entries.slice(0, ROWS_MAX), key: one => one.id, columns: columns(may, routine)}),
+    omitted > 0 && p(a({href: link('trash', 'routine')}, `Show the finished or skipped jobs of ${plural(omitted, 'topic')}`)),
+    routine && p(a({href: link('trash')}, 'Hide the finished or skipped jobs')),
     entries.length > ROWS_MAX && p({class: 'faint'}, `These are the first ${ROWS_MAX} entries. `, code('weirlog trash list'),
       ' shows all.'),
     entries.some(one => may('DELETE', one.topic)) && serves('TrashService/EmptyTrash')
       && p(button({type: 'button', onClick: () => empty()}, 'Empty the trash')));
 }
 
-async function load() {
-  const list = await rpc('TrashService/ListTrash');
-  return {...list, may: await rightsTo('TOPIC', (list.entries ?? []).map(one => one.topic))};
+async function load(routine) {
+  const list = await rpc('TrashService/ListTrash', {routine});
+  return {...list, routine, may: await rightsTo('TOPIC', (list.entries ?? []).map(one => one.topic))};
 }
 
-export const trash = () => div(header({class: 'title'}, h1('Trash')), h(Live, {load, every: 10, show}));
+export const trash = view => div(header({class: 'title'}, h1('Trash')),
+  h(Live, {key: view, load: () => load(view === 'routine'), every: 10, show}));

@@ -1,0 +1,46 @@
+package io.weirlog.cli.cluster;
+
+import io.grpc.Status;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Confirmation;
+import io.weirlog.cli.support.Streams;
+import io.weirlog.client.Settings;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.metadata.core.SafeDefaults;
+import io.weirlog.metadata.core.TrashRules;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Says what a change of settings would lose for good, before the change.
+record SettingWarnings(Streams streams, List<String> warnings) {
+    private static final Set<String> KEYS = Set.of(TrashRules.KEEP_KEY, SafeDefaults.KEY);
+
+    static SettingWarnings of(Streams streams, Settings settings, Map<String, String> set, List<String> unset) {
+        if (Stream.concat(set.keySet().stream(), unset.stream()).noneMatch(KEYS::contains)) {
+            return new SettingWarnings(streams, List.of());
+        }
+        try {
+            return new SettingWarnings(streams, settings.warnings(set, unset));
+        } catch (WeirlogException e) {
+            // The change itself reports a refusal.
+            boolean isUnanswered = e.code() == Status.Code.UNAVAILABLE || e.code() == Status.Code.DEADLINE_EXCEEDED;
+            return new SettingWarnings(
+                    streams,
+                    isUnanswered ? List.of("the change may erase entries of the trash: " + e.getMessage()) : List.of());
+        }
+    }
+
+    void report() {
+        warnings.forEach(streams::report);
+    }
+
+    /// Only a terminal is asked, because existing scripts change settings without `--yes`.
+    void confirm(Confirmation confirmation) throws CommandFailed {
+        report();
+        if (!warnings.isEmpty() && streams.isInteractive()) {
+            confirmation.require(streams, "Change the settings?", "changed");
+        }
+    }
+}
