@@ -15,9 +15,6 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 /// Converts Kafka's batches to Weirlog's. The records stay compressed as they are, unless some have to be left out or
 /// the batch is of a format that Weirlog does not keep.
 final class BatchConversion {
-    /// The number of offsets that a batch takes has to fit an i32.
-    private static final long OFFSETS_MAX = Integer.MAX_VALUE;
-
     private BatchConversion() {}
 
     /// The records from an offset on; empty if the batch has none.
@@ -82,28 +79,5 @@ final class BatchConversion {
         } catch (IOException e) {
             throw new UncheckedIOException("a batch in memory cannot be written", e);
         }
-    }
-
-    /// Extends the batch's offset range up to `end`, or as far as one batch allows.
-    static void extend(ByteBuffer batch, long end) {
-        var offsets = Math.min(end - RecordBatch.of(batch).baseOffset(), OFFSETS_MAX);
-        batch.putInt(BatchFormat.LAST_OFFSET_DELTA_AT, (int) (offsets - 1));
-        RecordBatch.stampCrc(batch, 0);
-    }
-
-    /// Returns an empty batch that covers the offsets from `base` up to `end`, or as many as one batch allows.
-    static ByteBuffer gap(long base, long end) {
-        var batch = ByteBuffer.allocate(BatchFormat.HEADER_BYTES)
-                .putLong(BatchFormat.BASE_OFFSET_AT, base)
-                .putInt(BatchFormat.LENGTH_AT, BatchFormat.HEADER_BYTES - BatchFormat.PREFIX_BYTES)
-                .putInt(BatchFormat.LEADER_EPOCH_AT, BatchFormat.NO_LEADER_EPOCH)
-                .put(BatchFormat.MAGIC_AT, BatchFormat.MAGIC)
-                .putLong(BatchFormat.BASE_TIMESTAMP_AT, BatchFormat.NO_TIMESTAMP)
-                .putLong(BatchFormat.MAX_TIMESTAMP_AT, BatchFormat.NO_TIMESTAMP)
-                .putLong(BatchFormat.PRODUCER_ID_AT, BatchFormat.NO_PRODUCER_ID)
-                .putShort(BatchFormat.PRODUCER_EPOCH_AT, BatchFormat.NO_PRODUCER_EPOCH)
-                .putInt(BatchFormat.BASE_SEQUENCE_AT, BatchFormat.NO_SEQUENCE);
-        extend(batch, end);
-        return batch;
     }
 }

@@ -1,9 +1,12 @@
 package io.weirlog.kafka.migrate;
 
+import io.weirlog.log.ContiguousBatches;
+import io.weirlog.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -30,22 +33,42 @@ public final class SourceBatches implements AutoCloseable {
 
     /// Returns an empty batch that covers the offsets from `base` up to `end`, or as many as one batch allows.
     public static ByteBuffer gap(long base, long end) {
-        return BatchConversion.gap(base, end);
+        return ContiguousBatches.gap(base, end);
     }
 
+    /// Reads on while it finds only markers and aborted records, so that those become one gap.
+    ///
     /// @throws SourceException if the partition cannot be read
     public Found read(long from) throws InterruptedException {
-        var fetched = fetcher.fetch(from);
-        if (fetched.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()) {
-            return new Found.OutOfRange();
+        long next = from;
+        long stableEnd = Long.MAX_VALUE;
+        while (true) {
+            var fetched = fetcher.fetch(next);
+            if (fetched.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()) {
+                return new Found.OutOfRange();
+            }
+            var batches = committed(from, fetched);
+            if (batches.isEmpty()) {
+                return new Found.Batches(batches);
+            }
+            stableEnd = Math.min(stableEnd, fetched.lastStableOffset());
+            long end = RecordBatch.of(batches.getLast()).nextOffset();
+            if (end <= next
+                    || end >= stableEnd
+                    || batches.stream().anyMatch(batch -> RecordBatch.of(batch).recordCount() > 0)) {
+                return new Found.Batches(batches);
+            }
+            next = end;
         }
+    }
+
+    private List<ByteBuffer> committed(long from, PartitionData fetched) {
         if (!(fetched.records() instanceof MemoryRecords records)) {
-            return new Found.Batches(List.of());
+            return List.of();
         }
         var aborted = fetched.abortedTransactions();
         try {
-            return new Found.Batches(
-                    CommittedBatches.of(from, records.batches(), aborted == null ? List.of() : aborted));
+            return CommittedBatches.of(from, records.batches(), aborted == null ? List.of() : aborted);
         } catch (RuntimeException e) {
             // Kafka's classes report corrupt data with unchecked exceptions.
             throw SourceException.of("the log of " + partition + " is damaged near offset " + from, e);

@@ -1,8 +1,7 @@
 package io.weirlog.server.restore;
 
-import com.google.protobuf.ByteString;
-import io.weirlog.common.LeaderEpoch;
-import io.weirlog.log.EmptyBatch;
+import com.google.protobuf.UnsafeByteOperations;
+import io.weirlog.log.ContiguousBatches;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.BatchRewriter;
@@ -22,8 +21,8 @@ import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/// Copies one partition from the archive or the trash into its new log, at the same offsets. Batches without records
-/// fill the gaps. Each attempt builds the same batches, so the leader recognises those that it has.
+/// Copies one partition from the archive or the trash into its new log, at the same offsets. [ContiguousBatches] closes
+/// the gaps. Each attempt builds the same batches, so the leader recognises those that it has.
 final class PartitionCopy {
     private static final int IN_FLIGHT_MAX = 256;
     private static final int IN_FLIGHT_BYTES_MAX = 2 << 20;
@@ -90,15 +89,17 @@ final class PartitionCopy {
     private long copy(long end, Source source) throws IOException {
         window = windowAt(window.acknowledgedEnd());
         try (var stream = new AppendStream(calls.services())) {
+            var batches = new ContiguousBatches(window.position(), batch -> send(stream, batch));
             source.read(window.position(), (batch, start) -> {
-                if (batch.baseOffset() < window.position()) {
+                if (batch.baseOffset() < batches.end()) {
                     throw RestoreProblems.refused(
                             "the backup has changed since the restore began: delete the topic and restore it again");
                 }
-                fillGap(stream, batch.baseOffset());
-                send(stream, importable(batch, start));
+                // The source's bytes are valid only during this call, and would keep their whole block in memory.
+                var bytes = importable(batch, start);
+                batches.add(ByteBuffer.allocate(bytes.remaining()).put(bytes).flip());
             });
-            fillGap(stream, end);
+            batches.finish(end);
             while (!window.isEmpty()) {
                 awaitResult(stream);
             }
@@ -129,19 +130,12 @@ final class PartitionCopy {
         return bytes;
     }
 
-    private void fillGap(AppendStream stream, long end) {
-        for (long from = window.position(); from < end; from = window.position()) {
-            send(stream, EmptyBatch.of(from, Math.min(end, from + EmptyBatch.OFFSETS_MAX), new LeaderEpoch(0)));
-        }
-    }
-
     private void send(AppendStream stream, ByteBuffer batch) {
         calls.checkCancelled();
         while (!window.hasRoom(batch.remaining())) {
             awaitResult(stream);
         }
-        // The window gets the copy, because a slice would keep its whole block in memory.
-        var bytes = ByteString.copyFrom(batch);
+        var bytes = UnsafeByteOperations.unsafeWrap(batch);
         stream.send(window.add(bytes.asReadOnlyByteBuffer())
                 .request()
                 .setTopic(topic.name())
