@@ -122,7 +122,7 @@ final class TopicAlterCommand extends ClientCommand {
                             + Quantities.count(topic.partitions().size(), "partition"),
                     () -> TopicJson.of(topic));
             if (deletes) {
-                Undo.of(streams(), client, name, false).hint();
+                Undo.of(streams(), client, name, false).hintAtRecords();
             }
         }
         return ExitCode.OK;

@@ -73,7 +73,7 @@ final class TopicDeleteCommand extends ClientCommand {
         var undo = Undo.of(streams(), client, name, erase);
         (erase ? admin.eraseTopic(name) : admin.deleteTopicWithWarning(name)).ifPresent(streams()::report);
         print(() -> (erase ? "erased topic " : "deleted topic ") + name, () -> Json.object("deleted", name));
-        undo.hint();
+        undo.hintAtTopic();
         if (erase && isInTrash(client)) {
             streams()
                     .report("the trash still has an earlier topic of this name: see `weirlog trash list " + name + "`");

@@ -97,7 +97,7 @@ final class TopicDeleteRecordsCommand extends ClientCommand {
                             ? client.admin().eraseRecords(offsets)
                             : client.admin().deleteRecords(offsets));
             if (code == ExitCode.OK && plans.stream().anyMatch(plan -> plan.before() > plan.from())) {
-                undo.hint();
+                undo.hintAtRecords();
             }
             return code;
         }

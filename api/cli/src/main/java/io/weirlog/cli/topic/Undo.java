@@ -12,9 +12,26 @@ import java.util.Optional;
 /// Tells a person whether a deletion can be undone. Scripts get no hint, and make no call for one.
 ///
 /// @param keep how long the trash keeps the records; empty if it is off or unknown, or nobody would read the hint
-record Undo(Streams streams, String topic, Optional<Duration> keep) {
+/// @param isArchived whether the archive may have records that the trash lacks
+record Undo(Streams streams, String topic, Optional<Duration> keep, boolean isArchived) {
     static Undo of(Streams streams, WeirlogClient client, String topic, boolean erase) {
-        return new Undo(streams, topic, streams.isInteractive() && !erase ? keep(client, topic) : Optional.empty());
+        return streams.isInteractive() && !erase
+                ? new Undo(streams, topic, keep(client, topic), isArchived(client, topic))
+                : new Undo(streams, topic, Optional.empty(), false);
+    }
+
+    private static boolean isArchived(WeirlogClient client, String topic) {
+        try {
+            return isArchived(client.admin().describeTopic(topic));
+        } catch (WeirlogException e) {
+            return false; // The deletion reports a missing topic itself.
+        }
+    }
+
+    private static boolean isArchived(TopicDescription topic) {
+        return topic.configs().stream()
+                .anyMatch(one ->
+                        one.key().equals("remote.storage.enable") && one.value().equals("true"));
     }
 
     private static Optional<Duration> keep(WeirlogClient client, String topic) {
@@ -27,19 +44,29 @@ record Undo(Streams streams, String topic, Optional<Duration> keep) {
         }
     }
 
-    void hint() {
-        keep.ifPresent(time -> {
-            streams.out().flush();
-            streams.report("the trash keeps the records for up to %s: `weirlog trash restore %s` brings them back"
-                    .formatted(Units.showDuration(time), topic));
-        });
+    void hintAtTopic() {
+        hint("");
+    }
+
+    void hintAtRecords() {
+        hint(" --at TIME --as NAME");
+    }
+
+    private void hint(String archiveOptions) {
+        streams.out().flush();
+        if (isArchived) {
+            streams.report("the topic is archived, so the trash may have only its newest records:"
+                    + " `weirlog archive restore %s%s` brings back the archived ones".formatted(topic, archiveOptions));
+        } else {
+            keep.ifPresent(time -> streams.report(
+                    "the trash keeps the records for up to %s: `weirlog trash restore %s` brings them back"
+                            .formatted(Units.showDuration(time), topic)));
+        }
     }
 
     /// Warns if erasing leaves a copy of the records in the archive.
     static void warnOfArchive(Streams streams, TopicDescription topic) {
-        if (topic.configs().stream()
-                .anyMatch(one ->
-                        one.key().equals("remote.storage.enable") && one.value().equals("true"))) {
+        if (isArchived(topic)) {
             streams.report("--erase does not cover the archive, which keeps its copy of topic " + topic.name()
                     + " for at least archive.keep.ms");
         }
