@@ -80,6 +80,14 @@ public record HostPattern(int addressBits, long high, long low, int prefixBits) 
                 && (low(address) & lowMask(prefixBits)) == low;
     }
 
+    /// Whether this pattern matches every address that the other matches.
+    public boolean covers(HostPattern that) {
+        return isAny()
+                || (addressBits == that.addressBits
+                        && prefixBits <= that.prefixBits
+                        && equals(of(that.address(), prefixBits)));
+    }
+
     /// The first address: 4 or 16 bytes, or none for any address.
     public byte[] address() {
         var bytes = new byte[addressBits / Byte.SIZE];

@@ -73,7 +73,22 @@ public final class TrashRules {
     }
 
     /// Returns the values that take back the recent changes which make a topic delete more; empty if none is in force.
+    /// They never end compaction or replace a `retention.queue`, because both also protect records from retention.
     public static SortedMap<String, String> formerConfigs(TrashTable trash, TopicImage topic) {
+        var former = replacedConfigs(trash, topic);
+        var now = TopicConfigs.effective(topic.configs());
+        if (!now.text(TopicConfigs.RETENTION_QUEUE).isEmpty()) {
+            former.remove(TopicConfigs.RETENTION_QUEUE);
+        }
+        if (now.isCompacted() && former.containsKey(TopicConfigs.CLEANUP_POLICY)) {
+            boolean losesDelete = deletes(now) && !deletes(TopicConfigs.effective(former));
+            former.compute(TopicConfigs.CLEANUP_POLICY, (_, _) -> losesDelete ? "compact" : null);
+        }
+        return former;
+    }
+
+    /// As [#formerConfigs], but with the values from before a topic got compaction or its `retention.queue`.
+    public static SortedMap<String, String> replacedConfigs(TrashTable trash, TopicImage topic) {
         var now = deciding(topic.configs());
         var merged = now;
         for (var former : formers(trash, topic).reversed()) {

@@ -112,7 +112,22 @@ class TrashRulesTest {
         alter(jobs, "retention.queue", "typo");
         assertEquals("", generous(jobs).text("retention.queue"));
         assertEquals("-1", generous(jobs).text("retention.ms"));
+        assertEquals(Map.of("retention.ms", "604800000"), formerConfigs(jobs));
+        alter(jobs, "retention.queue", "");
         assertEquals("mail", formerConfigs(jobs).get("retention.queue"));
+    }
+
+    @Test
+    void formerConfigsNeverEndCompaction() {
+        found();
+        var id = create("t", Map.of());
+        alter(id, "cleanup.policy", "compact");
+        assertEquals(Map.of(), formerConfigs(id));
+        assertEquals("compact", generous(id).text("cleanup.policy"));
+
+        var other = create("u", Map.of("cleanup.policy", "compact"));
+        alter(other, "cleanup.policy", "compact,delete");
+        assertEquals(Map.of("cleanup.policy", "compact"), formerConfigs(other));
     }
 
     @Test

@@ -18,7 +18,7 @@ public final class AccessProblems {
     private AccessProblems() {}
 
     /// Describes a permission, for example "READ topic orders".
-    static String describe(RequiredPermission need) {
+    public static String describe(RequiredPermission need) {
         return switch (need) {
             case RequiredPermission.Right(var operation, var type, var name) ->
                 operation + " " + ResourcePattern.literal(type, ServerProblems.shortened(name));

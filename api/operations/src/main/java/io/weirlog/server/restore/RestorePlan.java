@@ -1,12 +1,15 @@
 package io.weirlog.server.restore;
 
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.ClusterRestore;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TopicOrigin;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.security.CallRights;
+import io.weirlog.server.trash.RestoreRights;
 import io.weirlog.v1.MissingCause;
 import io.weirlog.v1.RestoreOverview;
 import io.weirlog.v1.RestoreRequest;
@@ -149,6 +152,19 @@ record RestorePlan(
                 topics,
                 topic -> source.request().getConfigsCount() > 0 && !topic.isPending(),
                 "the given configs do not apply to: ");
+        // The caller may alter the cluster, and so could give itself any right that these changes need.
+        pending.forEach(topic -> new RestoreRights(
+                        CallRights.current(), topic.plan().source().name(), topic.name())
+                .compareNames(image.access(), notes));
+        note(
+                notes,
+                pending,
+                topic -> !topic.name().equals(topic.plan().source().name())
+                        && !TopicConfigs.effective(topic.plan().source().configs())
+                                .text(TopicConfigs.RETENTION_QUEUE)
+                                .isEmpty()
+                        && !source.request().containsConfigs(TopicConfigs.RETENTION_QUEUE),
+                "without retention.queue, and so without limits of retention unless --config sets them: ");
         if (entries.filter(some -> some.entries().deniesCluster()).isPresent()) {
             notes.accept(
                     "the backup has rules that deny operations on the cluster; they bind you too, unless you are a super user");

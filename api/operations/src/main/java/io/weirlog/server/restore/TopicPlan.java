@@ -171,7 +171,14 @@ record TopicPlan(
     Map<String, String> configs() {
         var configs = SafeDefaults.unmarked(SwitchOffRules.cancelled(existing.orElse(source)));
         if (!name.equals(source.name())) {
-            configs.remove(TopicConfigs.RETENTION_QUEUE);
+            // The limits were void beside the queue, and would delete its old jobs at once.
+            var queue = TopicConfigs.RETENTION_QUEUE;
+            if (!TopicConfigs.effective(configs).text(queue).isEmpty()
+                    && !from.request().containsConfigs(queue)) {
+                configs.put(TopicConfigs.RETENTION_MS, "-1");
+                configs.put(TopicConfigs.RETENTION_BYTES, "-1");
+            }
+            configs.remove(queue);
             configs.remove(TopicConfigs.MIGRATION);
         }
         if (!isRecorded()) {

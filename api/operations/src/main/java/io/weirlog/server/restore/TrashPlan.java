@@ -2,7 +2,6 @@ package io.weirlog.server.restore;
 
 import io.grpc.Deadline;
 import io.weirlog.common.TopicId;
-import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ReservedTopics;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.NewTopic;
@@ -16,7 +15,7 @@ import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.security.CallRights;
-import io.weirlog.server.security.RequiredPermission;
+import io.weirlog.server.trash.RestoreRights;
 import io.weirlog.server.trash.TrashedPartition;
 import io.weirlog.server.trash.TrashedTopic;
 import io.weirlog.server.trash.UnendedTransactions;
@@ -25,6 +24,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -34,15 +35,20 @@ import java.util.stream.Stream;
 /// Decides what a [TrashRestore] creates and changes, and refuses one that cannot succeed. It changes nothing itself.
 /// Only the restore's own thread may call [#check], [#requireComplete] and [#survey].
 final class TrashPlan {
+    private static final List<String> MODES = List.of(TopicConfigs.CLEANUP_POLICY, TopicConfigs.RETENTION_QUEUE);
+
     private final TrashApi.Parts parts;
     private final ClusterCalls calls;
     private final RestoreTrashRequest request;
     private final Consumer<String> notes;
     private final Map<String, String> requested = new TreeMap<>();
     private final String name;
+    private final RestoreRights rights;
 
     private TrashedTopic source;
     private NewTopic topic;
+    /// The configs that the topic gets after its creation, and that a repetition sets again.
+    private final Map<String, String> changes = new TreeMap<>();
     /// The log ends of the new topic before this attempt, by partition.
     private List<Long> positions = List.of();
     /// The partitions of a live source whose latest deleted records may be only on an absent broker.
@@ -54,7 +60,7 @@ final class TrashPlan {
     TrashPlan(
             TrashApi.Parts parts,
             ClusterCalls calls,
-            CallRights rights,
+            CallRights caller,
             RestoreTrashRequest request,
             TrashedTopic source,
             Consumer<String> notes) {
@@ -78,25 +84,16 @@ final class TrashPlan {
         if (ReservedTopics.contains(name)) {
             throw new ProblemException(ServerProblems.internalTopic(name));
         }
-        authorize(rights);
+        rights = new RestoreRights(caller, source.topic().name(), name);
+        rights.requireCopy();
         topic = newTopic(_ -> {});
     }
 
-    private void authorize(CallRights rights) {
-        var from = source.topic().name();
-        var needs = new ArrayList<RequiredPermission>(List.of(
-                RequiredPermission.topic(Operation.READ, from),
-                RequiredPermission.topic(Operation.DELETE, from),
-                new RequiredPermission.Either(
-                        RequiredPermission.topic(Operation.CREATE, name),
-                        RequiredPermission.cluster(Operation.CREATE))));
-        if (resetsSource()) {
-            needs.add(RequiredPermission.topic(Operation.ALTER_CONFIGS, from));
-        }
-        needs.forEach(need -> ProblemException.throwIfPresent(rights.lastingRefusal(need)));
+    boolean resetsSource() {
+        return wantsReset() && rights.missingForReset().isEmpty();
     }
 
-    boolean resetsSource() {
+    private boolean wantsReset() {
         return !source.isDeleted()
                 && !request.getKeepSourceConfigs()
                 && !source.formerConfigs().isEmpty();
@@ -104,13 +101,23 @@ final class TrashPlan {
 
     private NewTopic newTopic(Consumer<String> remarks) {
         var target = source.target();
+        long nowMillis = source.holdings().nowMillis();
+        var configs = source.configs(name, requested, nowMillis, target.isPresent() ? _ -> {} : remarks);
+        var initial = source.initialConfigs(name, configs, nowMillis);
+        var effective = TopicConfigs.effective(configs);
+        changes.clear();
+        initial.keySet().forEach(key -> changes.put(key, effective.text(key)));
         if (target.isPresent()) {
+            changes.putAll(requested);
             var begun = target.get();
             int partitions =
                     Math.min(begun.partitions().size(), source.partitions().size());
             return new NewTopic(begun.name(), begun.id(), partitions, begun.replicationFactor(), Map.of());
         }
-        var configs = source.configs(name, requested, source.holdings().nowMillis(), remarks);
+        changes.entrySet().stream()
+                .filter(one -> !requested.containsKey(one.getKey()) && MODES.contains(one.getKey()))
+                .forEach(one -> remarks.accept("topic %s keeps %s, which was set only lately".formatted(name, one)));
+        configs.putAll(initial);
         int wanted = source.topic().replicationFactor();
         int factor = Math.max(1, TopicRules.placeableReplicas(source.image().state(), wanted, configs));
         if (factor < wanted) {
@@ -133,9 +140,16 @@ final class TrashPlan {
         return topic;
     }
 
-    /// Returns the configs that the request sets.
-    Map<String, String> requested() {
-        return requested;
+    RestoreRights rights() {
+        return rights;
+    }
+
+    /// Returns the command that gives the created topic its final configs.
+    Optional<MetadataCommand> configuration() {
+        return changes.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new MetadataCommand.AlterTopicConfigs(
+                        Uuids.newRequestId(), new TopicRef.ById(topic.topicId()), Map.copyOf(changes), Set.of()));
     }
 
     Stream<Integer> numbers() {
@@ -167,22 +181,12 @@ final class TrashPlan {
         source.target()
                 .ifPresent(target -> positions = ClusterCalls.concurrently(
                         numbers().toList(), partition -> new PartitionCopy(calls, target, partition).logEnd()));
-        if (resetsSource()) {
-            notes.accept("topic %s gets its former configs back: %s"
-                    .formatted(source.topic().name(), source.formerConfigs()));
-            ClusterCalls.requireAccepted(source.image().dryRun(reset()));
-        }
-        if (TopicConfigs.effective(source.topic().configs()).isTiered()) {
-            notes.accept(
-                    source.isDeleted()
-                            ? "the trash has only the records that were on the disks. `weirlog archive restore` also"
-                                    + " brings back older ones"
-                            : "the trash has only the deleted records that were not archived yet. `weirlog archive"
-                                    + " restore TOPIC --at TIME --as NAME` brings back archived ones");
-        }
+        checkName();
+        checkReset();
+        noteArchive();
         decideTransactions();
         requireComplete();
-        ClusterCalls.requireAccepted(source.image().dryRun(begin(false)));
+        checkCreation();
         if (!source.holdings().haveRoom(remainingBytes(), topic.replicationFactor())) {
             throw RestoreProblems.refused("the brokers' disks lack the room for %s copies of %s bytes"
                     .formatted(topic.replicationFactor(), remainingBytes()));
@@ -208,6 +212,54 @@ final class TrashPlan {
 
     UnendedTransactions unended() {
         return unended;
+    }
+
+    /// A name that the caller or an earlier attempt has chosen only earns notes.
+    private void checkName() {
+        var access = source.image().access();
+        if (request.getNewName().isEmpty() && source.target().isEmpty()) {
+            rights.newReaders(access).ifPresent(who -> {
+                throw RestoreProblems.refused(who + ". Change the rules, or choose a name with --as");
+            });
+        }
+        rights.compareNames(access, notes);
+    }
+
+    private void checkReset() {
+        if (!wantsReset()) {
+            return;
+        }
+        var from = source.topic().name();
+        var missing = rights.missingForReset();
+        if (missing.isPresent()) {
+            notes.accept("topic %s goes on deleting records, because you have no right to %s. Its former configs are %s"
+                    .formatted(from, missing.get(), source.formerConfigs()));
+        } else {
+            notes.accept("topic %s gets its former configs back: %s".formatted(from, source.formerConfigs()));
+            ClusterCalls.requireAccepted(source.image().dryRun(reset()));
+        }
+    }
+
+    private void noteArchive() {
+        if (TopicConfigs.effective(source.topic().configs()).isTiered()) {
+            notes.accept((source.isDeleted()
+                            ? "the trash has only the records that were on the disks. Run `weirlog archive restore %s`"
+                                    + " instead, which also brings back older ones"
+                            : "the trash has only the deleted records that were not archived yet. `weirlog archive"
+                                    + " restore %s --at TIME --as NAME` brings back archived ones")
+                    .formatted(source.topic().name()));
+        }
+    }
+
+    /// The configs must be valid both before and after [#configuration].
+    private void checkCreation() {
+        ClusterCalls.requireAccepted(source.image().dryRun(begin(false)));
+        if (source.target().isEmpty() && !changes.isEmpty()) {
+            var configs = new TreeMap<>(topic.configs());
+            configs.putAll(changes);
+            var changed = new NewTopic(name, topic.topicId(), topic.partitions(), topic.replicationFactor(), configs);
+            ClusterCalls.requireAccepted(source.image().dryRun(begin(changed, false)));
+        }
     }
 
     void requireComplete() {
@@ -266,9 +318,13 @@ final class TrashPlan {
     }
 
     MetadataCommand begin(boolean lacksRecords) {
+        return begin(topic, lacksRecords);
+    }
+
+    private MetadataCommand begin(NewTopic created, boolean lacksRecords) {
         return new MetadataCommand.AlterTrash(
                 Uuids.newRequestId(),
-                new TrashRequest.BeginRestore(source.topic().id(), topic, lacksRecords));
+                new TrashRequest.BeginRestore(source.topic().id(), created, lacksRecords));
     }
 
     /// Asks the brokers again what they hold.

@@ -1,5 +1,7 @@
 package io.weirlog.server.restore;
 
+import static java.util.stream.Collectors.partitioningBy;
+
 import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.weirlog.common.TopicId;
@@ -10,6 +12,7 @@ import io.weirlog.internal.v1.Holding;
 import io.weirlog.internal.v1.QueueCoordinatorServiceGrpc;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.codec.MalformedRecordException;
+import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.Positions;
 import io.weirlog.server.ServerProblems;
@@ -19,7 +22,9 @@ import io.weirlog.server.group.OffsetHistory;
 import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
-import io.weirlog.server.trash.Holdings;
+import io.weirlog.server.trash.EarlierCopies;
+import io.weirlog.server.trash.RestoreRights;
+import io.weirlog.server.trash.RestoredOffsets;
 import io.weirlog.server.trash.TrashedTopic;
 import io.weirlog.storage.v1.CheckpointPosition;
 import io.weirlog.storage.v1.CheckpointReader;
@@ -38,63 +43,113 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Gives groups and queues their positions from before a deletion, in a topic that the trash has filled. It may be
 /// repeated until that topic opens, because no reader moves there earlier.
 final class TrashReaders implements ReaderRestore.Target {
     private final ClusterCalls calls;
     private final Supplier<MetadataImage> images;
+    private final Consumer<String> notes;
+    private final RestoreRights rights;
+    private final TrashedTopic trashed;
     private final TopicImage source;
-    private final boolean isDeleted;
-    private final Holdings holdings;
-    private final boolean lacksReplica;
-    private final TopicImage target;
+    private final NewTopic target;
     private final ByteString sourceId;
-    /// The offsets of each partition of the target.
-    private final List<Bounds> bounds;
+    /// By partition of the target.
+    private final List<RestoredOffsets> offsets;
+
+    private final EarlierCopies earlier;
 
     private volatile Optional<String> failure = Optional.empty();
 
-    private record Bounds(long start, long end) {}
-
-    /// Blocks. The target must have all its records.
-    TrashReaders(ClusterCalls calls, Supplier<MetadataImage> images, TrashedTopic trashed, TopicImage target) {
+    /// Blocks.
+    TrashReaders(ClusterCalls calls, Supplier<MetadataImage> images, TrashPlan plan, Consumer<String> notes) {
         this.calls = calls;
         this.images = images;
+        this.notes = notes;
+        rights = plan.rights();
+        trashed = plan.source();
         source = trashed.topic();
-        isDeleted = trashed.isDeleted();
-        holdings = trashed.holdings();
-        lacksReplica = !trashed.absentReplicas().isEmpty();
-        this.target = target;
+        target = plan.topic();
         sourceId = Uuids.bytes(source.id());
-        bounds = ClusterCalls.concurrently(target.partitions(), partition -> {
-            var log = new LeaderLog(calls, target.name(), new TopicPartition(target.id(), partition.partition()));
-            return new Bounds(log.offset(Positions.EARLIEST), log.offset(Positions.LATEST));
+        var created = images.get().topic(id());
+        offsets = ClusterCalls.concurrently(plan.numbers().toList(), number -> {
+            var planned = plan.partition(number);
+            var copied = created.map(topic -> offsets(topic, number)).filter(log -> log.end() > 0);
+            return new RestoredOffsets(
+                    copied.map(RestoredOffsets::start).orElse(planned.start()),
+                    Math.max(copied.map(RestoredOffsets::end).orElse(0L), planned.end()),
+                    planned.gaps());
         });
+        earlier = EarlierCopies.of(trashed, offsets, this::offsets);
     }
 
-    /// Blocks, and fails unless all readers have their positions.
-    void run(Consumer<String> notes) {
+    private RestoredOffsets offsets(TopicImage topic, int partition) {
+        var log = new LeaderLog(calls, topic.name(), new TopicPartition(topic.id(), partition));
+        return new RestoredOffsets(log.offset(Positions.EARLIEST), log.offset(Positions.LATEST), List.of());
+    }
+
+    /// Sends the notes of [#run], and changes nothing. Blocks.
+    static void preview(ClusterCalls calls, Supplier<MetadataImage> images, TrashPlan plan, Consumer<String> notes) {
+        try {
+            new TrashReaders(calls, images, plan, notes).readers(false);
+        } catch (ProblemException e) {
+            notes.accept("the positions of groups and queues are unknown: " + e.getMessage());
+        }
+    }
+
+    /// Blocks, and fails unless all readers have their positions. The target must have all its records.
+    void run() {
         var image = images.get();
-        var all = calls.retry(
-                () -> new ReaderSurvey(calls.services(), Deadline.after(ClusterCalls.ATTEMPT_SECONDS, TimeUnit.SECONDS))
-                        .allQueues());
-        var queues = ClusterCalls.concurrently(all, packed -> queue(packed.unpack(), notes)).stream()
-                .flatMap(Optional::stream)
-                .map(this::restoreOf)
-                .toList();
-        var groups =
-                calls.retry(() -> groups(image)).stream().map(this::restoreOf).toList();
+        var readers = readers(true).stream().map(this::restoreOf).collect(partitioningBy(ReaderRestore::isQueue));
         ClusterCalls.concurrently(
-                queues,
+                readers.getOrDefault(true, List.of()),
                 queue -> queue.attempt(() -> {
                     queue.createQueue(image, notes);
                     queue.restoreConfigurers(image.featureLevel(), true);
                     queue.seekQueue(image.featureLevel());
                 }));
-        ClusterCalls.concurrently(groups, group -> group.attempt(group::commit));
+        ClusterCalls.concurrently(readers.getOrDefault(false, List.of()), group -> group.attempt(group::commit));
         if (failure.isPresent() && !isOpen()) {
             throw RestoreProblems.refused(failure.get() + ". Repeat the restore, or restore without offsets");
+        }
+    }
+
+    /// Returns the readers with their positions, and notes those that skip or repeat records, or are left out.
+    ///
+    /// @param waits whether to wait for transactions that have offsets of groups
+    private List<CheckpointReader> readers(boolean waits) {
+        // Under the old name, a reader without a position would begin again.
+        if (earlier.haveAll() && !name().equals(source.name())) {
+            notes.accept("no group or queue gets a position in topic %s, because an earlier restore has filled topic %s"
+                    .formatted(name(), earlier.names()));
+            return List.of();
+        }
+        if (earlier.successor().isPresent()) {
+            notes.accept(
+                    "groups repeat in topic %s what they have read in topic %s".formatted(name(), earlier.names()));
+        }
+        var all = calls.retry(
+                () -> new ReaderSurvey(calls.services(), Deadline.after(ClusterCalls.ATTEMPT_SECONDS, TimeUnit.SECONDS))
+                        .allQueues());
+        var queues = ClusterCalls.concurrently(all, packed -> queue(packed.unpack()));
+        var groups = waits ? calls.retry(this::groups) : groups();
+        return Stream.concat(queues.stream().flatMap(Optional::stream), groups.stream())
+                .toList();
+    }
+
+    private boolean mayMove(CheckpointReader reader) {
+        var missing = rights.missingFor(reader);
+        missing.ifPresent(right -> notes.accept("%s gets no position in topic %s, because you have no right to %s"
+                .formatted(rights.title(reader), name(), right)));
+        return missing.isEmpty();
+    }
+
+    private void note(CheckpointReader reader, String format, long count) {
+        if (count > 0) {
+            notes.accept(rights.title(reader) + " " + format.formatted(count, name()));
         }
     }
 
@@ -102,13 +157,11 @@ final class TrashReaders implements ReaderRestore.Target {
         return new ReaderRestore(calls, PackedReader.of(reader), _ -> Optional.of(this));
     }
 
-    private List<CheckpointReader> groups(MetadataImage image) {
+    private List<CheckpointReader> groups() {
         var trims = new HashMap<Integer, OffsetHistory.Trim>();
-        for (var partition : target.partitions()) {
-            trim(partition.partition()).ifPresent(trim -> trims.put(partition.partition(), trim));
-        }
-        var history = new OffsetHistory(source.id(), isDeleted, trims);
-        OffsetsTopic.in(image)
+        IntStream.range(0, offsets.size()).forEach(number -> trim(number).ifPresent(trim -> trims.put(number, trim)));
+        var history = new OffsetHistory(source.id(), trashed.isDeleted(), trims);
+        OffsetsTopic.in(images.get())
                 .ifPresent(topic -> topic.partitions()
                         .forEach(partition -> new LeaderLog(
                                         calls, topic.name(), new TopicPartition(topic.id(), partition.partition()))
@@ -120,9 +173,24 @@ final class TrashReaders implements ReaderRestore.Target {
         var readers = new ArrayList<CheckpointReader>();
         history.positions().forEach((group, positions) -> {
             var reader = CheckpointReader.newBuilder().setName(group.value());
-            positions.forEach((partition, position) ->
-                    reader.addPositions(position(partition, position.offset()).setNote(position.note())));
-            readers.add(reader.build());
+            long repeated = 0;
+            long skipped = 0;
+            for (int number = 0; number < offsets.size(); number++) {
+                var position = positions.get(number);
+                if (position != null) {
+                    reader.addPositions(position(number, position.offset()).setNote(position.note()));
+                    var restored = offsets.get(number);
+                    long last = history.lastOffset(group, number).orElse(restored.start());
+                    repeated += restored.present(position.offset(), last);
+                    skipped += restored.missing(trashed.isDeleted() ? last : restored.clamp(last), restored.end());
+                }
+            }
+            var built = reader.build();
+            if (mayMove(built)) {
+                note(built, "goes back by %s offsets in topic %s, and may have read them before", repeated);
+                note(built, "skips %s offsets that topic %s lacks", skipped);
+                readers.add(built);
+            }
         });
         return readers;
     }
@@ -138,14 +206,17 @@ final class TrashReaders implements ReaderRestore.Target {
 
     /// Describes the restored records that had left the partition while the source existed.
     private Optional<OffsetHistory.Trim> trim(int partition) {
-        var held = holdings.of(new TopicPartition(source.id(), partition)).values();
-        long start = bounds.get(partition).start();
-        long end = isDeleted
+        var held = trashed.holdings()
+                .of(new TopicPartition(source.id(), partition))
+                .values();
+        long start = offsets.get(partition).start();
+        long end = trashed.isDeleted()
                 ? held.stream()
                         .mapToLong(one -> one.getLog().getLogStartOffset())
                         .max()
                         .orElse(0)
-                : bounds.get(partition).end();
+                : offsets.get(partition).end();
+        boolean lacksReplica = !trashed.absentReplicas().isEmpty();
         return start < end ? Optional.of(trim(held, lacksReplica, start, end)) : Optional.empty();
     }
 
@@ -167,29 +238,58 @@ final class TrashReaders implements ReaderRestore.Target {
     /// Returns the queue as a reader of the target, unless it has nothing to do there.
     ///
     /// @param queue must be older than the losses, so that a job that is deleted meanwhile is in one of the two
-    private Optional<CheckpointReader> queue(CheckpointReader queue, Consumer<String> notes) {
+    private Optional<CheckpointReader> queue(CheckpointReader queue) {
         var losses = losses(queue.getName());
-        var known = positions(queue, losses);
-        if (known.isEmpty()) {
-            return Optional.empty();
-        }
+        var current = new HashMap<Integer, CheckpointPosition>();
+        queue.getPositionsList().stream()
+                .filter(one -> one.getTopicId().equals(sourceId))
+                .forEach(one -> current.put(one.getPartition(), one));
         var reader = queue.toBuilder().clearPositions().clearQueueTopics().clearQueueConfigurers();
-        for (int partition = 0; partition < bounds.size(); partition++) {
-            reader.addPositions(
-                    known.getOrDefault(partition, position(partition, 0).build()));
+        var starts = new ArrayList<RestoredOffsets.QueueStart>();
+        boolean isKnown = !current.isEmpty();
+        for (int number = 0; number < offsets.size(); number++) {
+            var restored = offsets.get(number);
+            var now = Optional.ofNullable(current.get(number));
+            var loss = losses.getOrDefault(number, QueueLossRecord.getDefaultInstance());
+            isKnown |= loss.getRangesList().stream().anyMatch(range -> range.getToOffset() > restored.start());
+            var start = restored.queueStart(now, loss, earlier.end(queue, number, restored.end()), trashed.isDeleted());
+            starts.add(start);
+            reader.addPositions(position(number, start.offset()).setFirstOffset(start.firstOffset()));
+        }
+        if (!isKnown) {
+            return Optional.empty();
         }
         var deadTopic = queue.getQueueSettings().getDeadTopic();
-        if (deadTopic.equals(target.name())) {
-            return Optional.of(reader.build());
+        if (deadTopic.equals(name())) {
+            return Optional.of(reader.build()).filter(_ -> mayMove(queue));
         }
         if (deadTopic.equals(source.name()) || losses.values().stream().anyMatch(QueueLossRecord::getOfDeadTopic)) {
-            notes.accept(ReaderSurvey.title(queue) + " can kick its letters in " + target.name()
-                    + " only once that is its dead topic");
+            notes.accept(
+                    rights.title(queue) + " can kick its letters in " + name() + " only once that is its dead topic");
             return Optional.empty();
         }
-        if (!isDeleted && reader.getPositionsList().stream().allMatch(this::isAtEnd)) {
+        if ((!trashed.isDeleted() && reader.getPositionsList().stream().allMatch(this::isAtEnd)) || !mayMove(queue)) {
             return Optional.empty();
         }
+        note(
+                queue,
+                "skips up to %s jobs in topic %s that were deleted earlier. `weirlog queue seek` runs them, and also"
+                        + " the finished jobs after them",
+                starts.stream().mapToLong(RestoredOffsets.QueueStart::skipped).sum());
+        note(
+                queue,
+                "repeats up to %s finished jobs in topic %s, which follow unfinished ones",
+                starts.stream().mapToLong(RestoredOffsets.QueueStart::repeated).sum());
+        note(
+                queue,
+                "skips up to %s jobs that topic %s lacks",
+                starts.stream().mapToLong(RestoredOffsets.QueueStart::missing).sum());
+        return Optional.of(withTarget(reader, queue, losses));
+    }
+
+    /// Adds the target to the queue's topics, in the role that the source had.
+    private CheckpointReader withTarget(
+            CheckpointReader.Builder reader, CheckpointReader queue, Map<Integer, QueueLossRecord> losses) {
         int priority = queue.getQueueTopicsList().stream()
                 .filter(topic -> topic.getTopic().equals(source.name()))
                 .map(QueueTopic::getPriority)
@@ -207,7 +307,7 @@ final class TrashReaders implements ReaderRestore.Target {
                 .or(() -> configurers.stream().findFirst())
                 .ifPresent(who ->
                         reader.addQueueConfigurers(who.toBuilder().clearTopics().addTopics(target.name())));
-        return Optional.of(reader.build());
+        return reader.build();
     }
 
     private Map<Integer, QueueLossRecord> losses(String queue) {
@@ -223,24 +323,6 @@ final class TrashReaders implements ReaderRestore.Target {
                 .orElse(Map.of());
     }
 
-    /// Returns the oldest job in each partition that is unfinished, or was deleted unfinished and is restored.
-    private Map<Integer, CheckpointPosition> positions(CheckpointReader queue, Map<Integer, QueueLossRecord> losses) {
-        var positions = new HashMap<Integer, CheckpointPosition>();
-        queue.getPositionsList().stream()
-                .filter(one -> one.getTopicId().equals(sourceId))
-                .forEach(one -> positions.put(one.getPartition(), one));
-        losses.forEach((partition, loss) -> loss.getRangesList().stream()
-                .filter(range -> hasPartition(partition) && range.getToOffset() > clamp(partition, 0))
-                .findFirst()
-                .ifPresent(range -> positions.merge(
-                        partition,
-                        position(partition, range.getFromOffset())
-                                .setFirstOffset(loss.getFirstOffset())
-                                .build(),
-                        (now, lost) -> now.getOffset() < lost.getOffset() ? now : lost)));
-        return positions;
-    }
-
     private CheckpointPosition.Builder position(int partition, long offset) {
         return CheckpointPosition.newBuilder()
                 .setTopicId(sourceId)
@@ -249,14 +331,13 @@ final class TrashReaders implements ReaderRestore.Target {
     }
 
     private boolean isAtEnd(CheckpointPosition position) {
-        return clamp(position.getPartition(), position.getOffset())
-                == bounds.get(position.getPartition()).end();
+        return position.getOffset() == offsets.get(position.getPartition()).end();
     }
 
     /// Returns whether another run of the same restore has opened the target. Its readers may have moved on since.
     private boolean isOpen() {
         return images.get()
-                .topic(target.id())
+                .topic(id())
                 .filter(topic -> !RestoredTopics.isImporting(topic))
                 .isPresent();
     }
@@ -268,7 +349,7 @@ final class TrashReaders implements ReaderRestore.Target {
 
     @Override
     public TopicId id() {
-        return target.id();
+        return target.topicId();
     }
 
     @Override
@@ -278,13 +359,12 @@ final class TrashReaders implements ReaderRestore.Target {
 
     @Override
     public boolean hasPartition(int partition) {
-        return partition >= 0 && partition < bounds.size();
+        return partition >= 0 && partition < offsets.size();
     }
 
     @Override
     public long clamp(int partition, long offset) {
-        return Math.clamp(
-                offset, bounds.get(partition).start(), bounds.get(partition).end());
+        return offsets.get(partition).clamp(offset);
     }
 
     @Override

@@ -79,6 +79,8 @@ final class TrashRestore {
             plan.unended().omitted().forEach(part -> report.addUnread(part.partition(), part.offsets()));
             if (!request.getValidateOnly()) {
                 carryOut();
+            } else if (!request.getWithoutOffsets()) {
+                TrashReaders.preview(calls, parts::image, plan, report::note);
             }
             noteDroppedJobs();
             result.setState(
@@ -141,7 +143,7 @@ final class TrashRestore {
                 .forEach(_ -> report.advance(0));
         awaitDurable();
         if (!request.getWithoutOffsets()) {
-            new TrashReaders(calls, parts::image, plan.source(), target).run(report::note);
+            new TrashReaders(calls, parts::image, plan, report::note).run();
         }
         calls.checkCancelled();
         var erasure = new TrashRequest.Erasure(plan.source().topic().id(), plan.erasedBefore());
@@ -190,9 +192,6 @@ final class TrashRestore {
             if (!wait.isZero()) {
                 throw new ProblemException(ServerProblems.quotaExceeded(QuotaKey.PARTITIONS_CREATED_PER_MINUTE, wait));
             }
-        } else if (!plan.requested().isEmpty()) {
-            calls.propose(new MetadataCommand.AlterTopicConfigs(
-                    Uuids.newRequestId(), new TopicRef.ById(plan.topic().topicId()), plan.requested(), Set.of()));
         }
         var command = plan.begin(plan.lacksRecords());
         var reply = calls.retry(() -> parts.metadata().propose(command).join());
@@ -205,6 +204,7 @@ final class TrashRestore {
             }
         }
         ClusterCalls.requireAccepted(reply);
+        plan.configuration().ifPresent(calls::propose);
     }
 
     private TopicImage target() {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -196,6 +197,34 @@ public record TrashedTopic(
         }
         configs.put(TopicConfigs.IMPORTING, "true");
         return configs;
+    }
+
+    /// Returns the values with which a restore's topic is created, where they differ from its `configs`. It gets
+    /// those by a change before its first record. So the trash remembers the values, and keeps what the change
+    /// deletes, as it would in the source or after a change by hand.
+    public SortedMap<String, String> initialConfigs(String name, Map<String, String> configs, long nowMillis) {
+        var is = TopicConfigs.effective(configs);
+        var unrequested = configs(name, Map.of(), nowMillis, _ -> {});
+        var was = TopicConfigs.effective(unrequested);
+        var initial = new TreeMap<String, String>();
+        for (var limit : List.of(TopicConfigs.RETENTION_MS, TopicConfigs.RETENTION_BYTES)) {
+            if (was.limit(limit).orElse(Long.MAX_VALUE) > is.limit(limit).orElse(Long.MAX_VALUE)) {
+                initial.put(limit, was.text(limit));
+            }
+        }
+        var replaced = TrashRules.replacedConfigs(image.trash(), topic);
+        var queue = TopicConfigs.RETENTION_QUEUE;
+        if (!is.text(queue).isEmpty()) {
+            initial.put(queue, replaced.getOrDefault(queue, was.text(queue)));
+        }
+        var policy = TopicConfigs.CLEANUP_POLICY;
+        initial.put(policy, is.isCompacted() ? replaced.getOrDefault(policy, was.text(policy)) : was.text(policy));
+        // An archived topic can neither begin nor end its compaction.
+        if (is.isArchived() && TopicConfigs.effective(initial).isCompacted() != is.isCompacted()) {
+            initial.remove(policy);
+        }
+        initial.entrySet().removeIf(one -> one.getValue().equals(is.text(one.getKey())));
+        return initial;
     }
 
     /// A deleted topic goes on with its retention, so its records are judged as they were when they entered the trash.

@@ -199,7 +199,7 @@ public final class RpcTable {
                 Rpc.of(
                         TrashServiceGrpc.getRestoreTrashMethod(),
                         Rpc.Kind.CHANGING,
-                        "READ topic and DELETE topic; the rights to create the new topic and to reset the old one's configs",
+                        "READ topic and DELETE topic; the right to create the new topic; for each further change, its own right",
                         (request, image) -> {
                             var name = TrashedTopic.nameOf(image, request.getTopic());
                             return List.of(

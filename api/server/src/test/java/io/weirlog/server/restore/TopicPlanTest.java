@@ -107,6 +107,17 @@ class TopicPlanTest {
     }
 
     @Test
+    void aTopicThatLosesItsQueueWithItsNameGetsNoLimitInItsPlace(@TempDir Path folder) throws IOException {
+        var request = RestoreRequest.newBuilder().setTopic("t").setNewName("copy");
+        request.putConfigs(TopicConfigs.RETENTION_BYTES, "5");
+        var jobs = topic(ORIGINAL, Map.of(TopicConfigs.RETENTION_QUEUE, "mail"));
+        try (var store = new StoreLocation.Folder(folder).open()) {
+            var plan = TopicPlan.of(source(store, request.build(), jobs), MetadataImage.of(MetadataState.EMPTY), jobs);
+            assertEquals(new RetentionLimits(Long.MAX_VALUE, 5), RetentionLimits.of(plan.configs()));
+        }
+    }
+
+    @Test
     void aRepetitionFindsItsTopicByTheIdOfItsSource(@TempDir Path folder) throws IOException {
         var request = RestoreRequest.newBuilder().setTopic(ORIGINAL.toString()).build();
         try (var store = new StoreLocation.Folder(folder).open()) {

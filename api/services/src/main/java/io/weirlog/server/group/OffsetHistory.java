@@ -131,6 +131,12 @@ public final class OffsetHistory {
         return found;
     }
 
+    /// Returns the offset that the group has committed last.
+    public Optional<Long> lastOffset(GroupId group, int partition) {
+        return Optional.ofNullable(groups.getOrDefault(group, Map.of()).get(partition))
+                .map(commits -> commits.last.offset());
+    }
+
     /// In a deleted topic the last commit counts, unless the group may have skipped records before that deletion.
     private Position position(int partition, Commits commits) {
         return trim(partition)

@@ -1,0 +1,262 @@
+package io.weirlog.server.restore;
+
+import static io.weirlog.server.restore.RestoreScene.TIMEOUT;
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.client.GroupPosition;
+import io.weirlog.client.PartitionRef;
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.StartAt;
+import io.weirlog.client.TopicConfig;
+import io.weirlog.client.TrashRestore;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.record.RecordBatch;
+import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.fixture.Shared;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
+import io.weirlog.server.fixture.TestQueue;
+import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.FetchRequest;
+import io.weirlog.v1.JobOutcome;
+import io.weirlog.v1.QueueTopic;
+import io.weirlog.v1.RecordForm;
+import io.weirlog.v1.TrashEntry;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// What a restore from the trash changes besides the records, and what its plan reports.
+@Tag("slow")
+@Timeout(120)
+class TrashPlanTest {
+    @RegisterExtension
+    static final Shared<TestCluster> CLUSTER = Shared.cluster(
+            "trash plans",
+            folder -> new TestCluster(folder, 3, 3)
+                    .with(ArchiveKeys.ARCHIVE_URL, folder.resolve("store").toString())
+                    .startAll());
+
+    private final TestNode node = CLUSTER.get().node(1);
+    private final WeirlogClient client = node.client();
+
+    @Test
+    void aTopicKeepsTheProtectionThatItGotLately() {
+        Map.of("cleanup.policy", "compact", "retention.queue", "workers").forEach((key, value) -> {
+            node.create(key, 1);
+            client.admin().alterTopic(key, Map.of(key, value), Set.of());
+            client.admin().deleteTopic(key);
+
+            var notes = restore(TrashRestore.of(key));
+
+            assertEquals(value, configs(key).get(key));
+            assertSays("keeps " + key + "=" + value, notes);
+        });
+    }
+
+    @Test
+    void aRestoreWithAMistypedRetentionCanBeUndoneToo() {
+        fill("twice", 3);
+        client.admin().deleteTopic("twice");
+        restore(TrashRestore.of("twice").withConfigs(Map.of("retention.bytes", "1")));
+        assertEquals("1", configs("twice").get("retention.bytes"));
+
+        deleteBefore("twice", 3);
+
+        assertEquals(
+                List.of(Map.of("retention.bytes", "-1")),
+                entries("twice").stream().map(TrashEntry::getFormerConfigsMap).toList());
+    }
+
+    @Test
+    void thePlanNamesAGroupThatSkipsArchivedRecords() {
+        await("the claim of the archive", () -> {
+            try {
+                return client.backups().list().getBackupsCount() > 0;
+            } catch (WeirlogException notClaimedYet) {
+                return false;
+            }
+        });
+        node.create("archived", 1, RestoreScene.TIERED);
+        node.write("archived", 0, 0, 10);
+        commit("billing", "archived", 2);
+        client.backups().flush(Optional.of("archived"), TIMEOUT);
+        deleteBefore("archived", 8);
+        // A follower that has not learnt of the upload keeps the records.
+        client.trash().empty("archived");
+        client.admin().deleteTopic("archived");
+
+        var notes = plan(TrashRestore.of("archived"));
+
+        assertSays("group 'billing' skips 6 offsets", notes);
+        assertSays("`weirlog archive restore archived`", notes);
+    }
+
+    @Test
+    void aQueueRepeatsNoFinishedJobToReachPurgedOnes() {
+        fill("purged", 10);
+        var queue = new TestQueue(node.channel, "purged").create(TestQueue.settings());
+        deleteBefore("purged", 3);
+        queue.settle(JobOutcome.JOB_OUTCOME_DONE, queue.take(6));
+        commit("readers", "purged", 10);
+        client.admin().deleteTopic("purged");
+
+        var planned = plan(TrashRestore.of("purged"));
+        var notes = restore(TrashRestore.of("purged"));
+
+        assertEquals("9", TestQueue.value(queue.takeOne()));
+        assertSays("queue 'purged' skips up to 3 jobs", notes);
+        assertSays("group 'readers' goes back by 10 offsets", notes);
+        assertEquals(Set.copyOf(notes), Set.copyOf(planned));
+    }
+
+    @Test
+    void thePlanCountsFinishedJobsBetweenDeletedOnes() {
+        fill("mixed", 10);
+        var queue = new TestQueue(node.channel, "mixed").create(TestQueue.settings());
+        deleteBefore("mixed", 3);
+        queue.settle(JobOutcome.JOB_OUTCOME_DONE, queue.take(4));
+        deleteBefore("mixed", 10);
+        await(() -> queue.figures().getGone() == 6);
+
+        assertSays("queue 'mixed' repeats up to 4 finished jobs", plan(TrashRestore.of("mixed")));
+    }
+
+    @Test
+    void aRepetitionMovesNoReader() {
+        var queues = new ArrayList<TestQueue>();
+        for (var topic : List.of("mail", "post")) {
+            var request = CreateTopicRequest.newBuilder().setName(topic);
+            List.of(1, 3).forEach(broker -> request.addReplicasBuilder().addBrokerIds(broker));
+            node.admin().createTopic(request.build());
+            node.write(topic, 0, 0, 5);
+            commit(topic + "-readers", topic, 2);
+            queues.add(new TestQueue(node.channel, topic).create(TestQueue.settings()));
+        }
+        client.admin().deleteTopic("mail");
+        deleteBefore("post", 5);
+        await(() -> queues.getLast().figures().getGone() == 5);
+        CLUSTER.get().stop(3);
+        try {
+            for (var queue : queues) {
+                restore(TrashRestore.of(queue.name()).acceptingLoss());
+                queue.settle(JobOutcome.JOB_OUTCOME_DONE, queue.take(5));
+            }
+        } finally {
+            CLUSTER.get().start(3);
+        }
+        for (var queue : queues) {
+            var topic = queue.name();
+            await(() -> entries(topic).getFirst().getAbsentBrokersCount() == 0
+                    && entries(topic).getFirst().getComplete());
+            var before = topics(queue);
+
+            var notes = restore(TrashRestore.of(topic).as(topic + "-again"));
+
+            assertEquals(before, topics(queue));
+            assertTrue(client.groups().committed(topic + "-readers").keySet().stream()
+                    .noneMatch(partition -> partition.topic().equals(topic + "-again")));
+            assertSays("no group or queue gets a position", notes);
+        }
+    }
+
+    @Test
+    void markersAndAbortedRecordsLeaveNoBatchWithoutRecords() throws Exception {
+        node.create("pay", 1);
+        try (var producer = client.transactions("payer")) {
+            producer.run(transaction -> transaction.send(ProducerRecord.of("pay", "k", "first")));
+            assertThrows(
+                    IOException.class,
+                    () -> producer.run(transaction -> {
+                        transaction.send(ProducerRecord.of("pay", "k", "aborted"));
+                        await(() -> end("pay") == 3);
+                        throw new IOException("abort");
+                    }));
+            producer.run(transaction -> transaction.send(ProducerRecord.of("pay", "k", "second")));
+        }
+        await(() -> end("pay") == 6);
+        client.admin().deleteTopic("pay");
+
+        restore(TrashRestore.of("pay"));
+
+        var request = FetchRequest.newBuilder().setForm(RecordForm.RECORD_FORM_BATCHES);
+        request.addPartitionsBuilder().setTopic("pay");
+        var bytes = node.fetchAvailable(request.build())
+                .getPartitions(0)
+                .getBatches()
+                .asReadOnlyByteBuffer();
+        var batches = new ArrayList<String>();
+        for (int at = bytes.position(); at < bytes.limit(); ) {
+            var batch = RecordBatch.at(bytes, at);
+            batches.add(batch.recordCount() + " in " + batch.baseOffset() + ".." + batch.nextOffset());
+            at += batch.sizeBytes();
+        }
+        assertEquals(List.of("1 in 0..4", "1 in 4..6"), batches);
+    }
+
+    private static void assertSays(String text, List<String> notes) {
+        assertTrue(notes.stream().anyMatch(note -> note.contains(text)), () -> "no '" + text + "' in " + notes);
+    }
+
+    private static List<String> topics(TestQueue queue) {
+        return queue.describe().getSummary().getTopicsList().stream()
+                .map(QueueTopic::getTopic)
+                .toList();
+    }
+
+    private void fill(String topic, int count) {
+        node.create(topic, 1);
+        node.write(topic, 0, 0, count);
+    }
+
+    private void commit(String group, String topic, long offset) {
+        await(() -> client.groups()
+                .commit(group, Map.of(new PartitionRef(topic, 0), GroupPosition.of(offset)))
+                .isEmpty());
+    }
+
+    private void deleteBefore(String topic, long offset) {
+        client.admin().deleteRecords(Map.of(new PartitionRef(topic, 0), offset));
+    }
+
+    private long end(String topic) {
+        return client.admin()
+                .listOffsets(topic, StartAt.latest())
+                .getFirst()
+                .offset()
+                .orElseThrow();
+    }
+
+    private Map<String, String> configs(String topic) {
+        return client.admin().describeTopic(topic).configs().stream()
+                .collect(Collectors.toMap(TopicConfig::key, TopicConfig::value));
+    }
+
+    private List<TrashEntry> entries(String topic) {
+        return client.trash().list(topic).getEntriesList();
+    }
+
+    private List<String> plan(TrashRestore restore) {
+        var report = client.trash().plan(restore, TIMEOUT);
+        assertEquals(List.of(), report.problems());
+        return report.notes();
+    }
+
+    private List<String> restore(TrashRestore restore) {
+        var report = client.trash().restore(restore, TIMEOUT, _ -> {});
+        assertEquals(List.of(), report.problems());
+        return report.notes();
+    }
+}
