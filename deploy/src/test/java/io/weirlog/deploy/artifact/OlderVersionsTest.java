@@ -40,8 +40,8 @@ class OlderVersionsTest {
             "(?i)\\b(older|earlier|previous) (version|release|node|broker|controller|client|chart|image)s?\\b");
 
     /// Schemas, objects in a bucket and other programs have older versions too.
-    private static final Pattern OTHER_SUBJECT =
-            Pattern.compile("(?i)\\b(schemas?|subjects?|buckets?|kafka|helm|kubernetes)\\b|--reference");
+    private static final Pattern OTHER_SUBJECT = Pattern.compile(
+            "(?i)\\b(schemas?|subjects?|buckets?|kafka|helm|kubernetes)\\b|--reference|version of the object");
 
     @Test
     void fewSentencesNameALevelOrAnOlderVersion() {
@@ -81,6 +81,7 @@ class OlderVersionsTest {
                         "That costs a client 0.3 s.",
                         "Set the log level or the compatibility level.",
                         "It uses compression level 3.",
+                        "Store an earlier version of the object under its key.",
                         "A subject keeps its older versions.")
                 .forEach(sentence -> assertFalse(namesLevelOrVersion(sentence), sentence));
     }
