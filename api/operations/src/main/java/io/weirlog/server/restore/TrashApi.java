@@ -138,6 +138,9 @@ public final class TrashApi {
             var source = TrashedTopic.choose(entries.entries())
                     .filter(_ -> image.trash().isOn())
                     .orElseThrow(() -> notFound(image, request.getTopic(), entries));
+            if (entries.needsRoutine(source)) {
+                throw RestoreProblems.refused("the entry has only finished jobs: continue its restore with --routine");
+            }
             new TrashRestore(parts, calls, caller, request, source).run(entries.notesOn(source));
         });
     }

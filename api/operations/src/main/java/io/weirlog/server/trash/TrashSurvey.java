@@ -76,6 +76,13 @@ public record TrashSurvey(
                 .toList();
     }
 
+    /// Whether an unfinished restore has begun with routine records, and would end early without them.
+    public boolean needsRoutine(TrashedTopic source) {
+        return !source.isDeleted()
+                && offsets(source) == 0
+                && omitted.containsKey(source.topic().id());
+    }
+
     /// Returns what a restore of this entry has to say about its choice, and about the records that it leaves out.
     public List<String> notesOn(TrashedTopic source) {
         var id = source.topic().id();
