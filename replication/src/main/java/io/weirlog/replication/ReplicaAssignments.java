@@ -10,6 +10,7 @@ import io.weirlog.replication.execution.Execution;
 import io.weirlog.replication.partition.HostServices;
 import io.weirlog.replication.partition.PartitionAssignment;
 import io.weirlog.replication.partition.PartitionHost;
+import io.weirlog.replication.trash.Copies;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
@@ -21,6 +22,7 @@ import java.util.function.Predicate;
 public final class ReplicaAssignments {
     private final HostedPartitions hosted;
     private final DataDirectories directories;
+    private final Copies copies;
     private final HostServices services;
     private final PartitionLogs logs;
     private final LogDisposal disposal;
@@ -30,13 +32,14 @@ public final class ReplicaAssignments {
 
     ReplicaAssignments(
             HostedPartitions hosted,
-            DataDirectories directories,
+            ReplicaDisks disks,
             HostServices services,
             PartitionLogs logs,
             DirectoryMoves moves,
             Execution execution) {
         this.hosted = hosted;
-        this.directories = directories;
+        this.directories = disks.directories;
+        this.copies = disks.trash().copies();
         this.services = services;
         this.logs = logs;
         this.moves = moves;
@@ -55,8 +58,8 @@ public final class ReplicaAssignments {
             known.get().hand(assignment);
             return;
         }
-        var placement =
-                directories.place(assignment.displayName(), assignment.isNew(), moves.requested(assignment.id()));
+        var wanted = moves.requested(assignment.id()).or(() -> copies.folderOfCopy(assignment.id()));
+        var placement = directories.place(assignment.displayName(), assignment.isNew(), wanted);
         var host = new PartitionHost(
                 assignment,
                 hosted.place(assignment, placement),

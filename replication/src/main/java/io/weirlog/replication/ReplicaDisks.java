@@ -113,7 +113,9 @@ public final class ReplicaDisks {
     ///
     /// @param isSupported whether every version that may open the directories replays a journal; must not block
     public void allowJournals(BooleanSupplier isSupported) {
+        // The syncs of a restore must not cause a journal, because that would take the room of its copy.
         syncer.allowJournals(folder -> isSupported.getAsBoolean()
+                && !trash.copies().isRestoring()
                 && config.room().mayResume(folder)
                 && config.room().mayWrite(folder, 2L * config.sync().journalBytes()));
     }

@@ -177,7 +177,7 @@ public final class ReplicaManager implements AutoCloseable {
                 new DirectoryMove.Services(disks, hosted, logs, config, execution, ticks),
                 clock,
                 this::reassignmentBytesPerSecond);
-        this.assignments = new ReplicaAssignments(hosted, disks.directories, services, logs, moves, execution);
+        this.assignments = new ReplicaAssignments(hosted, disks, services, logs, moves, execution);
         this.repairs = new ReplicaRepairs(hosted, transport);
         this.periodic = new PeriodicTasks(janitor, ticks, hosted, disks, services, followers);
         this.scrubber =

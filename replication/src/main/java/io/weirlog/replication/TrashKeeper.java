@@ -10,6 +10,9 @@ import io.weirlog.replication.directory.StorageFailures;
 import io.weirlog.replication.execution.Execution;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.PartitionHost;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.replication.trash.Copies;
+import io.weirlog.replication.trash.DiskRoom;
 import io.weirlog.replication.trash.Holdings;
 import io.weirlog.replication.trash.Trash;
 import io.weirlog.replication.trash.TrashPolicy;
@@ -74,9 +77,20 @@ public final class TrashKeeper {
         this.room = room;
         this.clock = clock;
         this.holdings = new Holdings(trash, hosted::soundLog);
+        trash.copies().useReplicas(id -> replica(hosted, id));
         this.all = disks.directories.online().stream()
                 .map(root -> new Disk(root, new TrashUpkeep(trash, root)))
                 .toList();
+    }
+
+    private static Optional<Copies.Replica> replica(HostedPartitions hosted, TopicPartition id) {
+        var view = hosted.find(id).map(PartitionHost::view).orElse(null);
+        return view instanceof PartitionView.Open open
+                ? Optional.of(new Copies.Replica(
+                        StorageFailures.folderOf(open.log().directory()),
+                        open.highWatermark().value(),
+                        open.log().syncedOffset().value()))
+                : Optional.empty();
     }
 
     void start() {
@@ -97,6 +111,16 @@ public final class TrashKeeper {
     public void makeRoom(ToLongFunction<Path> lackingBytes) {
         all.forEach(disk -> disk.upkeep.evict(lackingBytes.applyAsLong(disk.root)));
         neededBytes = lackingBytes;
+        trash.copies().useRoom(root -> -lackingBytes.applyAsLong(root));
+    }
+
+    /// Makes room for a restore's copy without an eviction, and returns the room; empty unless its log is open.
+    public Optional<Long> makeRoomForCopy(TopicPartition copy, long wantedBytes) {
+        return replica(hosted, copy).map(open -> room().make(open.folder(), wantedBytes));
+    }
+
+    public DiskRoom room() {
+        return new DiskRoom(trash);
     }
 
     public Holdings holdings() {

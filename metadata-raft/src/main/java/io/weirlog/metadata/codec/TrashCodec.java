@@ -1,5 +1,6 @@
 package io.weirlog.metadata.codec;
 
+import io.weirlog.common.TopicId;
 import io.weirlog.metadata.command.TrashRequest;
 import io.weirlog.metadata.image.TrashEntry;
 import io.weirlog.metadata.image.TrashTable;
@@ -106,6 +107,9 @@ final class TrashCodec {
                         .addAllMarkers(one.markers().all().stream()
                                 .map(TrashCodec::encoded)
                                 .toList()));
+        entry.deletion()
+                .flatMap(TrashEntry.Deletion::copyOf)
+                .ifPresent(id -> record.setCopyOf(Fields.bytes(id.value())));
         entry.formers()
                 .forEach(one -> record.addFormersBuilder()
                         .addAllConfigs(Fields.configs(one.configs()))
@@ -122,11 +126,15 @@ final class TrashCodec {
         var markers = new TrashedMarkers(
                 record.getMarkersAreComplete(),
                 TreePSet.from(Fields.list(record.getMarkersList(), TrashCodec::marker)));
+        var copyOf = record.hasCopyOf() ? Optional.of(Fields.topicId(record.getCopyOf())) : Optional.<TopicId>empty();
         return new TrashEntry(
                 Fields.topicId(record.getTopicId()),
                 record.hasDeletedTopic()
                         ? Optional.of(new TrashEntry.Deletion(
-                                ImageCodec.image(record.getDeletedTopic()), stamp(record.getDeletion()), markers))
+                                ImageCodec.image(record.getDeletedTopic()),
+                                stamp(record.getDeletion()),
+                                markers,
+                                copyOf))
                         : Optional.empty(),
                 Fields.list(
                         record.getFormersList(),

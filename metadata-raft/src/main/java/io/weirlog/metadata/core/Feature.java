@@ -215,6 +215,8 @@ public enum Feature {
     SCHEMAS_AS_WRITTEN(
             5,
             "The registry takes Protobuf editions and Debezium's names, and keeps the positions of nested messages."),
+    /// The trash remembers the source of a restore's deleted copy, so brokers may free what a copy has (ADR 105).
+    COPIES_FREE_THE_TRASH(6, "A restore from the trash needs room for only a few segments, not for a whole copy."),
     /// A committed offset also stores where the group began to read its leader epoch.
     /// Below the level, only the member that read the lost records can go back to that offset.
     COMMITS_LOCATE_EPOCHS(

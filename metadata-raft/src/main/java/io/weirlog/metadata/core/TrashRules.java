@@ -284,7 +284,7 @@ public final class TrashRules {
                 .toList());
         return entry.deletion()
                 .map(one -> stamped.with(
-                        new TrashEntry.Deletion(one.topic(), one.stamp().orAt(nowMillis), one.markers())))
+                        new TrashEntry.Deletion(one.topic(), one.stamp().orAt(nowMillis), one.markers(), one.copyOf())))
                 .orElse(stamped);
     }
 
@@ -324,10 +324,14 @@ public final class TrashRules {
         if (!trash.isOn() || ReservedTopics.contains(topic.name())) {
             return trash.without(topic.id());
         }
+        var copyOf = state.trash()
+                .sourceOf(topic.id())
+                .filter(source ->
+                        state.has(Feature.COPIES_FREE_THE_TRASH) && !lacksRecords(entry(state.trash(), source)));
         var markers = state.has(Feature.TRASHED_MARKERS) ? TrashedMarkers.NONE_YET : TrashedMarkers.UNRECORDED;
         // The archive's own table has the heads.
-        var deletion =
-                new TrashEntry.Deletion(topic.withArchive(TopicArchive.empty(topic.id())), stamp(state), markers);
+        var deletion = new TrashEntry.Deletion(
+                topic.withArchive(TopicArchive.empty(topic.id())), stamp(state), markers, copyOf);
         trash = trash.with(entry(trash, topic.id()).with(deletion));
         while (trash.deleted().size() > MetadataLimits.TRASH_TOPICS_MAX
                 || trash.deletedPartitions() > MetadataLimits.TRASH_PARTITIONS_MAX) {

@@ -28,7 +28,8 @@ public record TrashEntry(
     }
 
     /// @param topic the topic as it was at its deletion
-    public record Deletion(TopicImage topic, Stamp stamp, TrashedMarkers markers) {}
+    /// @param copyOf the source, if the topic was the unfinished copy of a restore and lacked none of its records
+    public record Deletion(TopicImage topic, Stamp stamp, TrashedMarkers markers, Optional<TopicId> copyOf) {}
 
     /// @param configs the effective values of the configs that decide which records are deleted
     public record Former(Map<String, String> configs, Stamp stamp) {

@@ -3,8 +3,12 @@ package io.weirlog.metadata.image;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
@@ -58,6 +62,16 @@ public record TrashTable(
         return Optional.ofNullable(sources.get(target));
     }
 
+    /// Returns the deleted copies of unfinished restores, by their source. They may have the source's first records.
+    public Map<TopicId, List<TopicId>> deletedCopies() {
+        var copies = new TreeMap<TopicId, List<TopicId>>();
+        deleted.forEach((id, entry) -> entry.deletion()
+                .flatMap(TrashEntry.Deletion::copyOf)
+                .ifPresent(source ->
+                        copies.computeIfAbsent(source, _ -> new ArrayList<>()).add(id)));
+        return copies;
+    }
+
     public TrashTable withSetting(boolean onByDefault, long millis) {
         return onByDefault == isOnByDefault && millis == keepMillis
                 ? this
@@ -104,7 +118,8 @@ public record TrashTable(
                 .sum();
         var deletion = entry.deletion().orElseThrow();
         var markers = deletion.markers().with(added, Math.min(topicMax, tableMax - others));
-        return with(entry.with(new TrashEntry.Deletion(deletion.topic(), deletion.stamp(), markers)));
+        return with(
+                entry.with(new TrashEntry.Deletion(deletion.topic(), deletion.stamp(), markers, deletion.copyOf())));
     }
 
     public TrashTable without(TopicId id) {

@@ -188,6 +188,29 @@ class TrashRulesTest {
     }
 
     @Test
+    void fromLevelSixADeletedCopyThatLacksNothingRemembersItsSource() {
+        found();
+        var source = create("t", Map.of());
+        delete(source);
+        abandon(source, false);
+        cluster.raiseLevel(6);
+        abandon(source, true);
+        assertEquals(Map.of(), trash().deletedCopies());
+
+        var copy = abandon(source, false);
+        change(new TrashRequest.Sweep(NOW, 0));
+
+        assertEquals(Map.of(source, List.of(copy)), trash().deletedCopies());
+    }
+
+    private TopicId abandon(TopicId source, boolean lacksRecords) {
+        cluster.accepted(begin(source, "copy", lacksRecords));
+        var copy = cluster.state().topics().byName("copy").orElseThrow().id();
+        delete(copy);
+        return copy;
+    }
+
+    @Test
     void entriesExpireByTheMonotonicClock() {
         found();
         var expiry = new TrashExpiry();

@@ -18,6 +18,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,8 +33,11 @@ public final class Holdings {
     private final Function<TopicPartition, Optional<PartitionLog>> logs;
 
     /// @param ranges ascending and disjoint
+    /// @param evicted the deleted records that have left the trash before their time, ascending
     /// @param replica present if the broker had a replica when the topic was deleted
-    public record Holding(TopicPartition id, List<Range> ranges, Optional<Replica> replica) {}
+    public record Holding(TopicPartition id, List<Range> ranges, List<Evicted> evicted, Optional<Replica> replica) {}
+
+    public record Evicted(long start, long end, boolean isRoutine) {}
 
     /// @param sizeBytes an estimate, in which the records of a segment count as equally large
     /// @param oldestSegmentMillis the lowest of its segments' latest timestamps
@@ -66,9 +70,10 @@ public final class Holdings {
     public Optional<Holding> of(TopicPartition id) {
         var contents = new Contents(id);
         var ranges = contents.spans().stream().map(contents::measure).toList();
-        return ranges.isEmpty() && contents.replica.isEmpty()
+        var evicted = contents.evicted();
+        return ranges.isEmpty() && evicted.isEmpty() && contents.replica.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Holding(id, ranges, contents.replica));
+                : Optional.of(new Holding(id, ranges, evicted, contents.replica));
     }
 
     /// See [TrashReader#read]. The read ends early where the held offsets do.
@@ -90,7 +95,6 @@ public final class Holdings {
                 .findFirst()
                 .orElseThrow(() -> new TrashReader.NotHeldException("the trash lacks offset " + from + " of " + id))
                 .end();
-        trash.reads().put(id, new Trash.Read(from, trash.clock().nanoTime()));
         return contents.reader(committedEnd).read(from, Math.min(end, heldEnd), bytesMax, committed);
     }
 
@@ -116,52 +120,80 @@ public final class Holdings {
         private final TrashPolicy policy = trash.policy();
         private final long erasedEnd;
         private final Optional<ArchiveHead> archived;
+        private final long logStart;
         private final Optional<PartitionLog> live;
         private final PartitionItems items;
         private final Optional<Replica> replica;
         private final List<TrashedSegment> kept;
         /// The kept segments, and then the front of the live log.
         private final List<TrashedSegment> files = new ArrayList<>();
+        /// The offsets that the marks of evicted segments hide.
+        private final List<PartitionItems.Span> hidden;
 
         Contents(TopicPartition id) {
             erasedEnd = policy.erasedEnd(id);
             archived = policy.archived(id);
             live = logs.apply(id);
+            logStart = live.map(log -> log.logStartOffset().value()).orElse(0L);
             // The front comes first, because segments move from there into the trash.
             var front = live.map(TrashReader::frontOf).orElse(List.of());
             items = trash.items(id);
             replica = items.log().filter(_ -> erasedEnd < Long.MAX_VALUE).flatMap(Holdings::replicaOf);
+            var marks = items.segments().stream().filter(TrashItem.Segment::isMark);
+            hidden =
+                    PartitionItems.covered(marks.map(TrashItem.Segment::batches).toList(), 0, Long.MAX_VALUE);
             kept = items.segments().stream()
-                    .filter(segment -> !segment.isInLog() || replica.isPresent())
+                    .filter(segment -> !segment.isMark() && (!segment.isInLog() || replica.isPresent()))
                     .map(TrashItem.Segment::batches)
                     .toList();
             files.addAll(kept);
             files.addAll(front);
         }
 
+        /// Returns the offsets that have left the front of the log, and should be here unless the archive has them.
+        private List<Span> deleted() {
+            if (policy.keepMillis() == 0 && !policy.isHeld()) {
+                return List.of();
+            }
+            var endMax = replica.map(Replica::extent)
+                    .map(known -> Math.min(known.start(), known.soundEnd()))
+                    .orElse(Long.MAX_VALUE);
+            // An open range reaches to the start of the log, or as far as the files if the log has left.
+            var openEnd = replica.isPresent()
+                    ? endMax
+                    : files.stream().mapToLong(TrashedSegment::endOffset).reduce(logStart, Math::max);
+            return items.ranges().stream()
+                    .map(range -> new Span(
+                            Math.max(erasedEnd, range.start()),
+                            Math.min(range.end(), range.isOpen() ? openEnd : endMax),
+                            range.sinceMillis(),
+                            range.expiresMillis(policy.keepMillis()),
+                            range.cause().isRoutine()))
+                    .flatMap(span -> archived.filter(head -> head.start().isBefore(head.end()))
+                            .map(head -> Stream.of(
+                                    span.part(0, head.start().value()),
+                                    span.part(head.end().value(), span.end())))
+                            .orElse(Stream.of(span)))
+                    .toList();
+        }
+
+        List<Evicted> evicted() {
+            return deleted().stream()
+                    .flatMap(span -> PartitionItems.outside(held(span), span.start(), span.end()).stream()
+                            .map(part -> new Evicted(part.start(), part.end(), span.isRoutine())))
+                    .toList();
+        }
+
+        private List<PartitionItems.Span> held(Span wanted) {
+            return PartitionItems.covered(files, Math.max(erasedEnd, wanted.start()), wanted.end()).stream()
+                    .flatMap(part -> PartitionItems.outside(hidden, part.start(), part.end()).stream())
+                    .toList();
+        }
+
         List<Span> spans() {
             var spans = new ArrayList<Span>();
             var extent = replica.map(Replica::extent);
-            var rangesEnd = extent.map(known -> Math.min(known.start(), known.soundEnd()))
-                    .orElse(Long.MAX_VALUE);
-            if (policy.keepMillis() > 0 || policy.isHeld()) {
-                for (var range : items.ranges()) {
-                    var end = Math.min(range.end(), rangesEnd);
-                    var untilMillis = range.expiresMillis(policy.keepMillis());
-                    var span = new Span(
-                            range.start(),
-                            end,
-                            range.sinceMillis(),
-                            untilMillis,
-                            range.cause().isRoutine());
-                    archived.filter(head -> head.start().isBefore(head.end()))
-                            .map(head -> List.of(
-                                    span.part(0, head.start().value()),
-                                    span.part(head.end().value(), end)))
-                            .orElse(List.of(span))
-                            .forEach(deleted -> add(spans, deleted));
-                }
-            }
+            deleted().forEach(wanted -> add(spans, wanted));
             if (extent.isPresent()) {
                 var sinceMillis = items.log().orElseThrow().sinceMillis();
                 var untilMillis = TrashItem.later(sinceMillis, policy.keepMillis());
@@ -171,8 +203,7 @@ public final class Holdings {
         }
 
         private void add(List<Span> spans, Span wanted) {
-            PartitionItems.covered(files, Math.max(erasedEnd, wanted.start()), wanted.end())
-                    .forEach(part -> spans.add(wanted.part(part.start(), part.end())));
+            held(wanted).forEach(part -> spans.add(wanted.part(part.start(), part.end())));
         }
 
         TrashReader reader(OptionalLong committedEnd) {

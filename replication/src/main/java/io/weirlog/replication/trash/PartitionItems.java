@@ -76,6 +76,22 @@ record PartitionItems(List<TrashItem> all) {
         });
     }
 
+    /// Returns the parts between `from` and `to` that are outside these ascending spans.
+    static List<Span> outside(List<Span> spans, long from, long to) {
+        var rest = new ArrayList<Span>();
+        var at = from;
+        for (var span : spans) {
+            if (at < Math.min(to, span.start())) {
+                rest.add(new Span(at, Math.min(to, span.start())));
+            }
+            at = Math.max(at, span.end());
+        }
+        if (at < to) {
+            rest.add(new Span(at, to));
+        }
+        return rest;
+    }
+
     /// Returns the parts between `from` and `to` that the files have, ascending and as long as possible.
     static List<Span> covered(List<TrashedSegment> files, long from, long to) {
         var spans = new ArrayList<Span>();

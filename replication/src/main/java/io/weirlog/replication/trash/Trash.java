@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,13 +34,10 @@ public final class Trash {
     private final DataDirectories directories;
     private final ReplicationClock clock;
     private final Map<Path, TrashFolder> folders = new LinkedHashMap<>();
-    /// The latest read of each partition, while its restore may still run.
-    private final Map<TopicPartition, Read> reads = new ConcurrentHashMap<>();
+    private final Copies copies = new Copies(this::items, this::online, this::isCordoned);
 
     private volatile TrashPolicy policy = TrashPolicy.UNKNOWN;
     private volatile Map<Path, Object> disks = Map.of();
-
-    record Read(long fromOffset, long nanos) {}
 
     /// A replica at the deletion of its topic.
     ///
@@ -186,8 +182,21 @@ public final class Trash {
         return Optional.ofNullable(folders.get(root)).filter(this::isOnline);
     }
 
-    Map<TopicPartition, Read> reads() {
-        return reads;
+    public Copies copies() {
+        return copies;
+    }
+
+    private boolean isCordoned(Path root) {
+        return directories.isCordoned(root);
+    }
+
+    /// Returns the number of the first data directory on the same file system.
+    int diskOf(Path root) {
+        var known = disks;
+        return folders.keySet().stream()
+                .map(other -> known.getOrDefault(other, other))
+                .toList()
+                .indexOf(known.getOrDefault(root, root));
     }
 
     Storage storage() {

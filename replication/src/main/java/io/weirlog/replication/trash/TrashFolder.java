@@ -236,12 +236,12 @@ final class TrashFolder {
         return doomed.stream().map(TrashItem::id).anyMatch(concerned);
     }
 
-    /// Creates the empty file of a range, durably.
-    void create(TrashItem.Range range) throws IOException {
-        var file = TrashNames.pathOf(range);
+    /// Creates the empty file of a range or a mark, durably.
+    void create(TrashItem item) throws IOException {
+        var file = TrashNames.pathOf(item);
         prepare();
         storage.openForWrite(file).close();
-        add(range);
+        add(item);
         sync();
     }
 
@@ -250,6 +250,10 @@ final class TrashFolder {
         try {
             storage.rename(TrashNames.pathOf(old), TrashNames.pathOf(next));
         } catch (IOException e) {
+            // An expiry or an erasure may have removed the range since the caller saw it, which is no failure.
+            if (!of(old.id()).contains(old)) {
+                return;
+            }
             doom(old);
             throw e;
         }

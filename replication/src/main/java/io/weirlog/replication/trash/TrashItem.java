@@ -71,7 +71,17 @@ sealed interface TrashItem {
     ///
     /// @param isInLog whether it lies in the directory of a [Log]. Otherwise it is kept while a [Range] needs it
     record Segment(TopicPartition id, Path folder, long sinceMillis, TrashedSegment batches, boolean isInLog)
-            implements TrashItem {}
+            implements TrashItem {
+        /// Whether the log has kept a rewritten file with the same offsets.
+        boolean hasSuccessor() {
+            return !isInLog && batches.endOffset() != batches.fileEndOffset();
+        }
+
+        /// Whether it only notes that the records of its offsets are gone.
+        boolean isMark() {
+            return hasSuccessor() && batches.sizeBytes() == 0;
+        }
+    }
 
     /// The directory of a deleted topic's replica.
     ///

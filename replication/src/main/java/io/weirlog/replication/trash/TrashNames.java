@@ -63,6 +63,17 @@ final class TrashNames {
                 batches.latestMillis().orElse(UNKNOWN));
     }
 
+    /// Returns the mark for an evicted segment. It is a little older, so that it has another name. Version 0.5.0 reads
+    /// it first, and finds it damaged.
+    static TrashItem.Segment markOf(TrashItem.Segment evicted) {
+        var batches = evicted.batches();
+        var sinceMillis = evicted.sinceMillis() - 1;
+        var file = segment(evicted.folder(), evicted.id(), sinceMillis, batches);
+        var empty = new TrashedSegment(
+                file, batches.baseOffset(), batches.endOffset(), batches.fileEndOffset(), 0, batches.latestMillis());
+        return new TrashItem.Segment(evicted.id(), evicted.folder(), sinceMillis, empty, false);
+    }
+
     /// @param durableEnd the log's end, if all its records are durable
     static Path log(
             Path folder,

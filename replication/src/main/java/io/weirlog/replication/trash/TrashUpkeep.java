@@ -19,14 +19,12 @@ import org.slf4j.LoggerFactory;
 /// | a range | `trash.keep.ms` after its last deletion, or once it is erased |
 /// | a segment of a live log | with the last range that needs it |
 /// | a deleted topic's log | when the metadata no longer keep the topic |
+/// | a segment that a restore has copied | when the disk needs its room |
 /// | any | earlier, if the disk needs its room or the trash has too many files |
 public final class TrashUpkeep {
     private static final Logger LOG = LoggerFactory.getLogger(TrashUpkeep.class);
 
     static final int FILES_MAX = 100_000;
-
-    /// A restore that has read nothing for this long may begin again at an earlier offset.
-    private static final long READING_NANOS = Duration.ofMinutes(5).toNanos();
 
     /// Metadata that do not know a topic may be old, so their `trash.keep.ms` cannot shorten its time.
     private static final long UNKNOWN_KEEP_MILLIS_MIN = Duration.ofDays(1).toMillis();
@@ -53,8 +51,6 @@ public final class TrashUpkeep {
         if (folder == null) {
             return;
         }
-        var nowNanos = trash.clock().nanoTime();
-        trash.reads().values().removeIf(read -> nowNanos - read.nanos() > READING_NANOS);
         var now = new Checked(
                 trash.policy(),
                 trash.online().stream().mapToLong(TrashFolder::changes).sum());
@@ -115,10 +111,25 @@ public final class TrashUpkeep {
                 .anyMatch(range -> range.overlaps(from, segment.batches().endOffset()));
     }
 
-    /// Deletes items until this many bytes are freed, and the trash has few enough files. The segments that a running
-    /// restore has read go first, then the others by their [EvictionOrder] and their age. Thread-safe.
+    /// Deletes the segments that the copies of restores have replaced, and returns their size. Thread-safe.
+    long freeCopied() {
+        var folder = trash.folder(root).orElse(null);
+        var copied = trash.copies().copiedIn(root);
+        if (folder == null || copied.isEmpty()) {
+            return 0;
+        }
+        for (var segment : copied) {
+            markGone(folder, segment);
+            folder.doom(segment);
+        }
+        folder.deleteDoomed();
+        return copied.stream().mapToLong(TrashFolder::bytesOf).sum();
+    }
+
+    /// Deletes items until this many bytes are freed, and the trash has few enough files. The segments that a restore
+    /// has copied go first, then the others by their [EvictionOrder] and their age. Thread-safe.
     public void evict(long neededBytes) {
-        evict(neededBytes, FILES_MAX);
+        evict(neededBytes > 0 ? neededBytes - freeCopied() : 0, FILES_MAX);
     }
 
     void evict(long neededBytes, int filesMax) {
@@ -132,7 +143,7 @@ public final class TrashUpkeep {
         for (var item : inOrderOfEviction(folder)) {
             if (filesLeft > 0 || (bytesLeft > 0 && TrashFolder.bytesOf(item) > 0)) {
                 if (item instanceof TrashItem.Segment segment) {
-                    cutRanges(folder, segment);
+                    markGone(folder, segment);
                 }
                 folder.evict(item);
                 bytesLeft -= TrashFolder.bytesOf(item);
@@ -151,14 +162,13 @@ public final class TrashUpkeep {
         }
     }
 
-    private record Ranked(TrashItem item, boolean isRead, EvictionOrder.Rank rank) {}
+    private record Ranked(TrashItem item, EvictionOrder.Rank rank) {}
 
     private List<TrashItem> inOrderOfEviction(TrashFolder folder) {
         var order = new EvictionOrder(trash);
         return folder.all().stream()
-                .map(item -> new Ranked(item, isRead(item), order.of(item)))
-                .sorted(Comparator.comparing((Ranked ranked) -> !ranked.isRead())
-                        .thenComparing(Ranked::rank)
+                .map(item -> new Ranked(item, order.of(item)))
+                .sorted(Comparator.comparing(Ranked::rank)
                         .thenComparingLong(ranked -> ranked.item().sinceMillis())
                         // A log goes after its segments, whose order stays.
                         .thenComparing(ranked -> !(ranked.item() instanceof TrashItem.Segment)))
@@ -166,20 +176,26 @@ public final class TrashUpkeep {
                 .toList();
     }
 
-    private boolean isRead(TrashItem item) {
-        var read = trash.reads().get(item.id());
-        return read != null
-                && item instanceof TrashItem.Segment segment
-                && segment.batches().endOffset() <= read.fromOffset();
-    }
-
     /// A segment that was taken before its end has a rewritten successor, which has its offsets without the records. So
-    /// the ranges must give up these offsets before the segment goes.
-    private void cutRanges(TrashFolder folder, TrashItem.Segment segment) {
-        var end = segment.batches().endOffset();
-        if (segment.isInLog() || end == segment.batches().fileEndOffset()) {
+    /// an empty file takes the segment's place, and hides these offsets of the successor.
+    private void markGone(TrashFolder folder, TrashItem.Segment segment) {
+        if (!segment.hasSuccessor()) {
             return;
         }
+        try {
+            if (!segment.isMark()) {
+                folder.create(TrashNames.markOf(segment));
+                return;
+            }
+        } catch (IOException e) {
+            LOG.warn("the loss of {} cannot be noted: {}", segment.batches().file(), e.toString());
+        }
+        cutRanges(folder, segment);
+    }
+
+    /// Without a mark, the ranges must give up the segment's offsets.
+    private void cutRanges(TrashFolder folder, TrashItem.Segment segment) {
+        var end = segment.batches().endOffset();
         for (var range : trash.items(segment.id()).only(TrashItem.Range.class).toList()) {
             var holder = trash.folder(range.folder()).orElse(folder);
             try {
@@ -209,7 +225,8 @@ public final class TrashUpkeep {
         var erasedEnd = policy.erasedEnd(item.id());
         return switch (item) {
             case TrashItem.Range _ -> false;
-            case TrashItem.Segment segment -> !segment.batches().isErasedBefore(erasedEnd);
+            case TrashItem.Segment segment ->
+                !segment.isMark() && !segment.batches().isErasedBefore(erasedEnd);
             case TrashItem.Log _ -> erasedEnd == Long.MAX_VALUE;
         };
     }
@@ -244,7 +261,7 @@ public final class TrashUpkeep {
                     "{} leaves the trash, because it cannot be erased in part: {}",
                     segment.batches().file(),
                     e.toString());
-            cutRanges(folder, segment);
+            markGone(folder, segment);
             folder.evict(segment);
         }
     }

@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -153,7 +152,7 @@ class TrashEvictionTest {
     }
 
     @Test
-    void pressureEvictsWhatARestoreHasReadAndThenTheOldest() throws Exception {
+    void pressureEvictsTheOldest() throws Exception {
         var one = TrashedLog.ofThreeSegments(disk);
         one.fill(1);
         one.follow(DELETED, 0);
@@ -164,7 +163,6 @@ class TrashEvictionTest {
         assertEquals(List.of("0-40"), one.held());
         one.upkeep.evict(1);
         assertEquals(List.of("10-40"), one.held());
-        one.holdings.read(ID, 20, 40, 1, OptionalLong.empty());
         one.upkeep.evict(1);
         assertEquals(offsets(20, 40), one.onDisk());
         assertEquals(bytes, one.trash.bytes(ROOT) + one.trash.evictedBytes(ROOT));

@@ -68,7 +68,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
     public synchronized void onSnapshot(MetadataImage image) {
         assigned = image;
         applyCordon(image);
-        partitions.disks().trash().follow(trashPolicies.of(image));
+        trashPolicies.publish(image, partitions.disks().trash());
         if (!strayChecked) {
             former.atStart(image);
             strayChecked = true;
@@ -89,7 +89,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
         remember(image, events.stream().anyMatch(BrokerMetadataPublisher::isUrgent));
         assigned = image;
         applyCordon(image);
-        partitions.disks().trash().follow(trashPolicies.of(image));
+        trashPolicies.publish(image, partitions.disks().trash());
         for (var event : events) {
             switch (event) {
                 case MetadataEvent.TopicCreated(var topic) -> assign(image, topic.id());

@@ -3,10 +3,12 @@ package io.weirlog.server.partition;
 import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.DeletedArchive;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TopicOrigin;
+import io.weirlog.metadata.image.TrashEntry;
 import io.weirlog.server.Uuids;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +71,17 @@ public final class RestoredTopics {
     /// Returns whether a restore from the trash still fills the topic. Groups and queues must not read it yet.
     public static boolean isLeavingTrash(MetadataImage image, TopicId id) {
         return image.trash().sourceOf(id).isPresent();
+    }
+
+    /// Returns whether brokers may free the segments of this topic's trash that a restore has copied (ADR 105).
+    public static boolean mayFreeTrash(MetadataImage image, TopicId source) {
+        return Feature.COPIES_FREE_THE_TRASH.isIn(image.featureLevel())
+                && !image.isRecovering()
+                && image.trash()
+                        .entry(source)
+                        .flatMap(TrashEntry::restore)
+                        .filter(TrashEntry.Restore::lacksRecords)
+                        .isEmpty();
     }
 
     public static long fingerprint(ByteString sourceId) {

@@ -11,9 +11,14 @@ import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.core.TrashRules;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TrashTable;
+import io.weirlog.replication.trash.Copies;
+import io.weirlog.replication.trash.Trash;
 import io.weirlog.replication.trash.TrashPolicy;
 import io.weirlog.server.InternalTopics;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -30,6 +35,21 @@ final class TrashPolicies {
 
     private TrashTable table = TrashTable.EMPTY;
     private Map<TopicPartition, Offset> erasedBefore = Map.of();
+    private Map<TopicId, List<TopicId>> deletedCopies = Map.of();
+
+    void publish(MetadataImage image, Trash trash) {
+        trash.follow(of(image));
+        trash.copies().follow(new Copies.Known(restores(image), deletedCopies));
+    }
+
+    private static Map<TopicId, Copies.Restore> restores(MetadataImage image) {
+        var restores = new HashMap<TopicId, Copies.Restore>();
+        image.trash()
+                .sources()
+                .forEach((copy, source) ->
+                        restores.put(source, new Copies.Restore(copy, RestoredTopics.mayFreeTrash(image, source))));
+        return restores;
+    }
 
     TrashPolicy of(MetadataImage image) {
         if (!Feature.TRASH.isIn(image.featureLevel())) {
@@ -37,6 +57,7 @@ final class TrashPolicies {
         }
         if (!image.trash().equals(table)) {
             table = image.trash();
+            deletedCopies = table.deletedCopies();
             var erased = new TreeMap<TopicPartition, Offset>();
             table.entries()
                     .forEach(entry -> entry.erasedBefore()
@@ -50,8 +71,15 @@ final class TrashPolicies {
                 table.keepMillis(),
                 image.isRecovering(),
                 erasedBefore,
-                Set.copyOf(table.sources().values()),
+                restored(),
                 id -> topics.computeIfAbsent(id, _ -> topic(image, deleted, id)));
+    }
+
+    /// A restore also reads the deleted copies of its source.
+    private Set<TopicId> restored() {
+        var restored = new HashSet<>(table.sources().values());
+        table.sources().values().forEach(source -> restored.addAll(deletedCopies.getOrDefault(source, List.of())));
+        return Set.copyOf(restored);
     }
 
     private static TrashPolicy.Topic topic(MetadataImage image, Supplier<Set<TopicId>> deleted, TopicId id) {

@@ -21,6 +21,7 @@ import io.weirlog.log.DamagedLogException;
 import io.weirlog.log.ProducerTable.Appended;
 import io.weirlog.log.TrashReader;
 import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.trash.DiskRoom;
 import io.weirlog.replication.trash.Holdings;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
@@ -32,6 +33,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -40,7 +42,7 @@ import java.util.function.Predicate;
 /// Serves `weirlog.internal.v1.BrokerTrashService`: other brokers list and read the trash of this one.
 public final class TrashHoldings {
     private static final Duration WAIT_MAX = Duration.ofSeconds(5);
-    /// A page ends once it has this many partitions and ranges, which is less than a megabyte.
+    /// A page ends once it has this many partitions, ranges and segments, which is less than a megabyte.
     private static final int PAGE_ITEMS_MAX = 5_000;
 
     private static final int READ_BYTES_MAX = 4 << 20;
@@ -81,7 +83,9 @@ public final class TrashHoldings {
         var response = ListHoldingsResponse.newBuilder()
                 .setErasurePending(keeper.isErasing(concerned))
                 .setPartial(keeper.mayHoldMore(concerned))
-                .setFreeBytes(freeBytes.getAsLong());
+                .setFreeBytes(freeBytes.getAsLong())
+                .putAllRoomBytes(keeper.room().bytesByDisk())
+                .setSpareDisk(keeper.room().spareDisk());
         var ids = keeper.holdings().partitions();
         var items = 0;
         for (var id : request.getPageToken().isEmpty() ? ids : ids.tailSet(fromToken(request.getPageToken()))) {
@@ -91,9 +95,13 @@ public final class TrashHoldings {
             if (items >= PAGE_ITEMS_MAX) {
                 return response.setNextPageToken(token(id)).build();
             }
-            var holding = keeper.holdings().of(id);
-            holding.map(TrashHoldings::message).ifPresent(response::addHoldings);
-            items += 1 + holding.map(held -> held.ranges().size()).orElse(0);
+            var holding = keeper.holdings()
+                    .of(id)
+                    .map(held -> message(held, keeper.room().copyOf(id)));
+            holding.ifPresent(response::addHoldings);
+            items += 1
+                    + holding.map(held -> held.getRangesCount() + held.getEvictedCount() + held.getSegmentsCount())
+                            .orElse(0);
         }
         return response.build();
     }
@@ -132,10 +140,22 @@ public final class TrashHoldings {
                         "a topic id of " + topicId.size() + " bytes and the number " + number + " name no partition"));
     }
 
-    private static Holding message(Holdings.Holding held) {
+    private static Holding message(Holdings.Holding held, DiskRoom.Copy copy) {
         var holding = Holding.newBuilder()
                 .setTopicId(Uuids.bytes(held.id().topicId()))
-                .setPartition(held.id().partition());
+                .setPartition(held.id().partition())
+                .setCopiedEndOffset(copy.highWatermark());
+        copy.disk().ifPresent(holding::setCopyDisk);
+        copy.segments()
+                .forEach(segment -> holding.addSegmentsBuilder()
+                        .setStartOffset(segment.start())
+                        .setEndOffset(segment.end())
+                        .setSizeBytes(segment.sizeBytes()));
+        held.evicted()
+                .forEach(range -> holding.addEvictedBuilder()
+                        .setStartOffset(range.start())
+                        .setEndOffset(range.end())
+                        .setRoutine(range.isRoutine()));
         for (var range : held.ranges()) {
             var message = HeldRange.newBuilder()
                     .setStartOffset(range.start())
@@ -164,11 +184,24 @@ public final class TrashHoldings {
         identity.require(request.getCaller());
         var response = SyncTopicResponse.newBuilder();
         for (int number : request.getPartitionsList()) {
-            partitions
-                    .flush(partition(request.getTopicId(), number))
-                    .ifPresent(synced -> response.putSyncedOffsets(number, synced.value()));
+            var id = partition(request.getTopicId(), number);
+            partitions.flush(id).ifPresent(synced -> response.putSyncedOffsets(number, synced.value()));
+            if (request.getWantedBytes() > 0) {
+                makeRoom(id, request.getWantedBytes()).ifPresent(room -> response.putRoomBytes(number, room));
+            }
         }
         return response.build();
+    }
+
+    private Optional<Long> makeRoom(TopicPartition copy, long wantedBytes) {
+        var room = partitions.trashKeeper().makeRoomForCopy(copy, wantedBytes);
+        if (room.isPresent() && room.get() < wantedBytes) {
+            // The earlier partitions of the copy free their last segments only after a sync.
+            for (int earlier = 0; earlier < copy.partition(); earlier++) {
+                var _ = partitions.flush(new TopicPartition(copy.topicId(), earlier));
+            }
+        }
+        return room;
     }
 
     private ReadTrashResponse read(ReadTrashRequest request) {

@@ -12,6 +12,7 @@ import io.weirlog.server.Positions;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.trash.RoomCredit;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.DeleteRecordsRequest;
 import io.weirlog.v1.ListOffsetsRequest;
@@ -19,6 +20,7 @@ import io.weirlog.wire.ImportWindow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 /// Copies one partition from the archive or the trash into its new log, at the same offsets. [ContiguousBatches] closes
@@ -31,6 +33,7 @@ final class PartitionCopy {
     private final ClusterCalls calls;
     private final TopicImage topic;
     private final int partition;
+    private final LongUnaryOperator room;
 
     /// Each attempt begins with an empty window, because it reads the unacknowledged batches from the source again.
     private ImportWindow window = windowAt(0);
@@ -48,6 +51,12 @@ final class PartitionCopy {
     }
 
     PartitionCopy(ClusterCalls calls, TopicImage topic, int partition) {
+        this(calls, topic, partition, _ -> Long.MAX_VALUE);
+    }
+
+    /// @param room see [RoomCredit]
+    PartitionCopy(ClusterCalls calls, TopicImage topic, int partition, LongUnaryOperator room) {
+        this.room = room;
         this.calls = calls;
         this.topic = topic;
         this.partition = partition;
@@ -55,7 +64,6 @@ final class PartitionCopy {
 
     /// Continues the log up to `end`.
     void run(long end, Source source) {
-        window = windowAt(logEnd());
         calls.retry(() -> copy(end, source), () -> window.acknowledgedEnd());
     }
 
@@ -87,9 +95,18 @@ final class PartitionCopy {
     }
 
     private long copy(long end, Source source) throws IOException {
-        window = windowAt(window.acknowledgedEnd());
+        // The log may have more than was acknowledged, and the trash may have freed those records.
+        window = windowAt(Math.max(window.acknowledgedEnd(), logEnd()));
         try (var stream = new AppendStream(calls.services())) {
-            var batches = new ContiguousBatches(window.position(), batch -> send(stream, batch));
+            var credit = new RoomCredit(bytes -> {
+                // The room must count all earlier batches, and only committed ones free a segment.
+                drain(stream);
+                return room.applyAsLong(bytes);
+            });
+            var batches = new ContiguousBatches(window.position(), batch -> {
+                credit.take(batch.remaining());
+                send(stream, batch);
+            });
             source.read(window.position(), (batch, start) -> {
                 if (batch.baseOffset() < batches.end()) {
                     throw RestoreProblems.refused(
@@ -100,11 +117,15 @@ final class PartitionCopy {
                 batches.add(ByteBuffer.allocate(bytes.remaining()).put(bytes).flip());
             });
             batches.finish(end);
-            while (!window.isEmpty()) {
-                awaitResult(stream);
-            }
+            drain(stream);
         }
         return window.acknowledgedEnd();
+    }
+
+    private void drain(AppendStream stream) {
+        while (!window.isEmpty()) {
+            awaitResult(stream);
+        }
     }
 
     /// Removes the producer, the delete horizon, and the records before `start`. Tombstones get a new horizon later.

@@ -7,6 +7,7 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.command.TrashRequest;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.core.TopicRules;
 import io.weirlog.metadata.image.TopicImage;
@@ -15,6 +16,8 @@ import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.security.CallRights;
+import io.weirlog.server.trash.CopyLayout;
+import io.weirlog.server.trash.Holdings;
 import io.weirlog.server.trash.RestoreRights;
 import io.weirlog.server.trash.TrashedPartition;
 import io.weirlog.server.trash.TrashedTopic;
@@ -47,6 +50,7 @@ final class TrashPlan {
 
     private TrashedTopic source;
     private NewTopic topic;
+    private boolean freesSource;
     /// The configs that the topic gets after its creation, and that a repetition sets again.
     private final Map<String, String> changes = new TreeMap<>();
     /// The log ends of the new topic before this attempt, by partition.
@@ -186,11 +190,54 @@ final class TrashPlan {
         noteArchive();
         decideTransactions();
         requireComplete();
+        var shortage = place();
         checkCreation();
-        if (!source.holdings().haveRoom(remainingBytes(), topic.replicationFactor())) {
-            throw RestoreProblems.refused("the brokers' disks lack the room for %s copies of %s bytes"
-                    .formatted(topic.replicationFactor(), remainingBytes()));
+        if (shortage.isPresent()) {
+            throw RestoreProblems.refused(shortage.get().describe() + whyWhole()
+                    + ". Make room there, for example by erasing other entries with `weirlog trash empty`");
         }
+        if (freesSource) {
+            notes.accept(("the disks lack the room for a whole copy, so the restore frees the entry's segments as it"
+                            + " copies them. Until it has ended, erasing topic %s or its records loses them for good")
+                    .formatted(name));
+        }
+    }
+
+    /// Chooses the brokers of the copy.
+    private Optional<CopyLayout.Shortage> place() {
+        var holdings = source.holdings().rooms().values().stream().allMatch(Holdings.Room::isReported)
+                ? source.holdings()
+                : parts.holders().list(source.image(), Optional.empty());
+        var layout = new CopyLayout(source, holdings, topic.partitions(), topic.replicationFactor(), this::position);
+        var placed = layout.place(mayFree());
+        freesSource = mayFree() && layout.shortage(placed.replicas(), false).isPresent();
+        if (source.target().isEmpty()) {
+            topic = new NewTopic(
+                    name,
+                    topic.topicId(),
+                    topic.partitions(),
+                    topic.replicationFactor(),
+                    placed.replicas(),
+                    topic.configs());
+        }
+        return placed.shortage();
+    }
+
+    private boolean mayFree() {
+        return !lacksRecords()
+                && RestoredTopics.mayFreeTrash(source.image(), source.topic().id());
+    }
+
+    private String whyWhole() {
+        if (!Feature.COPIES_FREE_THE_TRASH.isIn(source.image().featureLevel())) {
+            return ". Below feature level 6 a restore needs room for a whole copy";
+        }
+        return mayFree() ? "" : ". It needs room for a whole copy, because the entry stays in the trash";
+    }
+
+    /// Whether the copy fits only because the brokers free what it has passed.
+    boolean freesSource() {
+        return freesSource;
     }
 
     /// Waits for the outcomes of the transactions that were open at the source's deletion. A dry run does not wait.

@@ -138,8 +138,10 @@ final class TrashRestore {
         var target = target();
         parts.openings().await(target);
         report.expect(plan.remainingBytes());
+        // Partitions that are copied together would each need the room of a segment.
         plan.numbers()
-                .gather(Gatherers.mapConcurrent(PARTITIONS_AT_ONCE, partition -> copy(target, partition)))
+                .gather(Gatherers.mapConcurrent(
+                        plan.freesSource() ? 1 : PARTITIONS_AT_ONCE, partition -> copy(target, partition)))
                 .forEach(_ -> report.advance(0));
         awaitDurable();
         if (!request.getWithoutOffsets()) {
@@ -217,23 +219,37 @@ final class TrashRestore {
     private int copy(TopicImage target, int number) {
         var partition = plan.partition(number);
         if (partition.end() > plan.position(number)) {
-            var copy = new PartitionCopy(calls, target, number);
+            var copy = new PartitionCopy(calls, target, number, bytes -> awaitRoom(number, bytes));
             copy.beginAt(partition.start());
             copy.run(partition.end(), (from, batches) -> {
                 for (var piece : partition.pieces()) {
-                    read(number, piece, Math.max(from, piece.start()), batches);
+                    read(copy, number, piece, Math.max(from, piece.start()), batches);
                 }
             });
         }
         return number;
     }
 
-    private void read(int number, TrashedPartition.Piece piece, long start, PartitionCopy.Batches batches)
+    private long awaitRoom(int number, long bytes) {
+        try {
+            return calls.retry(() -> {
+                report.advance(0);
+                return parts.holders().makeRoom(parts.image(), target(), number, bytes);
+            });
+        } catch (ProblemException e) {
+            // The copy's own retries would wait for another minute.
+            throw RestoreProblems.refused(e.problem().getMessage());
+        }
+    }
+
+    private void read(
+            PartitionCopy copy, int number, TrashedPartition.Piece piece, long start, PartitionCopy.Batches batches)
             throws IOException {
         var reader = new PieceReader(piece, (broker, from) -> {
             calls.checkCancelled();
             var read = ReadTrashRequest.newBuilder()
-                    .setTopicId(Uuids.bytes(plan.source().topic().id()))
+                    .setTopicId(Uuids.bytes(
+                            piece.copy().orElse(plan.source().topic().id())))
                     .setPartition(number)
                     .setFromOffset(from)
                     .setEndOffset(piece.end())
@@ -247,6 +263,10 @@ final class TrashRestore {
         for (long from = start; from < piece.end(); ) {
             var response = reader.read(from);
             if (response.isEmpty()) {
+                if (copy.logEnd() > from) {
+                    throw new ProblemException(ServerProblems.unavailable(
+                            ErrorReason.ERROR_REASON_TIMED_OUT, "another restore has copied and freed these records"));
+                }
                 long end = reader.endOfLoss(from);
                 giveUp(number, new TrashedPartition.Gap(from, end, true));
                 from = end;

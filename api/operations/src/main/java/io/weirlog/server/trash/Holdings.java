@@ -3,13 +3,13 @@ package io.weirlog.server.trash;
 import com.google.common.collect.Maps;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.internal.v1.HeldRange;
 import io.weirlog.internal.v1.Holding;
 import io.weirlog.internal.v1.ListHoldingsResponse;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.server.Uuids;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -19,14 +19,38 @@ import java.util.TreeSet;
 ///
 /// @param absent the registered brokers that did not answer, or that have an offline data directory
 /// @param erased the brokers that have carried out all erasures
-/// @param freeBytes the room of each broker that answered
+/// @param rooms the room of each broker that answered
 /// @param nowMillis the time of the question
 public record Holdings(
         Map<TopicPartition, Map<BrokerId, Holding>> byPartition,
         Set<BrokerId> absent,
         Set<BrokerId> erased,
-        List<Long> freeBytes,
+        Map<BrokerId, Room> rooms,
         long nowMillis) {
+    /// A broker of version 0.5.0 keeps at least this much free beyond its reserve.
+    private static final long HEADROOM_BYTES_MIN = 64L << 20;
+
+    /// The bytes that a copy can take without an eviction.
+    ///
+    /// @param spareDisk the disk for a copy whose holding names none
+    /// @param isReported false for a broker of version 0.5.0, whose room follows from its holdings of all topics
+    public record Room(Map<Integer, Long> bytesByDisk, int spareDisk, boolean isReported) {
+        static Room of(ListHoldingsResponse answer) {
+            if (answer.getRoomBytesCount() > 0) {
+                return new Room(answer.getRoomBytesMap(), answer.getSpareDisk(), true);
+            }
+            long trashBytes = answer.getHoldingsList().stream()
+                    .flatMap(holding -> holding.getRangesList().stream())
+                    .mapToLong(HeldRange::getSizeBytes)
+                    .sum();
+            return new Room(Map.of(0, answer.getFreeBytes() - trashBytes - HEADROOM_BYTES_MIN), 0, false);
+        }
+
+        long bytesOn(int disk) {
+            return bytesByDisk.getOrDefault(disk, 0L);
+        }
+    }
+
     public static Holdings of(MetadataImage image, Map<BrokerId, ListHoldingsResponse> answers, long nowMillis) {
         var byPartition = new HashMap<TopicPartition, Map<BrokerId, Holding>>();
         var absent = new TreeSet<>(image.brokers().stream().map(BrokerImage::id).toList());
@@ -45,10 +69,9 @@ public record Holdings(
                 }
             }
         });
-        var free = answers.values().stream()
-                .map(ListHoldingsResponse::getFreeBytes)
-                .toList();
-        return new Holdings(byPartition, absent, erased, free, nowMillis);
+        var rooms = new TreeMap<BrokerId, Room>();
+        answers.forEach((broker, answer) -> rooms.put(broker, Room.of(answer)));
+        return new Holdings(byPartition, absent, erased, rooms, nowMillis);
     }
 
     /// Leaves out the finished jobs. A mistake stays, because its leader does not report it as routine.
@@ -56,23 +79,25 @@ public record Holdings(
         var rest = new HashMap<TopicPartition, Map<BrokerId, Holding>>();
         byPartition.forEach(
                 (id, held) -> rest.put(id, new TreeMap<>(Maps.transformValues(held, Holdings::withoutRoutine))));
-        return new Holdings(rest, absent, erased, freeBytes, nowMillis);
+        return new Holdings(rest, absent, erased, rooms, nowMillis);
     }
 
     private static Holding withoutRoutine(Holding holding) {
         var ranges = holding.getRangesList().stream()
                 .filter(range -> !range.getRoutine())
                 .toList();
-        return holding.toBuilder().clearRanges().addAllRanges(ranges).build();
+        var evicted = holding.getEvictedList().stream()
+                .filter(range -> !range.getRoutine())
+                .toList();
+        return holding.toBuilder()
+                .clearRanges()
+                .addAllRanges(ranges)
+                .clearEvicted()
+                .addAllEvicted(evicted)
+                .build();
     }
 
     public Map<BrokerId, Holding> of(TopicPartition partition) {
         return byPartition.getOrDefault(partition, Map.of());
-    }
-
-    /// Returns whether the brokers can take that many copies. A broker takes at most one.
-    public boolean haveRoom(long bytes, int copies) {
-        return freeBytes.stream().mapToLong(free -> Math.min(free, bytes)).sum()
-                >= bytes * Math.min(copies, freeBytes.size());
     }
 }

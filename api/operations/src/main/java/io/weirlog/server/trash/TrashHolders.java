@@ -16,10 +16,13 @@ import io.weirlog.internal.v1.UnendedTransaction;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ListenerNames;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.ErrorReason;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +87,35 @@ public record TrashHolders(
         var pending = new TreeSet<>(asked.keySet());
         pending.removeIf(broker -> confirmed.getOrDefault(broker, false));
         return pending;
+    }
+
+    /// Asks the replicas of a copy's partition to make room for this many bytes, and does not wait for their syncs.
+    ///
+    /// @return the least room among those that have told theirs
+    /// @throws ProblemException a transient one, if a replica has too little
+    public long makeRoom(MetadataImage image, TopicImage copy, int partition, long bytes) {
+        var replicas = copy.partitions().get(partition).replicas();
+        var answers = fanOut.ask(
+                image,
+                replicas::contains,
+                (service, broker) -> stub(service)
+                        .syncTopic(SyncTopicRequest.newBuilder()
+                                .setCaller(identity.callerTo(broker))
+                                .setTopicId(Uuids.bytes(copy.id()))
+                                .addPartitions(partition)
+                                .setWantedBytes(bytes)
+                                .build()));
+        long least = Long.MAX_VALUE;
+        for (var answer : answers.join().given().entrySet()) {
+            least = Math.min(least, answer.getValue().getRoomBytesOrDefault(partition, Long.MAX_VALUE));
+            if (least < bytes) {
+                throw new ProblemException(ServerProblems.unavailable(
+                        ErrorReason.ERROR_REASON_TIMED_OUT,
+                        "broker %s has no room left for the copy: make room there, and repeat the restore"
+                                .formatted(answer.getKey())));
+            }
+        }
+        return least;
     }
 
     private static BrokerTrashServiceGrpc.BrokerTrashServiceBlockingStub stub(AbstractStub<?> service) {

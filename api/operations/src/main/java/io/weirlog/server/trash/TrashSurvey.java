@@ -34,7 +34,9 @@ public record TrashSurvey(
         var found = TrashedTopic.candidates(image, selector).stream()
                 .filter(topic -> mayKnow.test(topic.name()))
                 .toList();
-        var only = found.size() == 1 ? Optional.of(found.getFirst().id()) : Optional.<TopicId>empty();
+        // The deleted copy of an unfinished restore may have some of its source's records.
+        var only = (found.size() == 1 ? Optional.of(found.getFirst().id()) : Optional.<TopicId>empty())
+                .filter(id -> !image.trash().deletedCopies().containsKey(id));
         var holdings = holders.list(image, only);
         var whole = topics(image, found, holdings);
         if (withRoutine) {

@@ -1,6 +1,7 @@
 package io.weirlog.server.trash;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicId;
 import io.weirlog.internal.v1.DeletedLog;
 import io.weirlog.internal.v1.HeldRange;
 import io.weirlog.internal.v1.Holding;
@@ -31,7 +32,18 @@ import java.util.stream.Stream;
 public record TrashedPartition(
         long start, long end, List<Piece> pieces, List<Gap> gaps, boolean isEndUnknown, boolean mayHaveMore) {
     /// @param holders the brokers that have the whole piece, best first
-    public record Piece(long start, long end, long sizeBytes, List<BrokerId> holders) {}
+    /// @param copy the deleted copy in whose trash they have it, unless that is the source's own
+    public record Piece(long start, long end, long sizeBytes, List<BrokerId> holders, Optional<TopicId> copy) {
+        public Piece(long start, long end, long sizeBytes, List<BrokerId> holders) {
+            this(start, end, sizeBytes, holders, Optional.empty());
+        }
+
+        /// The size of a part is an estimate, because only whole ranges have one.
+        long bytesBetween(long from, long to) {
+            long offsets = Math.max(0, Math.min(end, to) - Math.max(start, from));
+            return Math.round((double) sizeBytes * offsets / (end - start));
+        }
+    }
 
     /// @param isLoss false if ordinary retention may have deleted the records, and no absent replica can have them
     public record Gap(long start, long end, boolean isLoss) {}
@@ -53,18 +65,21 @@ public record TrashedPartition(
                 .mapToLong(one -> replicas.log(one).getLogStartOffset())
                 .max()
                 .orElse(committedEnd);
+        var evicted = replicas.evicted(erasedBefore);
         long end = Math.max(
-                committedEnd,
+                evicted.stream().mapToLong(Gap::end).reduce(committedEnd, Math::max),
                 pieces.isEmpty()
                         ? (isDeleted ? erasedBefore : 0)
                         : pieces.getLast().end());
         // A deleted topic had all records from its log start on.
         long expectedFrom = isDeleted && !witnesses.isEmpty() ? Math.max(logStart, erasedBefore) : end;
         long start = Math.min(
-                Math.min(end, expectedFrom),
+                evicted.stream().mapToLong(Gap::start).reduce(Math.min(end, expectedFrom), Math::min),
                 pieces.isEmpty() ? end : pieces.getFirst().start());
         boolean lacksReplica = image.replicas().stream().anyMatch(absent::contains);
-        var gaps = gaps(pieces, start, end, lacksReplica ? start : expectedFrom);
+        var losses = new ArrayList<>(evicted);
+        losses.add(new Gap(lacksReplica ? start : expectedFrom, end, true));
+        var gaps = gaps(pieces, start, end, losses);
         boolean isEndUnknown =
                 isDeleted ? witnesses.isEmpty() : !pieces.isEmpty() && absent.containsAll(image.inSyncReplicas());
         boolean hasLongerWitness = replicas.finalLeader().isEmpty()
@@ -81,29 +96,67 @@ public record TrashedPartition(
                 isEndUnknown || mayHaveEarlier || (lacksReplica && hasLongerWitness));
     }
 
-    private static List<Gap> gaps(List<Piece> pieces, long start, long end, long lossFrom) {
+    /// @param losses the offsets whose absence is a loss; they may overlap
+    private static List<Gap> gaps(List<Piece> pieces, long start, long end, List<Gap> losses) {
+        var sorted =
+                losses.stream().sorted(Comparator.comparingLong(Gap::start)).toList();
         var gaps = new ArrayList<Gap>();
         long from = start;
         for (var piece : Stream.concat(pieces.stream(), Stream.of(new Piece(end, end, 0, List.of())))
                 .toList()) {
-            long split = Math.clamp(lossFrom, from, piece.start());
-            gaps.add(new Gap(from, split, false));
-            gaps.add(new Gap(split, piece.start(), true));
+            for (int i = 0; i < sorted.size() && from < piece.start(); i++) {
+                long lossStart = Math.clamp(sorted.get(i).start(), from, piece.start());
+                long lossEnd = Math.clamp(sorted.get(i).end(), lossStart, piece.start());
+                extend(gaps, new Gap(from, lossStart, false));
+                extend(gaps, new Gap(lossStart, lossEnd, true));
+                from = lossEnd;
+            }
+            extend(gaps, new Gap(from, piece.start(), false));
             from = piece.end();
         }
-        return gaps.stream().filter(gap -> gap.start() < gap.end()).toList();
+        return gaps;
+    }
+
+    private static void extend(List<Gap> gaps, Gap next) {
+        if (next.start() < next.end()) {
+            boolean continues = !gaps.isEmpty()
+                    && gaps.getLast().end() == next.start()
+                    && gaps.getLast().isLoss() == next.isLoss();
+            gaps.add(continues ? new Gap(gaps.removeLast().start(), next.end(), next.isLoss()) : next);
+        }
+    }
+
+    /// Takes the lost records from an earlier restore's deleted copy, which may have replaced them.
+    public TrashedPartition completedBy(TopicId id, TrashedPartition copy) {
+        var losses = gaps.stream().filter(Gap::isLoss).toList();
+        var all = new ArrayList<>(pieces);
+        for (var loss : losses) {
+            for (var piece : copy.pieces()) {
+                long from = Math.max(loss.start(), piece.start());
+                long to = Math.min(loss.end(), piece.end());
+                if (from < to) {
+                    all.add(new Piece(from, to, piece.bytesBetween(from, to), piece.holders(), Optional.of(id)));
+                }
+            }
+        }
+        all.sort(Comparator.comparingLong(Piece::start));
+        return new TrashedPartition(start, end, all, gaps(all, start, end, losses), isEndUnknown, mayHaveMore);
     }
 
     public long offsets() {
         return pieces.stream().mapToLong(piece -> piece.end() - piece.start()).sum();
     }
 
-    /// Returns the size of the pieces that end after this offset.
     public long bytesFrom(long offset) {
-        return pieces.stream()
-                .filter(piece -> piece.end() > offset)
-                .mapToLong(Piece::sizeBytes)
-                .sum();
+        return bytesBetween(offset, end);
+    }
+
+    long bytesBetween(long from, long to) {
+        return from >= to
+                ? 0
+                : pieces.stream()
+                        .mapToLong(piece -> piece.bytesBetween(from, to))
+                        .sum();
     }
 
     /// Returns whether a copy that already has the records before this offset must give some up.
@@ -115,7 +168,11 @@ public record TrashedPartition(
     /// them have left the trash since.
     public Stream<Gap> gapsFrom(long offset) {
         var left = offset > 0 && offset < start ? Stream.of(new Gap(offset, start, true)) : Stream.<Gap>empty();
-        return Stream.concat(left, gaps.stream().filter(gap -> gap.end() > offset));
+        return Stream.concat(
+                left,
+                gaps.stream()
+                        .filter(gap -> gap.end() > offset)
+                        .map(gap -> new Gap(Math.max(offset, gap.start()), gap.end(), gap.isLoss())));
     }
 
     private record Replicas(PartitionImage image, Map<BrokerId, Holding> held) {
@@ -125,6 +182,15 @@ public record TrashedPartition(
 
         Holding holding(BrokerId broker) {
             return held.getOrDefault(broker, Holding.getDefaultInstance());
+        }
+
+        /// Returns the deleted records that a broker has had to give up. Another one may still have them.
+        List<Gap> evicted(long from) {
+            return held.values().stream()
+                    .flatMap(holding -> holding.getEvictedList().stream())
+                    .filter(range -> range.getEndOffset() > from)
+                    .map(range -> new Gap(Math.max(from, range.getStartOffset()), range.getEndOffset(), true))
+                    .toList();
         }
 
         int lastEpoch(BrokerId broker) {
@@ -227,10 +293,8 @@ public record TrashedPartition(
             return pieces;
         }
 
-        /// The size is an estimate, because only whole ranges have one.
         private static Piece part(Piece whole, long start, long end, List<BrokerId> holders) {
-            double share = (double) (end - start) / (whole.end() - whole.start());
-            return new Piece(start, end, Math.round(whole.sizeBytes() * share), holders);
+            return new Piece(start, end, whole.bytesBetween(start, end), holders);
         }
     }
 }

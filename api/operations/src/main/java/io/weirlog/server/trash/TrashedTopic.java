@@ -17,6 +17,7 @@ import io.weirlog.metadata.image.TrashEntry;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.v1.TrashKind;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -35,15 +36,27 @@ public record TrashedTopic(
     private static final String SUFFIX = ".restored";
 
     public static TrashedTopic of(MetadataImage image, TopicImage topic, Holdings holdings) {
+        var partitions = new ArrayList<>(ownPartitions(image, topic, holdings));
+        if (partitions.stream().anyMatch(one -> one.losesFrom(0))) {
+            for (var id : image.trash().deletedCopies().getOrDefault(topic.id(), List.of())) {
+                var copy = ownPartitions(image, image.trash().deletedTopic(id).orElseThrow(), holdings);
+                for (int number = 0; number < Math.min(copy.size(), partitions.size()); number++) {
+                    partitions.set(number, partitions.get(number).completedBy(id, copy.get(number)));
+                }
+            }
+        }
+        return new TrashedTopic(image, topic, holdings, partitions);
+    }
+
+    private static List<TrashedPartition> ownPartitions(MetadataImage image, TopicImage topic, Holdings holdings) {
         boolean isDeleted = image.topic(topic.id()).isEmpty();
-        var partitions = topic.partitions().stream()
+        return topic.partitions().stream()
                 .map(partition -> {
                     var id = new TopicPartition(topic.id(), partition.partition());
                     long erasedBefore = image.trash().erasedBefore(id).value();
                     return TrashedPartition.of(partition, isDeleted, erasedBefore, holdings.of(id), holdings.absent());
                 })
                 .toList();
-        return new TrashedTopic(image, topic, holdings, partitions);
     }
 
     /// Returns the live and the deleted topics that may have a trash, by name and then newest first. The deleted copy
@@ -245,6 +258,16 @@ public record TrashedTopic(
         return hadLostRecords && partitions.stream().anyMatch(one -> one.bytesFrom(0) > value);
     }
 
+    /// The records that an unfinished restore has copied need not be in the trash.
+    private boolean isComplete() {
+        return IntStream.range(0, partitions.size())
+                .noneMatch(number -> partitions
+                        .get(number)
+                        .losesFrom(holdings.of(new TopicPartition(topic.id(), number)).values().stream()
+                                .mapToLong(Holding::getCopiedEndOffset)
+                                .reduce(0, Math::max)));
+    }
+
     /// Returns the entry as `ListTrash` shows it.
     public io.weirlog.v1.TrashEntry describe(boolean showsConfigs) {
         var entry = io.weirlog.v1.TrashEntry.newBuilder()
@@ -257,7 +280,7 @@ public record TrashedTopic(
                 .setSizeBytes(
                         partitions.stream().mapToLong(one -> one.bytesFrom(0)).sum())
                 .setDiskBytes(ranges().mapToLong(HeldRange::getSizeBytes).sum())
-                .setComplete(partitions.stream().noneMatch(one -> one.losesFrom(0)))
+                .setComplete(isComplete())
                 .addAllAbsentBrokers(
                         absentReplicas().stream().map(BrokerId::value).toList())
                 .setRestoringAs(target().map(TopicImage::name).orElse(""))

@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.TopicId;
 import io.weirlog.internal.v1.Holding;
 import io.weirlog.internal.v1.ReadTrashResponse;
 import io.weirlog.metadata.image.PartitionImage;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -133,6 +135,27 @@ class TrashedPartitionTest {
         var away = TrashedPartition.of(image(BROKERS), false, 0, held, Set.of(BROKERS.getLast()));
         assertTrue(away.losesFrom(19));
         assertFalse(away.losesFrom(20));
+    }
+
+    @Test
+    void evictedOffsetsAreLostUnlessAnotherBrokerOrADeletedCopyHasThem() {
+        var evicting = ranges(8, 10, 20, 25).toBuilder();
+        evicting.addEvictedBuilder().setStartOffset(0).setEndOffset(8);
+        evicting.addEvictedBuilder().setStartOffset(15).setEndOffset(20);
+        evicting.addEvictedBuilder().setStartOffset(25).setEndOffset(30);
+        var held = Map.of(LEADER, evicting.build(), BROKERS.get(1), ranges(5, 10));
+        var plan = TrashedPartition.of(image(BROKERS), false, 2, held, Set.of());
+        var later = List.of(
+                new TrashedPartition.Gap(10, 15, false),
+                new TrashedPartition.Gap(15, 20, true),
+                new TrashedPartition.Gap(25, 30, true));
+        assertEquals(new TrashedPartition.Gap(2, 5, true), plan.gaps().getFirst());
+        assertEquals(later, plan.gapsFrom(5).toList());
+
+        var copy = TrashedPartition.of(image(BROKERS), true, 0, Map.of(LEADER, deleted(12, 12)), Set.of());
+        var completed = plan.completedBy(new TopicId(new UUID(1, 1)), copy);
+        assertEquals(later, completed.gaps());
+        assertEquals(plan.offsets() + 3, completed.offsets());
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.weirlog.server.memory.Pool;
 import io.weirlog.server.metrics.NodeMeters;
 import io.weirlog.server.network.InboundRequestLimiter;
 import io.weirlog.server.node.directory.NodeDirectory;
+import io.weirlog.server.partition.DiskReserve;
 import io.weirlog.server.peer.InternalListener;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.replication.ReplicationApi;
@@ -37,6 +38,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +51,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,7 +76,7 @@ public final class Node implements AutoCloseable {
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private boolean closed;
 
-    private Node(LiveConfig live, List<ClientPort> ports) throws NodeStartException {
+    private Node(LiveConfig live, List<ClientPort> ports, ToLongFunction<Path> usableBytes) throws NodeStartException {
         this.config = live.started();
         // Check this before opening anything: a node must not start if a configured protocol is unavailable.
         var protocols = ClientProtocols.configured(config, ports);
@@ -108,7 +111,7 @@ public final class Node implements AutoCloseable {
             http = resources.opened(new NodeHttp(
                     config, memory, meters, tls, () -> readiness.get().state(), access::get));
             metadata = resources.opened(new NodeMetadata(
-                    live, identity, tls, directory.metadata(), executor, meters.registry(), this::waits));
+                    live, identity, tls, directory.metadata(), usableBytes, executor, meters.registry(), this::waits));
             readiness.set(() -> JOINING);
             image.set(metadata.feed()::image);
             watch(metadata.failure());
@@ -203,7 +206,13 @@ public final class Node implements AutoCloseable {
 
     /// Starts a node for a caller that also watches the live settings, such as logger levels.
     public static Node start(LiveConfig config, List<ClientPort> ports) throws NodeStartException {
-        return new Node(config, ports);
+        return start(config, ports, DiskReserve.DISKS);
+    }
+
+    /// Starts a node that takes the free space of the disk under a folder from `usableBytes`.
+    public static Node start(LiveConfig config, List<ClientPort> ports, ToLongFunction<Path> usableBytes)
+            throws NodeStartException {
+        return new Node(config, ports, usableBytes);
     }
 
     private void watch(CompletableFuture<Throwable> source) {
