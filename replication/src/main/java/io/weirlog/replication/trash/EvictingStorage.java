@@ -39,7 +39,7 @@ public final class EvictingStorage extends ForwardingStorage {
                 }
                 mayRepeat = evict(file);
                 // Another thread may have evicted the rest since the failure, which is worth one more attempt.
-                if (!mayRepeat && trash.onDiskOf(file).stream().allMatch(folder -> folder.evictedBytes() == 0)) {
+                if (!mayRepeat && trash.onDiskOf(file).stream().noneMatch(TrashFolder::hasMadeRoom)) {
                     throw e;
                 }
             }

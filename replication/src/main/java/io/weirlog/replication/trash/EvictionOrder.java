@@ -15,8 +15,12 @@ final class EvictionOrder {
 
     /// The lowest rank leaves first.
     enum Rank {
-        /// Finished jobs, repartition topics, empty topics, and copies of records that the archive still serves.
+        /// Finished jobs, and copies of records that the archive still serves. Their eviction is not reported.
         ROUTINE,
+        REPARTITION,
+        /// The logs of a topic that has no records here. It may have some elsewhere, and a restore then needs these
+        /// logs to prove that it is complete.
+        EMPTY,
         /// The records of a partition from which a program deletes steadily.
         PURGED,
         MISTAKE,
@@ -45,17 +49,23 @@ final class EvictionOrder {
         if (policy.restored().contains(topic)) {
             return Rank.BEING_RESTORED;
         }
-        var isRepartition = policy.topic(topic).isRepartition();
         return switch (item) {
-            case TrashItem.Range range -> isRepartition || range.cause().isRoutine() ? Rank.ROUTINE : ofDeleted(item);
+            case TrashItem.Range range -> range.cause().isRoutine() ? Rank.ROUTINE : ofDeleted(item);
             case TrashItem.Segment segment
-            when !segment.isInLog() -> isRepartition || isNeedless(segment) ? Rank.ROUTINE : ofDeleted(item);
+            when !segment.isInLog() -> isNeedless(segment) ? Rank.ROUTINE : ofDeleted(item);
             case TrashItem.Segment _, TrashItem.Log _ ->
-                isRepartition || !withRecords.contains(topic) ? Rank.ROUTINE : Rank.MISTAKE;
+                isRepartition(item) ? Rank.REPARTITION : withRecords.contains(topic) ? Rank.MISTAKE : Rank.EMPTY;
         };
     }
 
+    private boolean isRepartition(TrashItem item) {
+        return policy.topic(item.id().topicId()).isRepartition();
+    }
+
     private Rank ofDeleted(TrashItem item) {
+        if (isRepartition(item)) {
+            return Rank.REPARTITION;
+        }
         return deletions(item.id()).areSteady() ? Rank.PURGED : Rank.MISTAKE;
     }
 

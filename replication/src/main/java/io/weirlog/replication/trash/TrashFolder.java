@@ -39,6 +39,7 @@ final class TrashFolder {
     private volatile long files;
     private volatile long evictedBytes;
     private volatile long changes;
+    private volatile boolean hasMadeRoom;
     private volatile boolean isDurable;
     private volatile boolean isUnread;
     private volatile boolean deletionFails;
@@ -169,9 +170,11 @@ final class TrashFolder {
         }
     }
 
-    synchronized void evict(TrashItem item) {
+    /// @param isLoss whether it counts among the [#evictedBytes]
+    synchronized void evict(TrashItem item, boolean isLoss) {
         if (items.getOrDefault(item.id(), Set.of()).contains(item)) {
-            evictedBytes += bytesOf(item);
+            evictedBytes += isLoss ? bytesOf(item) : 0;
+            hasMadeRoom = hasMadeRoom || bytesOf(item) > 0;
             doom(item);
         }
     }
@@ -214,6 +217,11 @@ final class TrashFolder {
 
     long files() {
         return files;
+    }
+
+    /// Whether any eviction has freed bytes since the broker's start.
+    boolean hasMadeRoom() {
+        return hasMadeRoom;
     }
 
     long evictedBytes() {

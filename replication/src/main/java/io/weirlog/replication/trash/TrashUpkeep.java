@@ -140,19 +140,24 @@ public final class TrashUpkeep {
         var bytesLeft = neededBytes;
         var filesLeft = folder.files() - filesMax;
         var evictedBefore = folder.evictedBytes();
-        for (var item : inOrderOfEviction(folder)) {
+        var warns = false;
+        for (var ranked : inOrderOfEviction(folder)) {
+            var item = ranked.item();
             if (filesLeft > 0 || (bytesLeft > 0 && TrashFolder.bytesOf(item) > 0)) {
                 if (item instanceof TrashItem.Segment segment) {
                     markGone(folder, segment);
                 }
-                folder.evict(item);
+                // A busy queue keeps the trash full for ever, which must not look like a loss.
+                var isLoss = ranked.rank() != EvictionOrder.Rank.ROUTINE;
+                folder.evict(item, isLoss);
+                warns |= isLoss;
                 bytesLeft -= TrashFolder.bytesOf(item);
                 filesLeft -= TrashFolder.filesOf(item);
             }
         }
         folder.deleteDoomed();
         var nowNanos = trash.clock().nanoTime();
-        if (warnedNanos.map(nanos -> nowNanos - nanos > WARNING_NANOS).orElse(true)) {
+        if (warns && warnedNanos.map(nanos -> nowNanos - nanos > WARNING_NANOS).orElse(true)) {
             warnedNanos = Optional.of(nowNanos);
             LOG.warn(
                     "{}: {} bytes have left the trash before their time, because {}",
@@ -164,7 +169,7 @@ public final class TrashUpkeep {
 
     private record Ranked(TrashItem item, EvictionOrder.Rank rank) {}
 
-    private List<TrashItem> inOrderOfEviction(TrashFolder folder) {
+    private List<Ranked> inOrderOfEviction(TrashFolder folder) {
         var order = new EvictionOrder(trash);
         return folder.all().stream()
                 .map(item -> new Ranked(item, order.of(item)))
@@ -172,7 +177,6 @@ public final class TrashUpkeep {
                         .thenComparingLong(ranked -> ranked.item().sinceMillis())
                         // A log goes after its segments, whose order stays.
                         .thenComparing(ranked -> !(ranked.item() instanceof TrashItem.Segment)))
-                .map(Ranked::item)
                 .toList();
     }
 
@@ -262,7 +266,7 @@ public final class TrashUpkeep {
                     segment.batches().file(),
                     e.toString());
             markGone(folder, segment);
-            folder.evict(segment);
+            folder.evict(segment, true);
         }
     }
 }

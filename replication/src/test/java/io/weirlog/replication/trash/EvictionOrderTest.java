@@ -6,6 +6,7 @@ import static io.weirlog.replication.trash.TrashedLog.ID;
 import static io.weirlog.replication.trash.TrashedLog.ROOT;
 import static io.weirlog.replication.trash.TrashedLog.UNLIMITED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
@@ -95,6 +96,35 @@ class EvictionOrderTest {
         one.upkeep.evict(0, files);
 
         assertEquals(List.of("0-30"), one.held());
+    }
+
+    @Test
+    void finishedJobsCannotPushOutTheEmptyLogOfATopicWhoseRecordsMayBeElsewhere() throws Exception {
+        var empty = deleteTopic(0, DELETED);
+        finishAllJobs();
+
+        one.upkeep.evict(0, (int) one.trash.online().getFirst().files() - 1);
+
+        assertTrue(one.holdings.of(empty).flatMap(Holdings.Holding::replica).isPresent());
+        assertEquals(List.of("10-30"), one.held());
+    }
+
+    @Test
+    void evictedJobsAreNotCountedAsALoss() throws Exception {
+        deleteTopic(10, DELETED);
+        var mistakeBytes = one.trash.bytes(ROOT);
+        finishAllJobs();
+
+        one.upkeep.evict(Long.MAX_VALUE);
+
+        assertEquals(0, one.trash.bytes(ROOT));
+        assertEquals(mistakeBytes, one.trash.evictedBytes(ROOT));
+    }
+
+    private void finishAllJobs() throws IOException {
+        topics.put(ID.topicId(), TrashedLog.live(LogTrash.Jobs.ROUTINE, TrashPolicy.Configs.SETTLED, false, Map.of()));
+        one.log().markFinished(new Offset(30));
+        one.deleteBefore(30);
     }
 
     /// Puts another topic into the trash.
