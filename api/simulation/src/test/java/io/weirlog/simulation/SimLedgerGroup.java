@@ -69,7 +69,8 @@ final class SimLedgerGroup {
     ///
     /// @param offsets those of the copy's records
     /// @param isExact whether the copy must have the last commit, and not only one that skips nothing
-    boolean checkIn(TopicImage copy, Set<Long> offsets, boolean isExact) {
+    /// @param isRepetition whether the copy repeats an earlier one, so that the group need have no offset in it
+    boolean checkIn(TopicImage copy, Set<Long> offsets, boolean isExact, boolean isRepetition) {
         var request = FetchOffsetsRequest.newBuilder().setGroupId(NAME);
         request.addPartitionsBuilder()
                 .setTopic(copy.name())
@@ -82,7 +83,7 @@ final class SimLedgerGroup {
             skipped.removeAll(handled);
             check(skipped.isEmpty(), "lost: the group skips the offsets %s of %s", skipped, copy.name());
             check(
-                    next >= (isExact ? owed : Math.min(owed, 0)),
+                    (isRepetition && next == -1) || next >= (isExact ? owed : Math.min(owed, 0)),
                     "G2: the group is at %s in %s, and had committed %s",
                     next,
                     copy.name(),

@@ -16,6 +16,7 @@ import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.ListTrashRequest;
 import io.weirlog.v1.RestoreTrashRequest;
 import io.weirlog.v1.TrashServiceGrpc;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -202,12 +203,16 @@ final class SimMistakes implements Activity {
             return true;
         }
         var served = ledger.read(new SimInternalTopic(cluster, copy.name(), copy.id()));
-        if (served.isEmpty()
-                || !(areReadersLost() || group.checkIn(copy, served.get().offsets(), !exists()))) {
+        if (served.isEmpty()) {
+            return false;
+        }
+        var copied = served.get().offsets();
+        var isRepetition = !comparedCopies.isEmpty() && (!exists() || restored.containsAll(copied));
+        if (!areReadersLost() && !group.checkIn(copy, copied, !exists(), isRepetition)) {
             return false;
         }
         comparedCopies.add(copy.id());
-        restored.addAll(served.get().offsets());
+        restored.addAll(copied);
         world.tookEffect(Variation.MISTAKES);
         world.count("mistake undone: " + kind);
         return true;
@@ -250,8 +255,13 @@ final class SimMistakes implements Activity {
         return image().topic(ledger.topic.id()).isPresent();
     }
 
+    /// Returns the copies in the order of their creation, which their names tell.
     private List<TopicImage> copies() {
-        return topics().filter(topic -> !topic.id().equals(ledger.topic.id())).toList();
+        return topics().filter(topic -> !topic.id().equals(ledger.topic.id()))
+                .sorted(Comparator.comparingInt(
+                                (TopicImage topic) -> topic.name().length())
+                        .thenComparing(TopicImage::name))
+                .toList();
     }
 
     private Stream<TopicImage> topics() {

@@ -165,6 +165,15 @@ record RestorePlan(
                                 .isEmpty()
                         && !source.request().containsConfigs(TopicConfigs.RETENTION_QUEUE),
                 "without retention.queue, and so without limits of retention unless --config sets them: ");
+        note(
+                notes,
+                pending,
+                topic -> source.isOwn()
+                        && source.request().getNewName().isEmpty()
+                        && image.topics().stream()
+                                .anyMatch(one -> RestoredTopics.replaces(
+                                        one.id(), topic.plan().source().id())),
+                "readers repeat what they did in the copy from the trash, unless you choose a new name for: ");
         if (entries.filter(some -> some.entries().deniesCluster()).isPresent()) {
             notes.accept(
                     "the backup has rules that deny operations on the cluster; they bind you too, unless you are a super user");

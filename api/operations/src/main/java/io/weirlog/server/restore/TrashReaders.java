@@ -81,7 +81,7 @@ final class TrashReaders implements ReaderRestore.Target {
             return new RestoredOffsets(
                     copied.map(RestoredOffsets::start).orElse(planned.start()),
                     Math.max(copied.map(RestoredOffsets::end).orElse(0L), planned.end()),
-                    planned.gaps());
+                    planned.gapsOfCopy(trashed.copyLacksRecords() ? 0 : plan.position(number)));
         });
         earlier = EarlierCopies.of(trashed, offsets, this::offsets);
     }
@@ -252,7 +252,8 @@ final class TrashReaders implements ReaderRestore.Target {
             var now = Optional.ofNullable(current.get(number));
             var loss = losses.getOrDefault(number, QueueLossRecord.getDefaultInstance());
             isKnown |= loss.getRangesList().stream().anyMatch(range -> range.getToOffset() > restored.start());
-            var start = restored.queueStart(now, loss, earlier.end(queue, number, restored.end()), trashed.isDeleted());
+            var start =
+                    restored.queueStart(now, loss, earlier.taken(queue, number, restored.end()), trashed.isDeleted());
             starts.add(start);
             reader.addPositions(position(number, start.offset()).setFirstOffset(start.firstOffset()));
         }

@@ -3,6 +3,7 @@ package io.weirlog.server.trash;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.partition.RestoredTopics;
+import io.weirlog.server.trash.RestoredOffsets.Span;
 import io.weirlog.storage.v1.CheckpointReader;
 import java.util.HashMap;
 import java.util.IntSummaryStatistics;
@@ -17,10 +18,10 @@ import java.util.stream.IntStream;
 /// repetition must not give them those records again.
 ///
 /// @param successor the topic that has taken the place of a deleted source, from the trash or from the archive
-/// @param ends by partition, the end of the copies of deleted records that overlap this one
+/// @param copied by partition, the offsets of the copies of deleted records that overlap this one
 /// @param names of all these topics, for a note
 /// @param haveAll whether this restore only repeats the earlier ones
-public record EarlierCopies(Optional<TopicImage> successor, Map<Integer, Long> ends, String names, boolean haveAll) {
+public record EarlierCopies(Optional<TopicImage> successor, Map<Integer, Span> copied, String names, boolean haveAll) {
     /// @param offsets those of this restore, by partition
     /// @param logs looks up the offsets of a live partition
     public static EarlierCopies of(
@@ -29,7 +30,7 @@ public record EarlierCopies(Optional<TopicImage> successor, Map<Integer, Long> e
         var id = source.topic().id();
         var successor = successor(source);
         var names = new TreeSet<>(successor.map(TopicImage::name).stream().toList());
-        var ends = new HashMap<Integer, Long>();
+        var copied = new HashMap<Integer, Span>();
         var copies = image.topics().stream()
                 .filter(one -> RestoredTopics.isFromTrash(one.id(), id) && !RestoredTopics.replaces(one.id(), id))
                 .filter(one -> !RestoredTopics.awaitsReaders(image, one))
@@ -45,17 +46,16 @@ public record EarlierCopies(Optional<TopicImage> successor, Map<Integer, Long> e
                         .value();
                 if (log.start() >= erasedBefore
                         && log.end() > offsets.get(number).start()) {
-                    ends.merge(number, log.end(), Math::max);
+                    copied.merge(number, new Span(log.start(), log.end()), Span::joined);
                     names.add(copy.name());
                 }
             }
         }
         boolean addsNothing = !source.isDeleted()
-                && !ends.isEmpty()
+                && !copied.isEmpty()
                 && IntStream.range(0, offsets.size())
-                        .allMatch(number ->
-                                offsets.get(number).present(ends.getOrDefault(number, 0L), Long.MAX_VALUE) == 0);
-        return new EarlierCopies(successor, ends, String.join(", ", names), successor.isPresent() || addsNothing);
+                        .allMatch(number -> offsets.get(number).isWithin(copied.getOrDefault(number, Span.NONE)));
+        return new EarlierCopies(successor, copied, String.join(", ", names), successor.isPresent() || addsNothing);
     }
 
     /// All topics that the trash has brought back from one ancestor share a fingerprint. Those that come from this
@@ -81,11 +81,11 @@ public record EarlierCopies(Optional<TopicImage> successor, Map<Integer, Long> e
                 .summaryStatistics();
     }
 
-    /// Returns the offset before which the queue has got a partition's jobs from one of these topics.
-    public long end(CheckpointReader queue, int partition, long restoredEnd) {
+    /// Returns the offsets of a partition whose jobs the queue has got from one of these topics.
+    public Span taken(CheckpointReader queue, int partition, long restoredEnd) {
         boolean readsSuccessor = successor.stream()
                 .anyMatch(topic -> queue.getQueueTopicsList().stream()
                         .anyMatch(one -> one.getTopic().equals(topic.name())));
-        return readsSuccessor ? restoredEnd : ends.getOrDefault(partition, 0L);
+        return readsSuccessor ? new Span(0, restoredEnd) : copied.getOrDefault(partition, Span.NONE);
     }
 }

@@ -6,6 +6,7 @@ import io.weirlog.storage.v1.CheckpointPosition;
 import io.weirlog.storage.v1.QueueLossRecord;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The offsets of one partition of a restored topic. It decides where a queue begins, and counts what a reader skips
 /// or repeats. The counts include offsets without a record, such as transaction markers. Pure.
@@ -17,6 +18,19 @@ public record RestoredOffsets(long start, long end, List<TrashedPartition.Gap> g
     /// @param repeated the finished jobs from `offset` on
     /// @param missing the unfinished jobs that the restored topic lacks
     public record QueueStart(long offset, long firstOffset, long skipped, long repeated, long missing) {}
+
+    /// The offsets from `start` to before `end`, which may be none.
+    public record Span(long start, long end) {
+        static final Span NONE = new Span(0, 0);
+
+        Span joined(Span other) {
+            return new Span(Math.min(start, other.start), Math.max(end, other.end));
+        }
+    }
+
+    boolean isWithin(Span span) {
+        return present(span.start(), span.end()) == present(start, end);
+    }
 
     public long clamp(long offset) {
         return Math.clamp(offset, start, end);
@@ -42,12 +56,15 @@ public record RestoredOffsets(long start, long end, List<TrashedPartition.Gap> g
     /// there it begins at the oldest.
     ///
     /// @param now the queue's position in the source, if it still has one
-    /// @param takenEnd the queue has got the jobs before this offset from an earlier copy
+    /// @param taken the queue has got these jobs from an earlier copy
     public QueueStart queueStart(
-            Optional<CheckpointPosition> now, QueueLossRecord loss, long takenEnd, boolean isDeleted) {
+            Optional<CheckpointPosition> now, QueueLossRecord loss, Span taken, boolean isDeleted) {
         var ranges = unfinished(now, loss).stream()
-                .filter(range -> range.to() > Math.max(start, takenEnd))
-                .map(range -> new Range(Math.max(range.from(), takenEnd), range.to()))
+                .flatMap(range -> Stream.of(
+                        new Span(range.from(), Math.min(range.to(), taken.start())),
+                        new Span(Math.max(range.from(), taken.end()), range.to())))
+                .filter(part -> part.end() > Math.max(start, part.start()))
+                .map(part -> new Range(part.start(), part.end()))
                 .toList();
         long offset = ranges.stream()
                 .map(Range::from)

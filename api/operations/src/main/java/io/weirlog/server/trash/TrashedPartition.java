@@ -175,6 +175,14 @@ public record TrashedPartition(
                         .map(gap -> new Gap(Math.max(offset, gap.start()), gap.end(), gap.isLoss())));
     }
 
+    /// Returns the gaps of a copy that has lost nothing before this offset. The trash may have freed those records.
+    public List<Gap> gapsOfCopy(long offset) {
+        return Stream.concat(
+                        gaps.stream().filter(gap -> !gap.isLoss()),
+                        gapsFrom(offset).filter(Gap::isLoss))
+                .toList();
+    }
+
     private record Replicas(PartitionImage image, Map<BrokerId, Holding> held) {
         DeletedLog log(BrokerId broker) {
             return holding(broker).getLog();

@@ -115,6 +115,13 @@ public record TrashedTopic(
         return entry().flatMap(TrashEntry::restore).flatMap(restore -> image.topic(restore.target()));
     }
 
+    /// Returns whether an unfinished restore may have given up records.
+    public boolean copyLacksRecords() {
+        return entry().flatMap(TrashEntry::restore)
+                .filter(TrashEntry.Restore::lacksRecords)
+                .isPresent();
+    }
+
     private Optional<TrashEntry> entry() {
         return image.trash().entry(topic.id());
     }

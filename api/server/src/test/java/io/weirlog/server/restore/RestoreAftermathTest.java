@@ -139,6 +139,13 @@ class RestoreAftermathTest {
             assertEquals(List.of(), restore(client, options.as("older")).problems());
             assertEquals(100, records(client, "older").size());
 
+            node.create("lent", 1, TIERED);
+            scene.archive(node, "lent", 1);
+            client.admin().deleteTopic("lent");
+            client.trash().restore(TrashRestore.of("lent").as("lent-copy"), TIMEOUT, _ -> {});
+            var again = restore(client, RestoreOptions.deletedTopic("lent")).notes();
+            assertTrue(again.toString().contains("in the copy from the trash"), again::toString);
+
             // The topic gets its archive after the deletion, so that no upload keeps the records out of the trash.
             node.create("cut", 1, Map.of());
             write(client, "cut", 0, 3);
@@ -146,7 +153,7 @@ class RestoreAftermathTest {
             await(() -> client.trash().list("cut").getEntriesCount() == 1);
             client.admin().alterTopic("cut", TIERED, Set.of());
             var notes = client.trash().plan(TrashRestore.of("cut"), TIMEOUT).notes();
-            assertTrue(notes.toString().contains("archive restore TOPIC --at TIME"), notes::toString);
+            assertTrue(notes.toString().contains("archive restore cut --at TIME"), notes::toString);
         }
     }
 
