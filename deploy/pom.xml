@@ -106,6 +106,7 @@
           </exclusions>
         </dependency>
         <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-log-engine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-cli</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <!-- Only for the order of the build: tests start the programs that this module lays out. -->
         <dependency>
           <groupId>io.weirlog</groupId>

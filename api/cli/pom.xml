@@ -42,6 +42,21 @@
         <targetPath>io/weirlog/cli/conformance</targetPath>
       </resource>
     </resources>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <!-- The drills, whose frame `deploy` uses for installed nodes. -->
+          <execution>
+            <id>test-jar</id>
+            <phase>${weirlog.test-jar.phase}</phase>
+            <goals><goal>test-jar</goal></goals>
+            <configuration><includes><include>io/weirlog/cli/drill/**</include><include>io/weirlog/cli/Console.class</include></includes></configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 </project>
 

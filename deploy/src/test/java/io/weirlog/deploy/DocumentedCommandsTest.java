@@ -151,7 +151,7 @@ class DocumentedCommandsTest {
     }
 
     /// The README starts the node, and the page of tasks goes on with its topic. `TutorialsTest` runs the tutorials,
-    /// and the drills of `api/cli` run the runbooks.
+    /// and the drills run the runbooks.
     private static List<Path> pages() throws IOException {
         var docs = Repository.ROOT.resolve("docs");
         var pages = new ArrayList<>(List.of(Repository.ROOT.resolve("README.md"), docs.resolve("guides/tasks.md")));

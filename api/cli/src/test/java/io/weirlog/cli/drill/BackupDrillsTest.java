@@ -27,9 +27,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Records, a topic, the whole cluster or the store of its archive are lost, mostly while a transaction is open.
+/// An archived topic, its records, the whole cluster or the store of its archive are lost, mostly while a transaction
+/// is open.
 @Tag("slow")
-class BackupDrillsTest extends DrillBase {
+class BackupDrillsTest extends LocalDrill {
     private static final String INVOICES = "invoices";
     private static final String STORE = "/mnt/archive";
     private static final Map<String, String> UNARCHIVED = Map.of("remote.storage.enable", "false");
@@ -41,37 +42,6 @@ class BackupDrillsTest extends DrillBase {
         operator.varying("(?<=shop\\.)\\p{XDigit}+")
                 .varying("(?<=read )\\d+(?= objects)")
                 .varying("(?<=producer )\\d+");
-    }
-
-    @Test
-    @Drill(of = "runbooks/deleted-records.md#symptoms", withOutput = true)
-    @Drill(of = "runbooks/deleted-records.md#a-deleted-topic-from-the-trash", withOutput = true)
-    @Drill(of = "runbooks/deleted-records.md#deleted-records-from-the-trash", withOutput = true)
-    @Drill(of = "runbooks/deleted-records.md#verify", withOutput = true)
-    void theTrashReturnsATopicAndRecords() throws Exception {
-        beginIdle(cluster(1, 1));
-        for (var topic : List.of(ORDERS, "payments")) {
-            topics.create(topic, UNARCHIVED, 1);
-            for (var item : List.of("book", "pen", "lamp", "desk", "cup")) {
-                write(ProducerRecord.of(topic, item));
-            }
-        }
-        succeed("group seek billing --topic orders --to 3 --yes");
-        succeed("topic delete-records payments --before 4 --yes");
-        succeed("topic delete orders --yes");
-        await(() -> operator.improvise("trash list").lines().stream()
-                        .filter(line -> line.contains(" complete "))
-                        .count()
-                == 2);
-
-        operator.awaitSuccessfulStep("trash list", "complete");
-        operator.step("trash restore orders");
-        operator.step("trash restore payments");
-
-        operator.step("consume");
-        operator.awaitStep("group describe", ORDERS);
-        topics.assertHolds("payments.restored", Isolation.READ_COMMITTED, List.of("book", "pen", "lamp", "desk"));
-        operator.assertAllRan();
     }
 
     @Test
@@ -219,12 +189,12 @@ class BackupDrillsTest extends DrillBase {
     void copiesOfAllNodesContinueAfterTheNewerRecords() throws Exception {
         beginIdle(archived(3));
         topics.client().admin().createTopic(new NewTopic(INVOICES, 1, 3, Map.of()));
-        write(ProducerRecord.of(INVOICES, "before the copy"));
+        topics.write(ProducerRecord.of(INVOICES, "before the copy"));
         flush();
         List.of(3, 2, 1).forEach(nodes::stop);
         var copies = List.of(copyOfStopped(1), copyOfStopped(2), copyOfStopped(3));
         nodes.start(1, 2, 3);
-        write(ProducerRecord.of(INVOICES, "after the copy"));
+        topics.write(ProducerRecord.of(INVOICES, "after the copy"));
         flush();
         var records = records(INVOICES, 2);
         end();
@@ -291,11 +261,12 @@ class BackupDrillsTest extends DrillBase {
 
     /// Returns the four records as JSON, once a checkpoint has them.
     private List<String> beginWithInvoices() throws IOException {
+        beginIdle(archived(3));
         // The pages count the objects and records of the backup, and the load would keep adding some.
-        begin(archived(3), UNARCHIVED);
+        startLoad(UNARCHIVED);
         topics.client().admin().createTopic(new NewTopic(INVOICES, 2, 3, Map.of()));
         for (int i = 0; i < 4; i++) {
-            write(ProducerRecord.of(INVOICES, "key " + i, "value " + i)
+            topics.write(ProducerRecord.of(INVOICES, "key " + i, "value " + i)
                     .toPartition(i % 2)
                     .withHeader("from", "shop".getBytes(StandardCharsets.UTF_8)));
             // The pages show the size of four objects. Records that shared an upload would share one footer.
@@ -306,12 +277,6 @@ class BackupDrillsTest extends DrillBase {
 
     private void flush() {
         await("a flush succeeds", () -> operator.improvise("archive flush").code() == 0);
-    }
-
-    private void write(ProducerRecord record) {
-        try (var producer = topics.client().producer()) {
-            producer.send(record).join();
-        }
     }
 
     /// The timeout outlasts the drill, because the archive would get the record and the marker of an abort.
@@ -348,7 +313,7 @@ class BackupDrillsTest extends DrillBase {
     }
 
     private void assertContinues(String topic, List<String> old) {
-        write(ProducerRecord.of(topic, "afterwards").toPartition(0));
+        topics.write(ProducerRecord.of(topic, "afterwards").toPartition(0));
         var all = records(topic, old.size() + 1);
         assertEquals(
                 old, all.stream().filter(line -> !line.contains("afterwards")).toList());

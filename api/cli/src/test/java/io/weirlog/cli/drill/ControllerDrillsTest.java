@@ -20,29 +20,11 @@ import org.junit.jupiter.api.Test;
 
 /// Controllers lose their logs or a part of them.
 @Tag("slow")
-class ControllerDrillsTest extends DrillBase {
+class ControllerDrillsTest extends LocalDrill {
     private static final String LOST_DISK = "runbooks/node-down.md#replace-the-controller";
     private static final String DAMAGED_LOG = "runbooks/node-down.md#repair-the-log-of-the-only-controller";
     private static final String DATA = "/var/lib/weirlog";
     private static final String REPAIR = "metadata repair " + DATA;
-
-    @Test
-    @Drill(of = LOST_DISK, runs = "controller remove")
-    void aDiskIsLostWhileAnotherControllerLags() throws Exception {
-        begin(cluster(3, 3));
-        nodes.stop(2);
-        topics.create(ORDERS, Map.of(), 3, 1);
-        topics.write(ORDERS, 0, 10);
-        nodes.stop(3);
-        moveAway(dataDir(3));
-
-        var started = launch(3);
-        nodes.start(2);
-        operator.awaitSuccess("controller remove");
-        started.join();
-
-        assertThirdVotes();
-    }
 
     @Test
     @Drill(of = "runbooks/node-down.md#symptoms", runs = "explain cluster")
@@ -141,43 +123,6 @@ class ControllerDrillsTest extends DrillBase {
 
         topics.assertContinues(ORDERS, 0, 10);
         assertRecovered();
-    }
-
-    /// `LostMetadataTest` of `deploy` follows the same steps with processes under load.
-    @Test
-    @Drill(of = "runbooks/controllers-lost.md#symptoms", withOutput = true)
-    @Drill(of = "runbooks/controllers-lost.md#most-controllers-are-lost-for-good", withOutput = true)
-    @Drill(of = "runbooks/controllers-lost.md#start-all-brokers", runs = "recovery status")
-    @Drill(of = "runbooks/controllers-lost.md#continue-without-lost-brokers", runs = "recovery continue")
-    @Drill(of = "runbooks/controllers-lost.md#end-the-recovery", withOutput = true)
-    @Drill(of = "runbooks/controllers-lost.md#verify", withOutput = true)
-    void twoOfThreeControllersAreLostForGood() throws Exception {
-        beginIdle(cluster(3, 3));
-        topics.create(ORDERS, Map.of(), 3, 1, 2);
-        topics.write(ORDERS, 0, 10);
-        awaitHealthy();
-        for (int id : List.of(1, 2)) {
-            nodes.stop(id);
-            moveAway(dataDir(id));
-        }
-        operator.varying("(?<=node \\d at )[\\w.-]+:\\d+");
-        operator.awaitStep("explain cluster", "No controller is active");
-
-        nodes.stop(3);
-        operator.varying("entry \\d+ of term \\d+");
-        operator.step("metadata force-single --dry-run", DATA, dataDir(3));
-        operator.step("metadata force-single", DATA, dataDir(3));
-        nodes.start(3);
-        operator.awaitOutput("recovery status", "Start brokers 1, 2.");
-        assertContains(operator.run("recovery continue"), "continues without brokers 1, 2");
-        nodes.start(1, 2);
-        await(() -> operator.improvise("recovery status").out().contains("weirlog recovery end"));
-        operator.step("recovery end");
-
-        ControllerList.awaitThree(operator, topics.client());
-        operator.awaitStep("cluster health", "healthy");
-        topics.assertContinues(ORDERS, 0, 10);
-        operator.assertAllRan();
     }
 
     private void stopFirstAndAppend(byte[] bytes) throws IOException {

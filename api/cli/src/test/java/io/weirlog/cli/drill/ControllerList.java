@@ -6,11 +6,11 @@ import io.weirlog.client.WeirlogClient;
 import java.io.IOException;
 
 /// The step `controller list`, with which the runbooks about controllers verify their result.
-final class ControllerList {
+public final class ControllerList {
     private ControllerList() {}
 
     /// Waits until the list shows three voting controllers. An election decides which of them is active.
-    static void awaitThree(Operator operator, WeirlogClient client) throws IOException {
+    public static void awaitThree(Operator operator, WeirlogClient client) throws IOException {
         await(
                 "three controllers vote",
                 () -> client.controllers().describe().controllers().stream()

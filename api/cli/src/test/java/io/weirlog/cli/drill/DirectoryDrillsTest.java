@@ -17,11 +17,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A data directory of broker 2 fails, hangs, is missing, or is older than it should be.
+/// A data directory of broker 2 fails, hangs or is missing.
 @Tag("slow")
-class DirectoryDrillsTest extends DrillBase {
+class DirectoryDrillsTest extends LocalDrill {
     private static final String DISK = "runbooks/disk.md#";
-    private static final String OLDER = "runbooks/older-data-directory.md#";
     private static final String HOME = "/var/lib/weirlog";
     private static final String DISK_1 = "/disk1/weirlog";
     private static final String DISK_2 = "/disk2/weirlog";
@@ -93,65 +92,6 @@ class DirectoryDrillsTest extends DrillBase {
 
         topics.assertContinues(ORDERS, 0, 10);
         assertRecovered();
-    }
-
-    @Test
-    @Drill(of = OLDER + "put-a-copy-in-place", withOutput = true)
-    @Drill(of = OLDER + "symptoms", withOutput = true)
-    @Drill(of = OLDER + "bring-the-partitions-back")
-    @Drill(of = OLDER + "verify", withOutput = true)
-    void anOlderCopyStartsBeforeTheCompleteReplica() throws Exception {
-        begin(cluster(3, 1));
-        topics.create(ORDERS, Map.of("min.insync.replicas", "2"), 2, 3);
-        topics.create("single", Map.of(), 2);
-        List.of(ORDERS, "single").forEach(topic -> topics.write(topic, 0, 5));
-        var copy = copyOf(2);
-        List.of(ORDERS, "single").forEach(topic -> topics.write(topic, 5, 10));
-        nodes.stop(3);
-        nodes.stop(2);
-
-        operator.showing(dataDir(2), HOME);
-        operator.step("disk set-aside", HOME, dataDir(2));
-        operator.step("disk copy", "/backup/weirlog", copy, HOME, dataDir(2));
-        nodes.start(2);
-        operator.step("disk delete-stray", HOME + "/all.removed1", dataDir(2).resolve("all.removed1"));
-        topics.assertContinues("single", 0, 5);
-        awaitProblem("LEADERLESS_PARTITIONS");
-        operator.awaitStep("explain topic", "no leader");
-        nodes.start(3);
-
-        topics.assertContinues(ORDERS, 0, 10);
-        load.liftThrottle();
-        awaitHealthy();
-        operator.awaitStep("explain topic", ORDERS);
-        assertRecovered();
-    }
-
-    @Test
-    @Drill(of = OLDER + "what-can-be-lost")
-    @Drill(
-            of = "guides/scaling.md#repairing-files",
-            runs = {"disk set-aside", "disk copy", "disk delete-stray"})
-    void allReplicasReturnFromCopiesOfDifferentTimes() throws Exception {
-        beginIdle(cluster(3, 1));
-        topics.create(ORDERS, Map.of(), 2, 3);
-        topics.write(ORDERS, 0, 3);
-        var second = copyOf(2);
-        topics.write(ORDERS, 3, 6);
-        var third = copyOf(3);
-        topics.write(ORDERS, 6, 9);
-        nodes.stop(2);
-        nodes.stop(3);
-
-        operator.run("disk set-aside", "PATH", dataDir(2));
-        operator.run("disk copy", "FROM", second, "TO", dataDir(2));
-        operator.run("disk delete-stray", "PATH", dataDir(2).resolve(operator.named("all.removed1")));
-        replace(dataDir(3), third);
-        nodes.start(2, 3);
-
-        topics.assertContinues(ORDERS, 0, 6);
-        awaitHealthy();
-        operator.assertAllRan();
     }
 
     @Test

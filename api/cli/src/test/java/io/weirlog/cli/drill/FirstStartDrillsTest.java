@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// These nodes are configured by hand, because `cluster init` makes none of these mistakes.
 @Tag("slow")
-class FirstStartDrillsTest extends DrillBase {
+class FirstStartDrillsTest extends LocalDrill {
     private static final String LIST = "1@127.0.0.2,2@127.0.0.3,3@127.0.0.4";
     private static final Logger NODES = (Logger) LoggerFactory.getLogger(Node.class.getPackageName());
 
@@ -74,7 +74,7 @@ class FirstStartDrillsTest extends DrillBase {
     }
 
     @Override
-    List<String> connection() {
+    protected List<String> connection() {
         return List.of("--bootstrap-server", String.join(",", nodes.clientAddresses()));
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /// The other nodes reach broker 2 through a proxy, which loses or delays their traffic.
 @Tag("slow")
-class LinkDrillsTest extends DrillBase {
+class LinkDrillsTest extends LocalDrill {
     private static final String SLOW = "runbooks/slow-broker.md#";
     private static final String PROXY_HOST = "127.0.0.2";
 
@@ -67,7 +67,7 @@ class LinkDrillsTest extends DrillBase {
             operator.awaitStep("topic describe", ORDERS);
             assertContains(operator.attempt("explain broker ID", "ID", 2).out(), "Broker 2");
 
-            operator.varying("(?m)( +[\\d.]+){7}$").varying(CanaryDrillsTest.RECORDS_READ);
+            operator.varying("(?m)( +[\\d.]+){7}$").varying(RECORDS_READ);
             operator.awaitStep("canary", "ok: ");
             topics.assertContinues(ORDERS, 0, 6);
             operator.assertAllRan();

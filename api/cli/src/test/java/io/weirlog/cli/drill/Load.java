@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The work that brokers 1 to 3 have throughout a drill: a producer and a consumer that are never restarted, an open
 /// transaction, and a replica that moves from broker 2 to 3. Broker 1 has a replica of each of their topics.
-final class Load implements AutoCloseable {
+public final class Load implements AutoCloseable {
     private static final List<String> STEADY = List.of("steady-2", "steady-3");
     private static final String OPEN = "open";
     static final String MOVING = "moving";
@@ -101,7 +101,7 @@ final class Load implements AutoCloseable {
     }
 
     /// Lets the move end. A procedure that waits for moves calls this itself.
-    void liftThrottle() {
+    public void liftThrottle() {
         client.settings().set(Map.of(THROTTLE, "unlimited"));
     }
 

@@ -16,53 +16,11 @@ import org.junit.jupiter.api.Test;
 
 /// Nodes are lost, for a time or for good.
 @Tag("slow")
-class NodeDrillsTest extends DrillBase {
-    private static final String DOWN = "runbooks/node-down.md#";
+class NodeDrillsTest extends LocalDrill {
     private static final String LOST = "runbooks/node-down.md#";
     private static final String LEADERLESS = "runbooks/partition-without-leader.md#";
     private static final String CUT = "runbooks/records-cut.md#";
     private static final String DATA_DIR_ON_PAGES = "/var/lib/weirlog";
-
-    @Test
-    @Drill(of = "runbooks/README.md#if-you-do-not-know-what-is-wrong", withOutput = true)
-    @Drill(
-            of = DOWN + "symptoms",
-            runs = {"explain cluster", "explain broker ID"},
-            withOutput = true)
-    @Drill(of = DOWN + "a-replica-stays-out-of-sync", runs = "broker evacuate", withOutput = true)
-    @Drill(of = DOWN + "start-the-node", withOutput = true)
-    @Drill(of = DOWN + "the-node-keeps-restarting", withOutput = true)
-    @Drill(of = DOWN + "prometheus-finds-no-nodes", runs = "explain cluster")
-    @Drill(of = DOWN + "the-nodes-run-different-versions", runs = "explain cluster")
-    @Drill(of = DOWN + "verify", withOutput = true)
-    void aBrokerStopsReturnsAndRestarts() throws Exception {
-        beginIdle(cluster(3, 1));
-        topics.create(ORDERS, Map.of("min.insync.replicas", "2"), 1, 2, 3);
-        topics.create("invoices", Map.of("min.insync.replicas", "2"), 2, 3);
-        topics.write(ORDERS, 0, 5);
-        nodes.stop(3);
-        topics.write(ORDERS, 5, 10);
-
-        operator.awaitStep("cluster health", "invoices-0");
-        operator.awaitStep("explain cluster", "refuses appends");
-
-        operator.awaitStep("explain cluster", "refuses appends");
-        operator.awaitOutput("explain cluster", "Broker 3 is down");
-        operator.awaitOutput("explain broker ID", "Broker 3 is down", "ID", 3);
-        operator.awaitStep("explain partition", "2 of 3 replicas in sync");
-        assertEquals(1, operator.attempt("broker evacuate", "ID", 3).code(), "no broker is left for a third replica");
-
-        nodes.start(3);
-        awaitHealthy();
-        operator.varying("(?m)(?<=service) +\\d+").awaitStep("broker list", "node-3");
-        nodes.restart(3);
-        awaitHealthy();
-        operator.awaitStep("explain broker", "has started 3 times");
-
-        operator.awaitStep("cluster health", "healthy");
-        topics.assertContinues(ORDERS, 0, 10);
-        operator.assertAllRan();
-    }
 
     @Test
     @Drill(of = LOST + "move-the-disk-to-another-machine")

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// The metadata go back, because nodes start from copies. Node 1 is the only controller.
 @Tag("slow")
-class RecoveryDrillsTest extends DrillBase {
+class RecoveryDrillsTest extends LocalDrill {
     private static final String STATUS = "recovery status";
     private static final String CONTINUE = "recovery continue";
     private static final String CHOOSE = "recovery choose";

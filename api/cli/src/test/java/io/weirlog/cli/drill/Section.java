@@ -13,16 +13,17 @@ import java.util.regex.Pattern;
 /// empty anchor.
 ///
 /// @param link such as `runbooks/damaged-log.md#no-good-copy`
-record Section(String link, String text) {
-    static final Path DOCS = Path.of("../../docs");
+public record Section(String link, String text) {
+    /// Tests run in their module's folder, which is `deploy` or `api/cli`.
+    public static final Path DOCS = Path.of(Files.isDirectory(Path.of("../docs")) ? "../docs" : "../../docs");
     /// The words before the name of a command.
-    static final String PROGRAM = "(?:sudo (?:-u weirlog )?)?weirlog ";
+    public static final String PROGRAM = "(?:sudo (?:-u weirlog )?)?weirlog ";
 
     private static final Pattern COMMAND =
             Pattern.compile("(?m)(?<=`|^ {0,8})" + PROGRAM + "((?<=`" + PROGRAM + ")[^`]+|.+)");
     private static final Pattern OUTPUT = Pattern.compile("(?ms)^( *)```text\n.*?^\\1```$");
 
-    static List<Section> allOf(String page) throws IOException {
+    public static List<Section> allOf(String page) throws IOException {
         return Pattern.compile("(?m)^##+ ")
                 .splitAsStream(Files.readString(DOCS.resolve(page)))
                 .map(text -> new Section(page + "#" + anchor(text), text))
@@ -33,14 +34,14 @@ record Section(String link, String text) {
         return text.startsWith("# ") ? "" : PageCommand.anchor(text.substring(0, text.indexOf('\n')));
     }
 
-    static Section at(String link) throws IOException {
+    public static Section at(String link) throws IOException {
         return allOf(link.substring(0, link.indexOf('#'))).stream()
                 .filter(section -> section.link.equals(link))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("the manual has no section " + link));
     }
 
-    List<PageCommand> blocks() throws IOException {
+    public List<PageCommand> blocks() throws IOException {
         var parts = link.split("#", 2);
         return PageCommand.allOf(DOCS.resolve(parts[0])).stream()
                 .filter(block -> block.section().equals(parts[1]))
@@ -48,7 +49,7 @@ record Section(String link, String text) {
     }
 
     /// Returns the commands in code blocks and in the prose, without their [#PROGRAM]. Output does not count.
-    List<String> commands() {
+    public List<String> commands() {
         return COMMAND.matcher(OUTPUT.matcher(text).replaceAll("").replace("\\\n", " "))
                 .results()
                 .map(found -> found.group(1).replaceAll("\\s+", " "))
@@ -56,8 +57,13 @@ record Section(String link, String text) {
                 .toList();
     }
 
+    /// Returns whether the section has `sudo` before this one of its [#commands].
+    boolean hasSudo(String command) {
+        return text.replaceAll("\\s+", " ").contains("sudo weirlog " + command);
+    }
+
     /// Returns the command that consists of these words, or else the only one that begins with them.
-    String command(String words) {
+    public String command(String words) {
         if (commands().contains(words)) {
             return words;
         }

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 /// Writes numbers to topics with one partition, and reads them back.
 ///
 /// @param channels gives the channel to a node, because the client cannot place a new topic's replicas
-record Topics(IntFunction<Channel> channels, WeirlogClient client) {
+public record Topics(IntFunction<Channel> channels, WeirlogClient client) {
     static final Duration POLL = Duration.ofMillis(100);
 
     /// Waits until the cluster has claimed its folder in the store. Before that it refuses archived topics.
@@ -38,8 +38,9 @@ record Topics(IntFunction<Channel> channels, WeirlogClient client) {
     }
 
     /// @param replicas the first one leads
-    void create(String topic, Map<String, String> configs, Integer... replicas) {
+    public void create(String topic, Map<String, String> configs, Integer... replicas) {
         var _ = AdminServiceGrpc.newBlockingStub(channels.apply(replicas[0]))
+                .withWaitForReady()
                 .withDeadlineAfter(Duration.ofSeconds(30))
                 .createTopic(CreateTopicRequest.newBuilder()
                         .setName(topic)
@@ -53,11 +54,11 @@ record Topics(IntFunction<Channel> channels, WeirlogClient client) {
     }
 
     /// Writes the numbers from `from` to before `to`, each in a batch of its own.
-    void write(String topic, int from, int to) {
+    public void write(String topic, int from, int to) {
         write(topic, from, to, 0);
     }
 
-    void write(String topic, int from, int to, int paddingBytes) {
+    public void write(String topic, int from, int to, int paddingBytes) {
         try (var producer = client.producer()) {
             for (var number : numbers(from, to)) {
                 producer.send(ProducerRecord.of(topic, number + " ".repeat(paddingBytes)))
@@ -66,17 +67,23 @@ record Topics(IntFunction<Channel> channels, WeirlogClient client) {
         }
     }
 
-    static List<String> numbers(int from, int to) {
+    public void write(ProducerRecord record) {
+        try (var producer = client.producer()) {
+            producer.send(record).join();
+        }
+    }
+
+    public static List<String> numbers(int from, int to) {
         return IntStream.range(from, to).mapToObj(Integer::toString).toList();
     }
 
     /// Asserts that the topic has exactly these numbers, and that it stores the next one.
-    void assertContinues(String topic, int from, int to) {
+    public void assertContinues(String topic, int from, int to) {
         write(topic, to, to + 1);
         assertHolds(topic, Isolation.READ_COMMITTED, numbers(from, to + 1));
     }
 
-    void assertHolds(String topic, Isolation isolation, List<String> values) {
+    public void assertHolds(String topic, Isolation isolation, List<String> values) {
         var found = new ArrayList<String>();
         try (var consumer = consumer(topic, isolation)) {
             await(() -> topic + " ends with " + values.getLast() + ": " + found, () -> {
@@ -87,7 +94,7 @@ record Topics(IntFunction<Channel> channels, WeirlogClient client) {
         assertEquals(values, found, topic);
     }
 
-    Consumer consumer(String topic, Isolation isolation) {
+    public Consumer consumer(String topic, Isolation isolation) {
         return client.consumer(ConsumerOptions.builder()
                 .topic(topic)
                 .start(StartAt.earliest())
@@ -95,7 +102,7 @@ record Topics(IntFunction<Channel> channels, WeirlogClient client) {
                 .build());
     }
 
-    static List<String> poll(Consumer consumer) {
+    public static List<String> poll(Consumer consumer) {
         return consumer.poll(POLL).stream()
                 .map(record -> record.valueText().orElseThrow().strip())
                 .toList();

@@ -1,9 +1,12 @@
-package io.weirlog.cli.drill;
+package io.weirlog.deploy.drill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.cli.drill.Drill;
+import io.weirlog.cli.drill.DrillBase;
+import io.weirlog.cli.drill.Section;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,8 +34,7 @@ class EachProcedureTest {
     private static final List<String> FULL_DISK =
             List.of("a-disk-is-full", "add-space", "delete-old-records", "lower-the-retention", "delete-a-topic");
 
-    private static final Path DISK_FULL_TEST =
-            Path.of("../../deploy/src/test/java/io/weirlog/deploy/DiskFullTest.java");
+    private static final Path DISK_FULL_TEST = Path.of("src/test/java/io/weirlog/deploy/DiskFullTest.java");
 
     /// These sections of the guides describe daily work, and recover from nothing.
     private static final Set<String> NO_RECOVERY = Set.of(
@@ -143,12 +145,12 @@ class EachProcedureTest {
     }
 
     /// Returns the commands that tests run, by the links of the sections that these tests follow.
-    private static Map<String, Set<String>> commandsThatRun() throws IOException, ClassNotFoundException {
+    private static Map<String, Set<String>> commandsThatRun() throws IOException {
         var drilled = new TreeMap<String, Set<String>>();
-        for (var drill : drills()) {
+        for (var drill : DeclaredDrill.all()) {
             var section = Section.at(drill.of());
             var commands = drilled.computeIfAbsent(drill.of(), _ -> new HashSet<>());
-            Stream.of(drill.runs()).map(section::command).forEach(commands::add);
+            drill.runs().stream().map(section::command).forEach(commands::add);
         }
         for (var link : comparedSections()) {
             var commands = drilled.computeIfAbsent(link, _ -> new HashSet<>());
@@ -158,9 +160,12 @@ class EachProcedureTest {
     }
 
     /// Returns the links of the sections whose blocks a test runs, and compares with their output.
-    private static Set<String> comparedSections() throws IOException, ClassNotFoundException {
+    private static Set<String> comparedSections() throws IOException {
         var links = new TreeSet<String>();
-        drills().stream().filter(Drill::withOutput).map(Drill::of).forEach(links::add);
+        DeclaredDrill.all().stream()
+                .filter(DeclaredDrill::withOutput)
+                .map(DeclaredDrill::of)
+                .forEach(links::add);
         var source = Files.readString(DISK_FULL_TEST);
         assertTrue(source.contains("runbooks/disk.md") && source.contains(".assertPrinted("));
         for (var section : FULL_DISK) {
@@ -174,17 +179,5 @@ class EachProcedureTest {
         return DrillBase.find(RUNBOOKS, "*.md").stream()
                 .map(page -> "runbooks/" + RUNBOOKS.relativize(page))
                 .toList();
-    }
-
-    private static List<Drill> drills() throws IOException, ClassNotFoundException {
-        var drills = new ArrayList<Drill>();
-        var sources = Path.of("src/test/java", Drill.class.getPackageName().replace('.', '/'));
-        for (var file : DrillBase.find(sources, "*DrillsTest.java")) {
-            var name = sources.relativize(file).toString().replace(".java", "");
-            Stream.of(Class.forName(Drill.class.getPackageName() + "." + name).getDeclaredMethods())
-                    .filter(method -> method.isAnnotationPresent(Test.class))
-                    .forEach(method -> drills.addAll(List.of(method.getAnnotationsByType(Drill.class))));
-        }
-        return drills;
     }
 }
