@@ -159,7 +159,8 @@ class ArchiveOracleTest {
                     /* inFlightMax= */ 1,
                     /* throttlesMoves= */ false,
                     Optional.empty(),
-                    Optional.of(ArchivePlan.of(new Random(0), ingredients).later(ArchivePlan.KEEP_MILLIS)));
+                    Optional.of(ArchivePlan.of(new Random(0), ingredients).later(ArchivePlan.KEEP_MILLIS)),
+                    Optional.empty());
         }
     }
 }

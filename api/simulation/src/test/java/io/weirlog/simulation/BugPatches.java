@@ -134,6 +134,14 @@ final class BugPatches {
                 List.of(new Patch.Skip(ID_BLOCK, "add"), new Patch.Returns(ID_BLOCK, "covers", true));
             case REFERENCED_SCHEMA_DELETED ->
                 List.of(new Patch.Skip("io.weirlog.coordinator.schemas.Deletions", "checkUnreferenced"));
+            case LATE_COMMIT_NOT_RESTORED ->
+                List.of(new Patch.Returns("io.weirlog.metadata.image.TrashedMarkers$Marker", "commits", false));
+            case RESTORE_ENDS_COMPACTION ->
+                List.of(former("io.weirlog.metadata.core.TrashRules", "formerConfigs", "isCompacted", "isNever"));
+            case RESTORE_REPEATS_FINISHED_JOBS ->
+                List.of(former("io.weirlog.server.restore.TrashReaders", "queue", "isDeleted", "isNever"));
+            case COPY_EVICTS ->
+                List.of(former("io.weirlog.replication.trash.DiskRoom", "bytes", "roomBytes", "ampleRoom"));
             // In the roles, in transactions, in the archive, or in the simulated machines and quorum.
             default -> TransactionBugPatches.of(bug);
         };

@@ -14,10 +14,14 @@ import static io.weirlog.simulation.Ambush.UNNOTICED_MOVE;
 
 import io.weirlog.common.Durability;
 import io.weirlog.replication.core.Bug;
+import io.weirlog.simulation.MistakePlan.Route;
+import io.weirlog.simulation.MistakePlan.Trait;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -31,6 +35,15 @@ final class BugSeeds {
 
     private static final Map<Ingredient, Integer> COSTS =
             Ingredient.all().stream().collect(Collectors.toMap(each -> each, BugSeeds::cost));
+
+    private static final Set<Bug> VARIED = EnumSet.of(
+            Bug.GRACE_IGNORED,
+            Bug.SAFE_MINIMUM_IGNORED,
+            Bug.TRASH_BELIEVES_TIMESTAMPS,
+            Bug.LATE_COMMIT_NOT_RESTORED,
+            Bug.RESTORE_ENDS_COMPACTION,
+            Bug.RESTORE_REPEATS_FINISHED_JOBS,
+            Bug.COPY_EVICTS);
 
     private record Candidate(long seed, int cost) {}
 
@@ -59,7 +72,7 @@ final class BugSeeds {
     }
 
     static boolean isVaried(Bug bug) {
-        return bug == Bug.GRACE_IGNORED || bug == Bug.SAFE_MINIMUM_IGNORED || bug == Bug.TRASH_BELIEVES_TIMESTAMPS;
+        return VARIED.contains(bug);
     }
 
     /// Estimates the effort to find a bug in such runs. Ingredients take time or hide the bug, and frequent writes and
@@ -148,7 +161,11 @@ final class BugSeeds {
             case DELAYED_JOBS_LEFT_IN_BACKUP ->
                 plan.has(Workload.QUEUES) && QueuePlan.isArchived(plan) && !plan.has(Operation.RISING_LEVEL);
             case GRACE_IGNORED -> plan.has(Variation.SAFE_DEFAULTS) && plan.has(Variation.WRONG_TIMES);
-            case TRASH_BELIEVES_TIMESTAMPS -> plan.has(Variation.MISTAKES) && !plan.becomesSafe();
+            case TRASH_BELIEVES_TIMESTAMPS -> undoes(plan, Route.TIMES_IN_SECONDS);
+            case LATE_COMMIT_NOT_RESTORED -> undoes(plan, Route.DELETED_TOPIC, Trait.TRANSACTIONS);
+            case RESTORE_ENDS_COMPACTION -> undoes(plan, Route.DELETED_TOPIC, Trait.COMPACTED, Trait.SWITCHED);
+            case RESTORE_REPEATS_FINISHED_JOBS -> undoes(plan, Route.PURGE_AND_DELETION, Trait.QUEUE);
+            case COPY_EVICTS -> undoes(plan, Route.DELETED_TOPIC, Trait.SMALL_DISKS);
             case SAFE_MINIMUM_IGNORED ->
                 plan.has(Variation.SAFE_DEFAULTS) && plan.replicas() > 2 && plan.has(Fault.SUCCESSION);
             case COMMON_RECORDS_KEPT_ASIDE -> commitsInAbsence(plan) && plan.compacted() && plan.has(Fault.KILL);
@@ -204,6 +221,12 @@ final class BugSeeds {
             case SWITCHED_OFF_BEFORE_DOWNLOAD -> plays(plan, Sequel.SWITCH_OFF);
             default -> !plan.compacted();
         };
+    }
+
+    private static boolean undoes(SimPlan plan, Route route, Trait... traits) {
+        return plan.mistake()
+                .filter(mistake -> mistake.route() == route && mistake.traits().containsAll(List.of(traits)))
+                .isPresent();
     }
 
     private static boolean plays(SimPlan plan, Sequel sequel) {

@@ -52,6 +52,7 @@ public final class ClusterSim {
     final SimHangs hangs;
     final SimRot rot;
     final SimDefaults defaults;
+    final SimSmallDisks disks = new SimSmallDisks(this);
     final SimComparisons comparisons = new SimComparisons(this);
     final Optional<SimArchive> archive;
     /// Present if the archive is more than a backup of the topic.
@@ -285,9 +286,7 @@ public final class ClusterSim {
         if (plan.hasAny(Variation.RETENTION)) {
             activities.add(new SimRetention(this));
         }
-        if (plan.has(Variation.MISTAKES)) {
-            activities.add(new SimMistakes(this));
-        }
+        plan.mistake().ifPresent(mistake -> activities.add(new SimMistakes(this, mistake)));
         if (plan.has(Variation.BROKEN_LINKS)) {
             activities.add(new SimBrokenLinks(this));
         }
@@ -298,7 +297,7 @@ public final class ClusterSim {
         firstLevel = metadata.latest().featureLevel();
         nodes.forEach(SimNode::start);
         controller.start();
-        long headStartMicros = (queues.isPresent() ? SimPlan.QUEUE_HEAD_START_MICROS : 0)
+        long headStartMicros = (queues.isPresent() || plan.mistake().isPresent() ? SimPlan.QUEUE_HEAD_START_MICROS : 0)
                 + (plan.has(Variation.BROKEN_LINKS) ? SimPlan.LINKS_HEAD_START_MICROS : 0);
         for (var activity : activities) {
             if (headStartMicros > 0 && strikers.contains(activity)) {
@@ -326,7 +325,10 @@ public final class ClusterSim {
         }
         activities.forEach(Activity::stop);
         rest.awaitRest();
-        rest.checkThatNothingGoesOn();
+        // Stillness takes a third of a run, so most of the many runs with a mistake leave it to the others.
+        if (plan.mistake().isEmpty() || world.random("stillness").nextInt(5) == 0) {
+            rest.checkThatNothingGoesOn();
+        }
         atRest = true;
         partitionIds.stream().filter(id -> !isLeftWithoutReplicas(id)).forEach(oracle.end::checkEnd);
         activities.forEach(Activity::check);

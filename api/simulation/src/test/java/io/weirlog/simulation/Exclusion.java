@@ -63,10 +63,15 @@ record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ing
                     Set.of(Fault.CLOCK_STEP),
                     "a clock that is days ahead expires records by their ordinary retention, without the trash"),
             new Exclusion(
-                    "untried",
+                    "short undo",
                     Set.of(Variation.MISTAKES),
-                    Set.of(Fault.CRASH_AROUND_MOVE),
-                    "no sweep has tried the oracle of mistakes with this fault"),
+                    union(
+                            Set.of(),
+                            Workload.SCHEMAS,
+                            Workload.SERVICE_CLIENTS,
+                            Operation.CLUSTER_RESTORE,
+                            Variation.BROKEN_LINKS),
+                    "these prolong a run and put nothing into the trash, and the undo needs many runs"),
             new Exclusion(
                     "one rollback",
                     Set.of(Fault.FORCE_SINGLE),

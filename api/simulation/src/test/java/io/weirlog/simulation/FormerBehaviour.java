@@ -9,6 +9,7 @@ import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.PartitionLineage;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.partition.PartitionView;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -18,9 +19,14 @@ import java.util.concurrent.CompletableFuture;
 public final class FormerBehaviour {
     private FormerBehaviour() {}
 
-    /// Serves several bugs of queues.
+    /// Serves several bugs of queues and of the trash.
     public static boolean isNever(Object subject) {
         return false;
+    }
+
+    /// [io.weirlog.replication.core.Bug#COPY_EVICTS]
+    public static long ampleRoom(Object copies, Path root) {
+        return SimSmallDisks.LARGE_BYTES;
     }
 
     /// [io.weirlog.replication.core.Bug#CRASHED_REPLICAS_LEAVE]

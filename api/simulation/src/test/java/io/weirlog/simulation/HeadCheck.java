@@ -40,8 +40,8 @@ record HeadCheck(ClusterSim cluster, SimStore store, TopicPartition id, ArchiveT
                     .vouchedFor(stored.keys())
                     .forEach(key -> check(store.holds(key), "A3, A4: a head names %s, which is not stored", key));
         }
-        // The workers of a restored queue judge its records.
-        if (!SimQueues.owns(id)) {
+        // The workers of a restored queue judge its records, and so does the ledger of a mistake.
+        if (!SimQueues.owns(id) && !MistakeScene.owns(cluster, id)) {
             checkRecords(plan, stored);
         }
         truth.head = Optional.of(head);

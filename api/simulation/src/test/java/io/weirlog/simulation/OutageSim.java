@@ -71,6 +71,7 @@ final class OutageSim {
                 1,
                 false,
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -125,6 +125,7 @@ class ReplicaOracleTest {
                     /* inFlightMax= */ 1,
                     /* throttlesMoves= */ false,
                     Optional.empty(),
+                    Optional.empty(),
                     Optional.empty());
         }
     }

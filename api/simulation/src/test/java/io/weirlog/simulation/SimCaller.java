@@ -1,5 +1,6 @@
 package io.weirlog.simulation;
 
+import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -11,6 +12,7 @@ import io.weirlog.wire.Problems;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// Makes a client's calls, each to a random broker. It is used on the threads of [ClusterSim#clients].
@@ -38,6 +40,17 @@ record SimCaller(ClusterSim cluster, Random random, long deadlineMicros) {
             onFailure.accept(problem);
             return Optional.empty();
         }
+    }
+
+    /// Repeats an attempt until it succeeds. If it never does, the run fails for want of rest.
+    void insist(BooleanSupplier attempt) {
+        while (!attempt.getAsBoolean()) {
+            pause(200_000);
+        }
+    }
+
+    ByteString newRequestId() {
+        return new SimQueueCalls(cluster, random).newRequestId();
     }
 
     Channel channel() {

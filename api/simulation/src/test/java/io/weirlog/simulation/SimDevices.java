@@ -24,8 +24,6 @@ import java.util.stream.IntStream;
 
 /// The faulty disks, clock, streams and store under one life of a broker.
 record SimDevices(SimLife life, SimNode node) implements BrokerDevices {
-    static final long DISK_BYTES = 1L << 40;
-
     @Override
     public List<DataDirectory> directories() {
         return node.folders().stream().map(DataDirectory::of).toList();
@@ -45,7 +43,7 @@ record SimDevices(SimLife life, SimNode node) implements BrokerDevices {
 
     @Override
     public long usableBytes(Path directory) {
-        return node.isDiskFull() ? 0 : DISK_BYTES;
+        return node.isDiskFull() ? 0 : life.cluster.disks.usableBytes(life, directory);
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.io.PrintStream;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// The start of every run. It takes and returns only types of the JDK, so it can be called across class loaders.
 public final class SimEntry {
@@ -20,14 +21,23 @@ public final class SimEntry {
     /// @throws AssertionError if an oracle or an invariant of the product is violated
     public static Map<String, Long> run(
             long seed, boolean isVaried, Optional<String> bug, Optional<PrintStream> story) {
-        var known = bug.map(Bug::valueOf);
+        return run(seed, isVaried ? SimPlan.of(seed) : SimPlan.unvaried(seed), bug.map(Bug::valueOf), story);
+    }
+
+    /// Makes and undoes one mistake, without faults.
+    ///
+    /// @param mistake see [MistakePlan#parse]
+    public static Map<String, Long> mistake(
+            String mistake, boolean hasSafeDefaults, long seed, Optional<PrintStream> story) {
+        var defaults = Set.of(hasSafeDefaults ? Variation.SAFE_DEFAULTS : Variation.BUILT_IN_DEFAULTS);
+        return run(seed, SimPlan.of(seed, MistakePlan.parse(mistake), defaults), Optional.empty(), story);
+    }
+
+    private static Map<String, Long> run(long seed, SimPlan plan, Optional<Bug> known, Optional<PrintStream> story) {
         BugInForce.set(known.orElse(null));
         story.ifPresent(_ -> LoggedErrors.logEverything());
         var cluster = new ClusterSim(
-                seed,
-                isVaried ? SimPlan.of(seed) : SimPlan.unvaried(seed),
-                known.<SimSwitches>map(BuggySwitches::new).orElseGet(SimSwitches::new),
-                story);
+                seed, plan, known.<SimSwitches>map(BuggySwitches::new).orElseGet(SimSwitches::new), story);
         try {
             cluster.run();
         } catch (ClusterOracle.Violation | InvariantViolation e) {

@@ -21,7 +21,7 @@ final class SimGroups implements Activity {
     private final ClusterSim cluster;
     private final SimWorld world;
     private final Random random;
-    private final SimInternalTopic topic;
+    final SimInternalTopic topic;
     private final List<Group> groups = new ArrayList<>();
     private boolean stopped;
 

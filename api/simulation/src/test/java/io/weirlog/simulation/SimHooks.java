@@ -53,7 +53,7 @@ public final class SimHooks {
 
     @Replaces(File.class)
     public static long getTotalSpace(File directory) {
-        return SimDevices.DISK_BYTES;
+        return SimSmallDisks.LARGE_BYTES;
     }
 
     /// A simulated disk withholds no free blocks.

@@ -2,13 +2,16 @@ package io.weirlog.simulation;
 
 import static io.weirlog.simulation.ClusterOracle.check;
 
-import io.weirlog.common.Durability;
+import io.weirlog.common.TopicId;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.Uuids;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.GroupsServiceGrpc;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -20,13 +23,16 @@ final class SimLedgerGroup {
     private final SimLedger ledger;
     private final SimCaller caller;
     private final Set<Long> handled = new HashSet<>();
+    /// The offsets that the group has committed in copies.
+    private final Map<TopicId, Long> continued = new HashMap<>();
+    /// The copies in which the position from the restore has been checked.
+    private final Set<TopicId> checked = new HashSet<>();
+
     private long position;
     private long committed = -1;
 
     /// The last acknowledged commit before the first restore, or -1.
     private long owed = -1;
-
-    private boolean hasRestoreBegun;
 
     SimLedgerGroup(SimLedger ledger, SimCaller caller) {
         this.ledger = ledger;
@@ -40,55 +46,77 @@ final class SimLedgerGroup {
             return;
         }
         position = Math.max(position, served.start());
-        if (served.offsets().contains(position) && caller.random().nextBoolean()) {
-            handled.add(position++);
+        var next = served.records().ceilingKey(position);
+        if (next != null && caller.random().nextBoolean()) {
+            handled.add(next);
+            position = next + 1;
         }
+        if (position > committed && commit(ledger.topic.name(), ledger.topic.id(), position)) {
+            committed = position;
+        }
+    }
+
+    private boolean commit(String topic, TopicId id, long offset) {
         var request = CommitOffsetsRequest.newBuilder().setGroupId(NAME);
-        request.addOffsetsBuilder()
-                .setTopic(ledger.topic.name())
-                .setTopicId(Uuids.bytes(ledger.topic.id()))
-                .setNextOffset(position);
-        if (position > committed) {
-            caller.call(GroupsServiceGrpc.getCommitOffsetsMethod(), request.build())
-                    .filter(response -> !response.getResults(0).hasProblem())
-                    .ifPresent(_ -> committed = position);
-        }
+        request.addOffsetsBuilder().setTopic(topic).setTopicId(Uuids.bytes(id)).setNextOffset(offset);
+        return caller.call(GroupsServiceGrpc.getCommitOffsetsMethod(), request.build())
+                .filter(response -> !response.getResults(0).hasProblem())
+                .isPresent();
     }
 
-    void beforeRestore(boolean isWithoutOffsets) {
-        // A power failure may take commits from the page cache.
-        if (isWithoutOffsets || caller.cluster().plan.durability() != Durability.FSYNC) {
-            owed = -1;
-        } else if (!hasRestoreBegun) {
-            owed = committed;
-        }
-        hasRestoreBegun = true;
+    void beforeRestore() {
+        owed = committed;
     }
 
-    /// Checks the group's offset in a restored topic. Returns false if the call failed.
+    /// Checks the group's offset in a restored topic, and then commits the topic's end. Returns false if a call failed.
     ///
     /// @param offsets those of the copy's records
     /// @param isExact whether the copy must have the last commit, and not only one that skips nothing
-    /// @param isRepetition whether the copy repeats an earlier one, so that the group need have no offset in it
-    boolean checkIn(TopicImage copy, Set<Long> offsets, boolean isExact, boolean isRepetition) {
-        var request = FetchOffsetsRequest.newBuilder().setGroupId(NAME);
-        request.addPartitionsBuilder()
-                .setTopic(copy.name())
-                .setTopicId(Uuids.bytes(copy.id()))
-                .addPartitions(0);
-        var response = caller.call(GroupsServiceGrpc.getFetchOffsetsMethod(), request.build());
-        response.ifPresent(answer -> {
-            var next = answer.getOffsetsCount() == 0 ? -1 : answer.getOffsets(0).getNextOffset();
+    /// @param isRepetition whether an earlier copy has got the group's position, so that this one needs none
+    boolean continueIn(TopicImage copy, Set<Long> offsets, long end, boolean isExact, boolean isRepetition) {
+        if (!checked.contains(copy.id())) {
+            var next = fetch(copy).orElse(null);
+            if (next == null) {
+                return false;
+            }
             var skipped = new TreeSet<>(offsets).headSet(next);
             skipped.removeAll(handled);
-            check(skipped.isEmpty(), "lost: the group skips the offsets %s of %s", skipped, copy.name());
+            check(skipped.isEmpty(), "U1: skipped: the group skips the offsets %s of %s", skipped, copy.name());
             check(
                     (isRepetition && next == -1) || next >= (isExact ? owed : Math.min(owed, 0)),
                     "G2: the group is at %s in %s, and had committed %s",
                     next,
                     copy.name(),
                     owed);
-        });
-        return response.isPresent();
+            checked.add(copy.id());
+        }
+        if (!continued.containsKey(copy.id()) && commit(copy.name(), copy.id(), end)) {
+            continued.put(copy.id(), end);
+        }
+        return continued.containsKey(copy.id());
+    }
+
+    /// No later restore may have moved the group in a copy.
+    void checkUnmoved(TopicImage copy) {
+        fetch(copy)
+                .ifPresent(next -> check(
+                        next.equals(continued.get(copy.id())),
+                        "U1: repeated restore: the group is at %s in %s, and had committed %s",
+                        next,
+                        copy.name(),
+                        String.valueOf(continued.get(copy.id()))));
+    }
+
+    /// Returns the committed offset or -1, or empty if the call failed.
+    private Optional<Long> fetch(TopicImage copy) {
+        var request = FetchOffsetsRequest.newBuilder().setGroupId(NAME);
+        request.addPartitionsBuilder()
+                .setTopic(copy.name())
+                .setTopicId(Uuids.bytes(copy.id()))
+                .addPartitions(0);
+        return caller.call(GroupsServiceGrpc.getFetchOffsetsMethod(), request.build())
+                .map(answer -> answer.getOffsetsCount() == 0
+                        ? -1
+                        : answer.getOffsets(0).getNextOffset());
     }
 }

@@ -1,313 +1,287 @@
 package io.weirlog.simulation;
 
-import io.weirlog.common.Durability;
-import io.weirlog.common.TopicId;
+import static io.weirlog.simulation.MistakePlan.Trait.ARCHIVED;
+import static io.weirlog.simulation.MistakePlan.Trait.COMPACTED;
+import static io.weirlog.simulation.MistakePlan.Trait.ERASURE;
+import static io.weirlog.simulation.MistakePlan.Trait.RETAINING;
+import static io.weirlog.simulation.MistakePlan.Trait.SWITCHED;
+import static io.weirlog.simulation.MistakePlan.Trait.TRANSACTIONS;
+
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.TopicConfigs;
-import io.weirlog.metadata.image.TopicImage;
-import io.weirlog.server.InternalTopics;
 import io.weirlog.server.Uuids;
-import io.weirlog.server.partition.RestoredTopics;
+import io.weirlog.simulation.MistakePlan.Route;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.DeleteRecordsRequest;
 import io.weirlog.v1.DeleteTopicRequest;
-import io.weirlog.v1.ListTrashRequest;
-import io.weirlog.v1.RestoreTrashRequest;
+import io.weirlog.v1.EmptyTrashRequest;
 import io.weirlog.v1.TrashServiceGrpc;
-import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/// Makes one mistake on a topic that has a writer and a group, and undoes it from the trash ([Variation#MISTAKES]).
+/// Makes one mistake on a topic that has a writer and readers ([Variation#MISTAKES]). [SimRestorer] undoes it from the
+/// trash, and [UndoOracle] judges both.
 ///
-/// The operator repeats the restore, without `accept_loss`, until each acknowledged record is in the topic or in a
-/// copy. The topic always syncs its records, so no power failure excuses a loss.
+/// Rights, delayed jobs, dead letters and topics with several partitions are left out.
 final class SimMistakes implements Activity {
-    private static final String NAME = SimDeletedTopics.PREFIX + "mistaken";
-    private static final int RECORDS_BEFORE_MISTAKE_MIN = 3;
+    /// They fill several segments.
+    private static final int RECORDS_BEFORE_MISTAKE = 14;
 
-    private enum Kind {
-        DELETED_TOPIC,
-        LOWERED_RETENTION,
-        DELETED_RECORDS,
-        /// The safe defaults prevent this mistake.
-        TIMES_IN_SECONDS
-    }
+    private static final int WRITES_AFTER_MISTAKE = 6;
+    /// Retention and the cleaner each run at least twice in this time.
+    private static final long UPKEEP_MICROS = 2_500_000;
 
     private final ClusterSim cluster;
-    private final SimWorld world;
-    private final Random random;
+    private final MistakeScene scene;
+    private final MistakePlan plan;
     private final SimCaller caller;
     private final SimLedger ledger;
-    private final SimLedgerGroup group;
-    private final SimInternalTopic offsets;
-    private final Kind kind;
-    private final long mistakeMicros;
+    private final UndoOracle oracle;
+    private final SimRestorer restorer;
 
-    private final Set<TopicId> comparedCopies = new HashSet<>();
-    private final Set<Long> restored = new HashSet<>();
-    private Optional<String> unfinished = Optional.of("the mistake is not made yet");
-    private boolean stopped;
-    private boolean hasWriterEnded;
+    private Optional<String> stage;
+    private boolean hasStruck;
+    private boolean hasDeleted;
+    private int writers;
 
-    SimMistakes(ClusterSim cluster) {
+    SimMistakes(ClusterSim cluster, MistakePlan plan) {
         this.cluster = cluster;
-        this.world = cluster.world;
-        this.random = world.random("mistakes");
-        this.caller = new SimCaller(cluster, random);
-        this.ledger = new SimLedger(new SimInternalTopic(cluster, NAME, new TopicId(new UUID(29, 1))), caller);
-        this.group = new SimLedgerGroup(ledger, caller);
-        this.offsets = new SimInternalTopic(cluster, InternalTopics.OFFSETS, SimGroups.TOPIC);
-        this.kind = Kind.values()[random.nextInt(Kind.values().length - (cluster.plan.becomesSafe() ? 1 : 0))];
-        this.mistakeMicros = random.nextLong(cluster.plan.calmMicros() * 2 / 3);
+        this.plan = plan;
+        this.stage = Optional.of(plan + " is not made yet");
+        this.scene = MistakeScene.of(cluster, plan);
+        this.caller = scene.caller();
+        this.ledger = scene.ledger();
+        this.oracle = new UndoOracle(scene);
+        this.restorer = new SimRestorer(scene, oracle, () -> writers == 0);
     }
 
     @Override
     public void setUp() {
-        if (image().topic(offsets.name()).isEmpty()) {
-            offsets.create();
+        scene.internalTopics().stream()
+                .filter(topic -> scene.image().topic(topic.name()).isEmpty())
+                .forEach(topic -> topic.create(1, 3, Map.of()));
+        var configs = new HashMap<>(plan.has(SWITCHED) ? Map.of() : protection());
+        configs.put(TopicConfigs.MIN_CLEANABLE_DIRTY_RATIO, "0.1");
+        configs.put(TopicConfigs.REMOTE_STORAGE_ENABLE, Boolean.toString(plan.has(ARCHIVED)));
+        if (plan.route() == Route.SHORT_FROM_START || plan.route() == Route.LIFTED_PROTECTION) {
+            configs.put(TopicConfigs.RETENTION_MS, "30");
         }
-        ledger.create(
-                cluster.plan.durability() == Durability.FSYNC
-                        ? Map.of()
-                        : Map.of(TopicConfigs.DURABILITY, Durability.FSYNC.configValue()));
+        ledger.create(configs);
+        if (plan.hasNeighbour()) {
+            scene.neighbour().create(Map.of());
+        }
+    }
+
+    private Map<String, String> protection() {
+        var configs = new HashMap<String, String>();
+        if (plan.has(COMPACTED)) {
+            var isEnough = plan.route() == Route.DELETED_TOPIC || plan.route() == Route.LIFTED_PROTECTION;
+            configs.put(TopicConfigs.CLEANUP_POLICY, isEnough ? "compact" : "compact,delete");
+        }
+        if (plan.has(RETAINING)) {
+            configs.put(TopicConfigs.RETENTION_QUEUE, SimLedgerQueue.NAME);
+        }
+        return configs;
     }
 
     @Override
     public Stream<TopicPartition> partitions() {
-        return kind == Kind.DELETED_TOPIC ? Stream.empty() : Stream.of(ledger.id);
+        return plan.route().deletesTopic() ? Stream.empty() : Stream.of(ledger.id);
     }
 
     @Override
     public void start() {
-        cluster.clients.spawn(this::write);
+        cluster.clients.spawn(this::operate);
         cluster.clients.spawn(() -> {
-            for (; !stopped && exists(); pause()) {
-                group.step();
+            for (; stage.isPresent() && scene.exists(); caller.pause(400_000)) {
+                scene.group().step();
             }
         });
-        cluster.clients.spawn(this::operate);
-    }
-
-    private void pause() {
-        caller.pause(cluster.plan.isLong() ? 600_000 : 200_000);
-    }
-
-    private boolean isDue() {
-        return world.nowMicros() >= mistakeMicros && ledger.acknowledged.size() >= RECORDS_BEFORE_MISTAKE_MIN;
-    }
-
-    /// The writer goes on after a deletion of the topic, because a leader may learn of it late.
-    private void write() {
-        for (; (!stopped || !isDue()) && !isLost() && comparedCopies.size() < (exists() ? 2 : 1); pause()) {
-            var now = cluster.clients.wallMillis();
-            ledger.write(kind == Kind.TIMES_IN_SECONDS && !isDue() ? now / 1_000 : now);
-        }
-        hasWriterEnded = true;
     }
 
     private void operate() {
-        var request = new UUID(random.nextLong(), random.nextLong());
-        while (!isLost() && !(isDue() && makeMistake(request))) {
-            pause();
+        var mistakeMicros = caller.random().nextLong(cluster.plan.calmMicros() / 2);
+        if (plan.hasQueue()) {
+            scene.queue().create();
+            cluster.clients.spawn(this::work);
         }
-        world.say(() -> "mistake: " + kind);
-        // Retention looks once a second, so a short run could end before it.
-        while (kind == Kind.LOWERED_RETENTION && !isLost() && !hasLostRecords()) {
-            unfinished = Optional.of("retention.ms=30 deletes nothing");
-            pause();
+        prepare();
+        await("the queue runs no job", () -> !plan.hasQueue() || scene.queue().jobsRun() > 0 || isMistakenFromStart());
+        cluster.clients.sleep(Math.max(0, mistakeMicros - cluster.world.nowMicros()));
+        cluster.world.say(() -> "mistake: " + plan);
+        stage = Optional.of(plan + " is refused");
+        hasStruck = true;
+        // The writers go on after a deletion of the topic, because a leader may learn of it late.
+        for (var i = 0; i < (plan.has(TRANSACTIONS) ? 3 : 1); i++) {
+            spawnWriter();
         }
-        while (!isLost() && !undo()) {
-            caller.pause(500_000);
+        caller.pause(40_000);
+        makeMistake();
+        if (plan.isHarmless(cluster.plan.ingredients())) {
+            cluster.clients.sleep(UPKEEP_MICROS);
+            ClusterOracle.check(!oracle.lacksRecords(), "U1: lost: %s deletes records", plan);
+            cluster.world.count("mistake harmless: " + plan.route());
+            hasDeleted = true;
+        } else {
+            await(plan.route() + " deletes nothing", oracle::lacksRecords);
+            hasDeleted = true;
+            stage = Optional.of("the restore has not begun");
+            restorer.undo(why -> stage = Optional.of("after " + plan + ", " + why));
         }
-        unfinished = Optional.empty();
+        stage = Optional.empty();
     }
 
-    private boolean hasLostRecords() {
-        return ledger.read(ledger.topic).filter(served -> served.start() > 0).isPresent();
-    }
-
-    /// Returns whether the mistake is known to be made.
-    private boolean makeMistake(UUID request) {
-        var id = Uuids.bytes(ledger.topic.id());
-        return switch (kind) {
-            case DELETED_TOPIC -> {
-                caller.call(
-                        AdminServiceGrpc.getDeleteTopicMethod(),
-                        DeleteTopicRequest.newBuilder()
-                                .setName(NAME)
-                                .setTopicId(id)
-                                .build());
-                yield !exists();
+    /// Fills the topic and protects it. The neighbour gets an older entry in the trash.
+    private void prepare() {
+        while (ledger.acknowledged.size() < RECORDS_BEFORE_MISTAKE) {
+            var before = ledger.acknowledged.size();
+            write();
+            if (plan.hasNeighbour() && !plan.has(TRANSACTIONS)) {
+                scene.neighbour().write(cluster.clients.wallMillis());
             }
-            case LOWERED_RETENTION ->
-                caller.call(
-                                AdminServiceGrpc.getAlterTopicMethod(),
-                                AlterTopicRequest.newBuilder()
-                                        .setName(NAME)
-                                        .putSetConfigs(TopicConfigs.RETENTION_MS, "30")
-                                        .setRequestId(Uuids.bytes(request))
-                                        .build())
-                        .isPresent();
-            case DELETED_RECORDS -> {
-                var deletion = DeleteRecordsRequest.newBuilder();
-                deletion.addPartitionsBuilder()
-                        .setTopic(NAME)
-                        .setOffset(1 + random.nextLong(ledger.acknowledged.lastKey() + 1));
-                yield caller.call(AdminServiceGrpc.getDeleteRecordsMethod(), deletion.build())
-                        .filter(response -> !response.getResults(0).hasProblem())
-                        .isPresent();
+            caller.pause(ledger.acknowledged.size() > before ? 5_000 : 100_000);
+        }
+        if (plan.has(SWITCHED) && !protection().isEmpty()) {
+            alter(protection());
+        }
+        if (plan.hasNeighbour()) {
+            // The oracle must have seen the transactions whose records are deleted here.
+            caller.insist(() -> scene.neighbour()
+                    .read(scene.neighbour().topic)
+                    .filter(served -> deleteRecords(scene.neighbour(), served.end()))
+                    .isPresent());
+        }
+        if (plan.has(ERASURE)) {
+            erase();
+        }
+    }
+
+    /// Only a run without faults erases everything, because a late request would erase the mistake too.
+    private void erase() {
+        var request = EmptyTrashRequest.newBuilder();
+        if (cluster.plan.ingredients().stream().noneMatch(each -> each instanceof Fault || each instanceof Operation)
+                && !isMistakenFromStart()
+                && plan.route() != Route.FINISHED_JOBS) {
+            request.setAll(true);
+        } else {
+            request.setTopic(scene.neighbour().topic.name());
+        }
+        caller.insist(() -> caller.call(TrashServiceGrpc.getEmptyTrashMethod(), request.build())
+                .isPresent());
+        cluster.clients.sleep(request.getAll() ? UPKEEP_MICROS : 0);
+    }
+
+    private boolean isMistakenFromStart() {
+        return plan.route() == Route.SHORT_FROM_START || plan.route() == Route.TIMES_IN_SECONDS;
+    }
+
+    private void spawnWriter() {
+        writers++;
+        cluster.clients.spawn(() -> {
+            for (var i = 0; i < WRITES_AFTER_MISTAKE / (plan.has(TRANSACTIONS) ? 2 : 1); i++) {
+                caller.pause(plan.route().deletesTopic() ? 15_000 : 200_000);
+                write();
             }
-            case TIMES_IN_SECONDS -> true;
-        };
+            writers--;
+        });
     }
 
-    /// Compares the topic and its copies, and restores if records are missing. Returns whether all is over.
-    private boolean undo() {
-        var isLast = stopped && hasWriterEnded;
-        var missing = new TreeSet<>(ledger.acknowledged.keySet());
-        var copies = copies();
-        var served = exists() ? ledger.read(ledger.topic).map(SimLedger.Served::offsets) : Optional.of(Set.<Long>of());
-        if (served.isEmpty() || !copies.stream().allMatch(copy -> RestoredTopics.isImporting(copy) || compare(copy))) {
-            unfinished = Optional.of(NAME + ", a copy of it or its group does not answer");
-            return false;
-        }
-        missing.removeAll(served.get());
-        missing.removeAll(restored);
-        if (missing.isEmpty() && copies.stream().noneMatch(RestoredTopics::isImporting)) {
-            unfinished = Optional.of("the clients of " + NAME + " are at work");
-            return isLast && copies().equals(copies);
-        }
-        ClusterOracle.check(
-                !isLast || missing.isEmpty() || !isTrashEmpty() || !copies().equals(copies),
-                "lost: after %s, neither a topic nor the trash has the offsets %s",
-                kind,
-                missing);
-        var outcome = restore();
-        unfinished = Optional.of("after %s the offsets %s are not back: %s".formatted(kind, missing, outcome));
-        return false;
+    private void write() {
+        var now = cluster.clients.wallMillis();
+        scene.write(plan.route() == Route.TIMES_IN_SECONDS && !hasStruck ? now / 1_000 : now);
     }
 
-    /// Returns false if a call failed.
-    private boolean compare(TopicImage copy) {
-        if (comparedCopies.contains(copy.id())) {
-            return true;
+    /// The worker leaves half of the jobs for the mistake.
+    private void work() {
+        while (stage.isPresent()) {
+            var mayWork = hasDeleted
+                    || plan.route() == Route.FINISHED_JOBS
+                    || scene.queue().jobsRun() < Math.min(ledger.acknowledged.size(), RECORDS_BEFORE_MISTAKE) / 2;
+            if (!mayWork || !scene.queue().step()) {
+                caller.pause(100_000);
+            }
         }
-        var served = ledger.read(new SimInternalTopic(cluster, copy.name(), copy.id()));
-        if (served.isEmpty()) {
-            return false;
-        }
-        var copied = served.get().offsets();
-        var isRepetition = !comparedCopies.isEmpty() && (!exists() || restored.containsAll(copied));
-        if (!areReadersLost() && !group.checkIn(copy, copied, !exists(), isRepetition)) {
-            return false;
-        }
-        comparedCopies.add(copy.id());
-        restored.addAll(copied);
-        world.tookEffect(Variation.MISTAKES);
-        world.count("mistake undone: " + kind);
-        return true;
     }
 
-    private boolean isTrashEmpty() {
-        var request = ListTrashRequest.newBuilder().setTopic(ledger.topic.id().toString());
-        return caller.call(TrashServiceGrpc.getListTrashMethod(), request.build())
-                .filter(list -> list.getEntriesCount() == 0 && list.getAbsentBrokersCount() == 0)
+    private void makeMistake() {
+        switch (plan.route()) {
+            case DELETED_TOPIC -> deleteTopic();
+            case DELETED_RECORDS -> purge();
+            case PURGE_AND_DELETION -> {
+                purge();
+                await("the purge deletes nothing", oracle::lacksRecords);
+                hasDeleted = true;
+                caller.pause(500_000);
+                deleteTopic();
+            }
+            case LOWERED_TIME -> alter(Map.of(TopicConfigs.RETENTION_MS, "30"));
+            case LOWERED_SIZE -> alter(Map.of(TopicConfigs.RETENTION_BYTES, "1"));
+            case LIFTED_PROTECTION ->
+                alter(Map.of(TopicConfigs.CLEANUP_POLICY, "delete", TopicConfigs.RETENTION_QUEUE, ""));
+            case SEEK -> caller.insist(scene.queue()::seekToEnd);
+            case FINISHED_JOBS ->
+                await(
+                        "the queue does not finish its jobs",
+                        () -> writers == 0 && oracle.unrunJobs().isEmpty());
+            case SHORT_FROM_START, TIMES_IN_SECONDS -> {}
+        }
+    }
+
+    private void purge() {
+        var offsets = List.copyOf(ledger.acknowledged.keySet());
+        var last = offsets.get(caller.random().nextInt(offsets.size() * 3 / 4, offsets.size()));
+        caller.insist(() -> deleteRecords(ledger, last + 1));
+    }
+
+    private boolean deleteRecords(SimLedger from, long before) {
+        var request = DeleteRecordsRequest.newBuilder();
+        request.addPartitionsBuilder().setTopic(from.topic.name()).setOffset(before);
+        request.getPartitionsBuilder(0).setTopicId(Uuids.bytes(from.topic.id()));
+        return caller.call(AdminServiceGrpc.getDeleteRecordsMethod(), request.build())
+                .filter(response -> !response.getResults(0).hasProblem())
                 .isPresent();
     }
 
-    /// During the faults, an impatient operator may leave the restore half done. Returns its last answer.
-    private String restore() {
-        var request = RestoreTrashRequest.newBuilder()
-                .setTopic(ledger.topic.id().toString())
-                .setWithoutOffsets(areReadersLost());
-        group.beforeRestore(request.getWithoutOffsets());
-        var answer = new StringBuilder();
-        var call = new SimStream<>(
-                caller.channel(), TrashServiceGrpc.getRestoreTrashMethod(), request.build(), response -> {
-                    if (response.hasTopic()) {
-                        world.count("trash: " + response.getTopic().getState());
-                        answer.append(response.getTopic());
-                    }
-                });
-        cluster.clients.awaitNanos(
-                () -> !call.isOpen(), cluster.isCalm() ? 10_000_000_000L : random.nextLong(1_500_000_000L));
-        var outcome = answer + " " + call.outcome();
-        call.cancel();
-        world.say(() -> "restore from the trash: " + outcome);
-        return outcome;
+    private void deleteTopic() {
+        var request = DeleteTopicRequest.newBuilder()
+                .setName(ledger.topic.name())
+                .setTopicId(Uuids.bytes(ledger.topic.id()))
+                .build();
+        caller.insist(() -> {
+            caller.call(AdminServiceGrpc.getDeleteTopicMethod(), request);
+            return !scene.exists();
+        });
     }
 
-    private MetadataImage image() {
-        return MetadataImage.of(cluster.metadata.latest());
+    private void alter(Map<String, String> configs) {
+        var request = AlterTopicRequest.newBuilder()
+                .setName(ledger.topic.name())
+                .putAllSetConfigs(configs)
+                .setRequestId(caller.newRequestId())
+                .build();
+        caller.insist(() ->
+                caller.call(AdminServiceGrpc.getAlterTopicMethod(), request).isPresent());
     }
 
-    private boolean exists() {
-        return image().topic(ledger.topic.id()).isPresent();
-    }
-
-    /// Returns the copies in the order of their creation, which their names tell.
-    private List<TopicImage> copies() {
-        return topics().filter(topic -> !topic.id().equals(ledger.topic.id()))
-                .sorted(Comparator.comparingInt(
-                                (TopicImage topic) -> topic.name().length())
-                        .thenComparing(TopicImage::name))
-                .toList();
-    }
-
-    private Stream<TopicImage> topics() {
-        return image().topics().stream().filter(topic -> topic.name().startsWith(NAME));
-    }
-
-    private boolean isLost() {
-        return isAnyLost(topics());
-    }
-
-    /// A restore with offsets needs the coordinators of all groups and queues.
-    private boolean areReadersLost() {
-        return isAnyLost(image().topics().stream().filter(topic -> InternalTopics.isReserved(topic.name())));
-    }
-
-    private boolean isAnyLost(Stream<TopicImage> topics) {
-        return topics.flatMap(topic -> topic.partitions().stream()).anyMatch(cluster::isLeftWithoutReplicas);
-    }
-
-    @Override
-    public void stop() {
-        stopped = true;
+    private void await(String otherwise, BooleanSupplier condition) {
+        stage = Optional.of("in " + plan + ", " + otherwise);
+        caller.insist(condition);
     }
 
     @Override
     public Optional<String> unrest() {
-        return unfinished
-                .or(offsets::unrest)
-                .or(() -> topics().flatMap(
-                                topic -> new SimInternalTopic(cluster, topic.name(), topic.id()).unrest().stream())
-                        .findFirst());
+        return stage.or(() -> Stream.concat(scene.internalTopics().stream(), scene.topics())
+                .flatMap(topic -> topic.unrest().stream())
+                .findFirst());
     }
 
-    /// A copy that inherited the mistaken retention would lose its records again, soon after the first comparison.
     @Override
     public void check() {
-        var kept = new HashSet<Long>();
-        for (var topic : isLost() ? List.<TopicImage>of() : copies()) {
-            var copy = new SimInternalTopic(cluster, topic.name(), topic.id());
-            kept.addAll(ledger.readAtRest(copy).offsets());
-        }
-        ClusterOracle.check(
-                isLost() || kept.containsAll(restored),
-                "lost: after %s, %s of the restored offsets %s are left",
-                kind,
-                kept,
-                restored);
+        oracle.checkAtRest();
     }
 }

@@ -39,10 +39,11 @@ record SimPlan(
         int inFlightMax,
         boolean throttlesMoves,
         Optional<Ambush> ambush,
-        Optional<ArchivePlan> archive) {
+        Optional<ArchivePlan> archive,
+        Optional<MistakePlan> mistake) {
     static final int PARTITIONS_MAX = 3;
     /// A queue needs six partitions at once. Most faults begin this much later in its runs, so that they meet a
-    /// backlog.
+    /// backlog. A mistake needs as long to fill its topic.
     static final long QUEUE_HEAD_START_MICROS = 700_000;
     /// A demotion needs both ends of a link in service for 2.5 s. Most faults begin this much later in runs with broken
     /// links, so that they meet a demoted broker.
@@ -56,6 +57,8 @@ record SimPlan(
                     .toList())
             .toList();
 
+    private static final List<Ingredient> EXCLUDED_BY_MISTAKES = Exclusion.excludedBy(Variation.MISTAKES);
+
     private record Chance(Ingredient ingredient, int percent, List<Ingredient> excluded) {}
 
     static SimPlan of(long seed) {
@@ -64,41 +67,74 @@ record SimPlan(
 
     /// Returns the plan of a seed without its [Variation]s.
     static SimPlan unvaried(long seed) {
-        // The first numbers of neighbouring seeds are related.
-        var random = new Random(new SplittableRandom(seed).nextLong());
-        var ingredients = draw(random);
-        var isLong = random.nextInt(10) == 0;
+        var random = randomOf(seed);
+        return of(random, draw(random, List.of()));
+    }
+
+    /// Returns a plan without faults, in which this mistake is made and undone.
+    ///
+    /// @param defaults the variations of the run
+    static SimPlan of(long seed, MistakePlan mistake, Set<Variation> defaults) {
+        var ingredients = new LinkedHashSet<Ingredient>(List.of(Workload.PLAIN_WRITES, Variation.MISTAKES));
+        ingredients.addAll(defaults);
+        if (mistake.has(MistakePlan.Trait.ARCHIVED)) {
+            ingredients.add(Workload.ARCHIVE);
+        }
+        return of(randomOf(seed), ingredients).with(ingredients, Optional.of(mistake));
+    }
+
+    /// The first numbers of neighbouring seeds are related.
+    private static Random randomOf(long seed) {
+        return new Random(new SplittableRandom(seed).nextLong());
+    }
+
+    /// A run with a mistake is short and has slow writers. It syncs its records, so no power failure excuses a loss.
+    private static SimPlan of(Random random, Set<Ingredient> ingredients) {
+        var undoes = ingredients.contains(Variation.MISTAKES);
+        var isLong = random.nextInt(10) == 0 && !undoes;
         var pace = isLong ? 3 : 1;
         var nodes = random.nextInt(4) == 0 ? 4 + random.nextInt(2) : 3;
         var rollsBack = !Collections.disjoint(ingredients, Fault.ROLLBACKS);
-        var headStartMicros = ingredients.contains(Workload.QUEUES) ? QUEUE_HEAD_START_MICROS : 0;
+        var headStartMicros = ingredients.contains(Workload.QUEUES) || undoes ? QUEUE_HEAD_START_MICROS : 0;
         return new SimPlan(
                 ingredients,
                 nodes,
                 random.nextInt(5) == 0 ? 2 : 1,
                 2 + random.nextInt(nodes == 3 ? 2 : 3),
                 1 + random.nextInt(2),
-                random.nextInt(5) < 3 || rollsBack ? Durability.FSYNC : Durability.PAGE_CACHE,
+                random.nextInt(5) < 3 || rollsBack || undoes ? Durability.FSYNC : Durability.PAGE_CACHE,
                 isLong,
                 100_000L + random.nextInt(pace * 500_000),
                 isLong
                         ? 10_000_000L + random.nextInt(10_000_000)
-                        : (rollsBack ? 5_000_000L : 3_000_000L + headStartMicros) + random.nextInt(2_000_000),
+                        : (rollsBack ? 5_000_000L : 3_000_000L + headStartMicros)
+                                + random.nextInt(undoes ? 500_000 : 2_000_000),
                 400 + random.nextInt(pace * 500),
                 300 + random.nextInt(pace * 600),
                 200 + random.nextInt(3000),
-                20_000 + random.nextInt(200_000),
+                (undoes ? 150_000 : 20_000) + random.nextInt(200_000),
                 random.nextInt(4) == 0 ? 2 + random.nextInt(4) : 1,
                 random.nextInt(3) > 0,
                 ingredients.contains(Fault.AMBUSHES) ? Optional.of(Ambush.draw(random, ingredients)) : Optional.empty(),
                 ingredients.contains(Workload.ARCHIVE)
                         ? Optional.of(ArchivePlan.of(random, ingredients))
-                        : Optional.empty());
+                        : Optional.empty(),
+                Optional.empty());
     }
 
     /// Adds the variations of a seed to its unvaried plan.
     SimPlan varied(long seed) {
-        var all = Variation.addTo(ingredients, seed);
+        if (!Variation.of(seed).contains(Variation.MISTAKES)) {
+            return with(Variation.addTo(ingredients, seed), Optional.empty());
+        }
+        var random = randomOf(seed);
+        var others = draw(random, EXCLUDED_BY_MISTAKES);
+        others.add(Variation.MISTAKES);
+        var all = Variation.addTo(others, seed);
+        return of(random, others).with(all, Optional.of(MistakePlan.draw(random, all)));
+    }
+
+    private SimPlan with(Set<Ingredient> all, Optional<MistakePlan> chosen) {
         var hasDefaults = !Collections.disjoint(all, Variation.DEFAULTS);
         var defaultMin = all.contains(Variation.SAFE_DEFAULTS) && replicas >= 3 ? 2 : 1;
         return new SimPlan(
@@ -118,13 +154,15 @@ record SimPlan(
                 inFlightMax,
                 throttlesMoves,
                 ambush,
-                archive);
+                archive,
+                chosen);
     }
 
     /// The order is random, so that either side of an exclusion can win. A draw without a writer is repeated.
-    private static Set<Ingredient> draw(Random random) {
+    private static Set<Ingredient> draw(Random random, List<Ingredient> excluded) {
         var candidates = new ArrayList<>(CHANCES.get(random.nextInt(CHANCES.size())));
-        candidates.removeIf(candidate -> random.nextInt(100) >= candidate.percent());
+        candidates.removeIf(
+                candidate -> random.nextInt(100) >= candidate.percent() || excluded.contains(candidate.ingredient()));
         Collections.shuffle(candidates, random);
         // A rollback excludes so much that it would otherwise be drawn only with few other ingredients.
         candidates.sort(Comparator.comparing(each -> !Fault.ROLLBACKS.contains(each.ingredient())));
@@ -137,7 +175,7 @@ record SimPlan(
         return Stream.of(Workload.PLAIN_WRITES, Workload.IDEMPOTENT_WRITES, Workload.TRANSACTIONS)
                         .anyMatch(drawn::contains)
                 ? drawn
-                : draw(random);
+                : draw(random, excluded);
     }
 
     /// Ingredients that often have no effect are drawn more often, and those that prolong a run less often.
@@ -185,7 +223,8 @@ record SimPlan(
                 1,
                 false,
                 Optional.empty(),
-                archive.map(first -> first.later(keepMillis)));
+                archive.map(first -> first.later(keepMillis)),
+                Optional.empty());
     }
 
     boolean has(Ingredient ingredient) {

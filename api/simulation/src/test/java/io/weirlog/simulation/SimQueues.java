@@ -95,7 +95,7 @@ final class SimQueues implements Activity {
         return List.of(queues, delayed, cluster.transactions.topic);
     }
 
-    private static SimInternalTopic topic(ClusterSim cluster, String name) {
+    static SimInternalTopic topic(ClusterSim cluster, String name) {
         return new SimInternalTopic(cluster, name, idOf(name));
     }
 

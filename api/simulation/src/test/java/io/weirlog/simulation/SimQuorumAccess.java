@@ -119,7 +119,7 @@ final class SimQuorumAccess implements BrokerMetadata {
                 identity,
                 config,
                 feed()::image,
-                new SettingChecks.Machine(_ -> SimDevices.DISK_BYTES, OptionalLong::empty));
+                new SettingChecks.Machine(_ -> SimSmallDisks.LARGE_BYTES, OptionalLong::empty));
     }
 
     @Override

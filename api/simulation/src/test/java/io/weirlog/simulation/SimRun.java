@@ -39,6 +39,11 @@ record SimRun(Map<String, Long> counts, Optional<Throwable> failure) {
         return enter(SOUND, "outage", outage.toString(), seed, faultMillis, story);
     }
 
+    /// @param mistake the names of a route and of traits
+    static SimRun mistake(String mistake, boolean hasSafeDefaults, long seed, Optional<PrintStream> story) {
+        return enter(SOUND, "mistake", mistake, hasSafeDefaults, seed, story);
+    }
+
     private static SimRun run(
             ClassLoader classes, long seed, boolean isVaried, Optional<Bug> bug, Optional<PrintStream> story) {
         return enter(classes, "run", seed, isVaried, bug.map(Bug::name), story);

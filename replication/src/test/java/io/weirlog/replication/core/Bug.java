@@ -242,5 +242,13 @@ public enum Bug {
     /// S4: a version is deleted although another references it.
     REFERENCED_SCHEMA_DELETED,
     /// S6: records are uploaded before their schemas, which only the next checkpoint saves.
-    RECORDS_ARCHIVED_BEFORE_SCHEMAS
+    RECORDS_ARCHIVED_BEFORE_SCHEMAS,
+    /// U1: a transaction that commits after its topic's deletion counts as aborted in the trash.
+    LATE_COMMIT_NOT_RESTORED,
+    /// U1: a restore takes back a compaction that was switched on lately.
+    RESTORE_ENDS_COMPACTION,
+    /// U1: a queue goes back to purged jobs in a restored topic, and repeats the finished ones after them.
+    RESTORE_REPEATS_FINISHED_JOBS,
+    /// U1: a restore counts the trash as room, so its copy evicts records.
+    COPY_EVICTS
 }
