@@ -104,6 +104,10 @@ final class TrashPolicies {
         var bytes = hasLimits ? configs.limit(TopicConfigs.RETENTION_BYTES) : OptionalLong.empty();
         var isBrief = millis.orElse(Long.MAX_VALUE) < ORDINARY_MILLIS_MIN;
         var isSmall = bytes.orElse(Long.MAX_VALUE) < ORDINARY_BYTES_MIN;
+        // Beside a queue the limits delete only local copies. Without it they would delete the archived records too.
+        var hasTinyLimit = byQueue
+                && (configs.limit(TopicConfigs.RETENTION_MS).orElse(Long.MAX_VALUE) < ORDINARY_MILLIS_MIN
+                        || configs.limit(TopicConfigs.RETENTION_BYTES).orElse(Long.MAX_VALUE) < ORDINARY_BYTES_MIN);
         var hasChanged = image.trash().entry(topic.id()).stream()
                 .anyMatch(entry -> !entry.formers().isEmpty());
         var jobs = Feature.FINISHED_JOBS_IN_TRASH.isIn(image.featureLevel())
@@ -115,7 +119,7 @@ final class TrashPolicies {
                 byQueue ? jobs : LogTrash.Jobs.NONE,
                 hasChanged
                         ? TrashPolicy.Configs.CHANGED
-                        : isBrief || isSmall ? TrashPolicy.Configs.TINY : TrashPolicy.Configs.SETTLED,
+                        : isBrief || isSmall || hasTinyLimit ? TrashPolicy.Configs.TINY : TrashPolicy.Configs.SETTLED,
                 TrashRules.defersCompaction(image.trash(), topic),
                 TrashRules.isRepartition(topic),
                 topic.archive().heads());
