@@ -39,7 +39,6 @@ class FirstPagesTest {
             commands.addAll(Repository.shellCommands(page));
         }
         assertTrue(commands.remove("sudo /opt/weirlog-OLDER/install"), "TarballTest runs it");
-        assertTrue(commands.remove("weirlog canary"), "it never ends; CanaryClusterTest runs it");
         // These need systemd or Kubernetes. SystemdTest checks the unit's name, and ChartTest renders the upgrade.
         commands.removeIf(command -> command.matches("(sudo systemctl|helm|kubectl) .*"));
         // Other programs could change the machine that runs this test.
