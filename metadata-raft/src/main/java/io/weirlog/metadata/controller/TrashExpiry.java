@@ -34,8 +34,9 @@ public final class TrashExpiry {
                 .orElse(image.index() + 1);
         long expiredUpTo = image.isRecovering() ? 0 : firstKept - 1;
         boolean isDue = trash.entries()
-                .anyMatch(entry ->
-                        entry.stamps().anyMatch(stamp -> stamp.millis().isEmpty()) || expires(entry, expiredUpTo));
+                .anyMatch(
+                        entry -> entry.stamps().anyMatch(stamp -> stamp.millis().isEmpty())
+                                || expires(trash, entry, expiredUpTo));
         return isDue ? Optional.of(new TrashRequest.Sweep(wallMillis, expiredUpTo)) : Optional.empty();
     }
 
@@ -59,8 +60,8 @@ public final class TrashExpiry {
         return watchedMillis >= keepMillis || (watchedMillis >= WATCH_MILLIS_MIN && ageMillis >= keepMillis);
     }
 
-    private static boolean expires(TrashEntry entry, long upToIndex) {
-        return entry.restore().isEmpty()
+    private static boolean expires(TrashTable trash, TrashEntry entry, long upToIndex) {
+        return !trash.isBeingRestored(entry)
                 && entry.deletion()
                         .map(deletion -> deletion.stamp().index() <= upToIndex)
                         .orElseGet(() -> entry.stamps().anyMatch(stamp -> stamp.index() <= upToIndex));

@@ -241,7 +241,7 @@ public final class TrashRules {
         switch (request) {
             case TrashRequest.Sweep(var nowMillis, var expiredUpTo) -> {
                 for (var entry : state.trash().entries().toList()) {
-                    boolean isKept = entry.restore().isPresent()
+                    boolean isKept = state.trash().isBeingRestored(entry)
                             || state.history().recovery().open();
                     trash = dropping(trash, stamped(entry, nowMillis), isKept ? 0 : expiredUpTo);
                 }
@@ -336,7 +336,7 @@ public final class TrashRules {
         while (trash.deleted().size() > MetadataLimits.TRASH_TOPICS_MAX
                 || trash.deletedPartitions() > MetadataLimits.TRASH_PARTITIONS_MAX) {
             var oldest = trash.deleted().values().stream()
-                    .min(Comparator.comparing((TrashEntry one) -> one.restore().isPresent())
+                    .min(Comparator.comparing(trash::isBeingRestored)
                             .thenComparingLong(
                                     one -> one.deletion().orElseThrow().stamp().index()))
                     .orElseThrow();

@@ -72,6 +72,16 @@ public record TrashTable(
         return copies;
     }
 
+    /// Returns whether an unfinished restore reads the entry, as its source or as a deleted copy of that source.
+    public boolean isBeingRestored(TrashEntry entry) {
+        return entry.restore().isPresent()
+                || entry.deletion()
+                        .flatMap(TrashEntry.Deletion::copyOf)
+                        .flatMap(this::entry)
+                        .flatMap(TrashEntry::restore)
+                        .isPresent();
+    }
+
     public TrashTable withSetting(boolean onByDefault, long millis) {
         return onByDefault == isOnByDefault && millis == keepMillis
                 ? this

@@ -203,6 +203,31 @@ class TrashRulesTest {
         assertEquals(Map.of(source, List.of(copy)), trash().deletedCopies());
     }
 
+    @Test
+    void aDeletedCopyStaysWhileARestoreOfItsSourceIsUnfinished() {
+        found();
+        cluster.raiseLevel(6);
+        var source = create("t", Map.of());
+        delete(source);
+        var copy = abandon(source, false);
+        cluster.accepted(begin(source, "second", false));
+
+        var expiry = new TrashExpiry();
+        assertTrue(sweeps(expiry, NOW, 0));
+        assertFalse(sweeps(expiry, NOW + 2 * DAY, 2 * DAY));
+        change(new TrashRequest.Sweep(NOW, Long.MAX_VALUE));
+        for (int i = 0; i < MetadataLimits.TRASH_PARTITIONS_MAX / 10_000; i++) {
+            var id = new TopicId(UUID.randomUUID());
+            cluster.accepted(new MetadataCommand.CreateTopic(request(), "wide", id, 10_000, 1, Map.of()));
+            delete(id);
+        }
+        assertTrue(trash().deletedTopic(copy).isPresent());
+
+        finish(source, cluster.state().topics().byName("second").orElseThrow().id());
+        change(new TrashRequest.Sweep(NOW, Long.MAX_VALUE));
+        assertEquals(Optional.empty(), trash().entry(copy));
+    }
+
     private TopicId abandon(TopicId source, boolean lacksRecords) {
         cluster.accepted(begin(source, "copy", lacksRecords));
         var copy = cluster.state().topics().byName("copy").orElseThrow().id();

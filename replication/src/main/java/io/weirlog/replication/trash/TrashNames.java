@@ -63,8 +63,7 @@ final class TrashNames {
                 batches.latestMillis().orElse(UNKNOWN));
     }
 
-    /// Returns the mark for an evicted segment. It is a little older, so that it has another name. Version 0.5.0 reads
-    /// it first, and finds it damaged.
+    /// Returns the mark for an evicted segment. It is a little older, so that it has another name.
     static TrashItem.Segment markOf(TrashItem.Segment evicted) {
         var batches = evicted.batches();
         var sinceMillis = evicted.sinceMillis() - 1;

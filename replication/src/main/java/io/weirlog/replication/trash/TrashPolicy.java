@@ -17,17 +17,19 @@ import java.util.function.IntFunction;
 ///
 /// @param keepMillis `trash.keep.ms`; 0 if the trash is off
 /// @param isHeld whether nothing may expire or be erased, as during a recovery
+/// @param marksEvictions whether an empty segment may note an eviction, which version 0.5.0 would take for damage
 /// @param erasedBefore no file may keep a partition's deleted records before these offsets
 /// @param restored the topics with an unfinished restore, whose records do not expire
 /// @param topics must not block
 public record TrashPolicy(
         long keepMillis,
         boolean isHeld,
+        boolean marksEvictions,
         Map<TopicPartition, Offset> erasedBefore,
         Set<TopicId> restored,
         Function<TopicId, Topic> topics) {
     /// Applies until the broker has metadata with a trash: nothing enters it, and only pressure removes anything.
-    public static final TrashPolicy UNKNOWN = new TrashPolicy(0, true, Map.of(), Set.of(), _ -> new Unknown());
+    public static final TrashPolicy UNKNOWN = new TrashPolicy(0, true, false, Map.of(), Set.of(), _ -> new Unknown());
 
     public sealed interface Topic {
         /// Whether Kafka Streams uses the topic only to pass records on, and purges them afterwards.

@@ -187,7 +187,7 @@ public final class TrashUpkeep {
             return;
         }
         try {
-            if (!segment.isMark()) {
+            if (!segment.isMark() && trash.policy().marksEvictions()) {
                 folder.create(TrashNames.markOf(segment));
                 return;
             }

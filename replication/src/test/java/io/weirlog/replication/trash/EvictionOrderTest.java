@@ -33,7 +33,8 @@ class EvictionOrderTest {
     private final TrashedLog one = TrashedLog.ofThreeSegments(FaultyStorage.ofOneThread(1));
 
     EvictionOrderTest() throws IOException {
-        one.trash.follow(new TrashPolicy(DAY, false, Map.of(), Set.of(), id -> topics.getOrDefault(id, UNLIMITED)));
+        one.trash.follow(
+                new TrashPolicy(DAY, false, true, Map.of(), Set.of(), id -> topics.getOrDefault(id, UNLIMITED)));
     }
 
     @Test

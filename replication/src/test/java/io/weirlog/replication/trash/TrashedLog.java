@@ -117,7 +117,7 @@ final class TrashedLog implements ReplicationClock {
     }
 
     void follow(TrashPolicy.Topic topic, long erasedBefore) {
-        trash.follow(new TrashPolicy(DAY, false, Map.of(ID, new Offset(erasedBefore)), Set.of(), _ -> topic));
+        trash.follow(new TrashPolicy(DAY, false, true, Map.of(ID, new Offset(erasedBefore)), Set.of(), _ -> topic));
     }
 
     TrashedLog open() throws IOException {

@@ -70,6 +70,7 @@ final class TrashPolicies {
         return new TrashPolicy(
                 table.keepMillis(),
                 image.isRecovering(),
+                Feature.COPIES_FREE_THE_TRASH.isIn(image.featureLevel()),
                 erasedBefore,
                 restored(),
                 id -> topics.computeIfAbsent(id, _ -> topic(image, deleted, id)));

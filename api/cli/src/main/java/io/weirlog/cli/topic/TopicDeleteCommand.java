@@ -60,7 +60,9 @@ final class TopicDeleteCommand extends ClientCommand {
     private void delete(WeirlogClient client) throws CommandFailed {
         var admin = client.admin();
         if (erase) {
-            Undo.warnOfArchive(streams(), admin.describeTopic(name));
+            var topic = admin.describeTopic(name);
+            Undo.warnOfArchive(streams(), topic);
+            Undo.warnOfRestore(streams(), client, topic);
         }
         // Prompt only on a terminal, because existing scripts call this command without --yes.
         if (streams().isInteractive() && !confirmation.isGiven()) {

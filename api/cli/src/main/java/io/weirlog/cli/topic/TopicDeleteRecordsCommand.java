@@ -8,11 +8,11 @@ import io.weirlog.cli.support.Converters;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.TextTable;
 import io.weirlog.cli.support.TopicCheck;
-import io.weirlog.client.Admin;
 import io.weirlog.client.DeletionOutcome;
 import io.weirlog.client.PartitionOffset;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.StartAt;
+import io.weirlog.client.WeirlogClient;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +84,7 @@ final class TopicDeleteRecordsCommand extends ClientCommand {
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
-            var plans = plan(client.admin());
+            var plans = plan(client);
             if (!output.json()) {
                 streams().out().println(table(plans));
             }
@@ -104,8 +104,11 @@ final class TopicDeleteRecordsCommand extends ClientCommand {
     }
 
     /// Resolves the offsets before the prompt, so that records written meanwhile are not deleted.
-    private List<Plan> plan(Admin admin) throws CommandFailed {
+    private List<Plan> plan(WeirlogClient client) throws CommandFailed {
+        var admin = client.admin();
         var topic = admin.describeTopic(name);
+        // The trash keeps no records that are deleted from an importing topic.
+        Undo.warnOfRestore(streams(), client, topic);
         if (erase) {
             Undo.warnOfArchive(streams(), topic);
         }

@@ -29,9 +29,12 @@ record Undo(Streams streams, String topic, Optional<Duration> keep, boolean isAr
     }
 
     private static boolean isArchived(TopicDescription topic) {
+        return isOn(topic, "remote.storage.enable");
+    }
+
+    private static boolean isOn(TopicDescription topic, String key) {
         return topic.configs().stream()
-                .anyMatch(one ->
-                        one.key().equals("remote.storage.enable") && one.value().equals("true"));
+                .anyMatch(one -> one.key().equals(key) && one.value().equals("true"));
     }
 
     private static Optional<Duration> keep(WeirlogClient client, String topic) {
@@ -61,6 +64,20 @@ record Undo(Streams streams, String topic, Optional<Duration> keep, boolean isAr
             keep.ifPresent(time -> streams.report(
                     "the trash keeps the records for up to %s: `weirlog trash restore %s` brings them back"
                             .formatted(Units.showDuration(time), topic)));
+        }
+    }
+
+    /// Warns if the topic is the unfinished copy of a restore, which may have freed these records in the trash.
+    static void warnOfRestore(Streams streams, WeirlogClient client, TopicDescription topic) {
+        try {
+            if (isOn(topic, "importing")
+                    && client.trash().list("").getEntriesList().stream()
+                            .anyMatch(entry -> entry.getRestoringAs().equals(topic.name()))) {
+                streams.report("a restore from the trash has not finished topic " + topic.name()
+                        + ". If it lacked room, the records that it has copied are nowhere else");
+            }
+        } catch (WeirlogException e) {
+            // An older broker has no trash, and a missing warning must not stop the deletion.
         }
     }
 

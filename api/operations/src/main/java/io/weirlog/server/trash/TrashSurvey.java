@@ -34,9 +34,7 @@ public record TrashSurvey(
         var found = TrashedTopic.candidates(image, selector).stream()
                 .filter(topic -> mayKnow.test(topic.name()))
                 .toList();
-        // The deleted copy of an unfinished restore may have some of its source's records.
-        var only = (found.size() == 1 ? Optional.of(found.getFirst().id()) : Optional.<TopicId>empty())
-                .filter(id -> !image.trash().deletedCopies().containsKey(id));
+        var only = only(image, found);
         var holdings = holders.list(image, only);
         var whole = topics(image, found, holdings);
         if (withRoutine) {
@@ -49,6 +47,13 @@ public record TrashSurvey(
                 .boxed()
                 .collect(Collectors.toMap(i -> found.get(i).id(), i -> offsets(whole.get(i)) - offsets(topics.get(i))));
         return new TrashSurvey(rest, only, topics, omitted);
+    }
+
+    /// Returns the one topic about which the brokers must be asked, if that is enough. The deleted copy of an
+    /// unfinished restore may have some of its source's records.
+    static Optional<TopicId> only(MetadataImage image, List<TopicImage> topics) {
+        return (topics.size() == 1 ? Optional.of(topics.getFirst().id()) : Optional.<TopicId>empty())
+                .filter(id -> !image.trash().deletedCopies().containsKey(id));
     }
 
     private static List<TrashedTopic> topics(MetadataImage image, List<TopicImage> found, Holdings holdings) {

@@ -174,7 +174,7 @@ public final class TrashTableRoom {
         var deleted = image.trash().deleted();
         judged.keySet().retainAll(deleted.keySet());
         var all = deleted.values().stream()
-                .filter(entry -> entry.restore().isEmpty())
+                .filter(entry -> !image.trash().isBeingRestored(entry))
                 .flatMap(entry -> entry.deletion().stream())
                 .sorted(Comparator.comparingLong(one -> one.stamp().index()))
                 .toList();
@@ -183,7 +183,7 @@ public final class TrashTableRoom {
                 .filter(one -> !judged.containsKey(one.id()))
                 .toList();
         if (!unknown.isEmpty()) {
-            var only = Optional.of(unknown.getFirst().id()).filter(_ -> unknown.size() == 1);
+            var only = TrashSurvey.only(image, unknown);
             var holdings = calls.holdings(image, only).withoutRoutine();
             for (var topic : unknown) {
                 var held = TrashedTopic.of(image, topic, holdings);

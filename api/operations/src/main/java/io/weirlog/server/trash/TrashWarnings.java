@@ -74,7 +74,16 @@ public record TrashWarnings(TrashHolders holders) {
         var withJobs = survey.topics().stream()
                 .map(TrashedTopic::topic)
                 .filter(topic -> survey.omitted().containsKey(topic.id()));
+        var emptied = survey.topics().stream().map(one -> one.topic().id()).collect(Collectors.toSet());
+        var copies = survey.topics().stream()
+                .filter(one ->
+                        one.copyOf().filter(source -> !emptied.contains(source)).isPresent())
+                .map(TrashedTopic::topic);
         return Stream.of(
+                        naming(
+                                "these unfinished copies may have records that their restore has freed in its source: ",
+                                copies,
+                                _ -> true),
                         naming("the finished jobs of these topics are erased: ", withJobs, _ -> true),
                         ofCompactions(compacted.stream(), _ -> true))
                 .flatMap(Optional::stream)

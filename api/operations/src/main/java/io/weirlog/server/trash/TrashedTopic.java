@@ -115,6 +115,14 @@ public record TrashedTopic(
         return entry().flatMap(TrashEntry::restore).flatMap(restore -> image.topic(restore.target()));
     }
 
+    /// Returns the source, if this is the deleted copy of an unfinished restore that can still be repeated.
+    Optional<TopicId> copyOf() {
+        return entry().flatMap(TrashEntry::deletion)
+                .flatMap(TrashEntry.Deletion::copyOf)
+                .filter(id ->
+                        image.topic(id).or(() -> image.trash().deletedTopic(id)).isPresent());
+    }
+
     /// Returns whether an unfinished restore may have given up records.
     public boolean copyLacksRecords() {
         return entry().flatMap(TrashEntry::restore)
@@ -161,6 +169,18 @@ public record TrashedTopic(
 
     private Stream<HeldRange> ranges() {
         return held().stream().flatMap(holding -> holding.getRangesList().stream());
+    }
+
+    /// A restore frees the oldest records first, so these may be only in its deleted copy.
+    private Stream<HeldRange> rangesOfCopies() {
+        return IntStream.range(0, partitions.size())
+                .boxed()
+                .flatMap(number -> partitions.get(number).pieces().stream()
+                        .flatMap(piece -> piece.copy().stream())
+                        .map(copy -> new TopicPartition(copy, number)))
+                .distinct()
+                .flatMap(id -> holdings.of(id).values().stream())
+                .flatMap(holding -> holding.getRangesList().stream());
     }
 
     public SortedMap<String, String> formerConfigs() {
@@ -251,7 +271,8 @@ public record TrashedTopic(
     /// A busy topic always has a little more than its size limit, so only the part before its log start counts.
     private boolean exceeds(String limit, long value, long nowMillis) {
         if (limit.equals(TopicConfigs.RETENTION_MS)) {
-            return ranges().filter(HeldRange::hasOldestSegmentMillis)
+            return Stream.concat(ranges(), rangesOfCopies())
+                    .filter(HeldRange::hasOldestSegmentMillis)
                     .anyMatch(range ->
                             (isDeleted() ? range.getEnteredMillis() : nowMillis) - range.getOldestSegmentMillis()
                                     > value);
@@ -259,9 +280,10 @@ public record TrashedTopic(
         boolean hadLostRecords = !isDeleted()
                 || !formerConfigs().isEmpty()
                 || held().stream()
-                        .anyMatch(one -> one.getRangesList().stream()
-                                .anyMatch(range ->
-                                        range.getStartOffset() < one.getLog().getLogStartOffset()));
+                        .anyMatch(one -> one.getEvictedCount() > 0
+                                || one.getRangesList().stream()
+                                        .anyMatch(range -> range.getStartOffset()
+                                                < one.getLog().getLogStartOffset()));
         return hadLostRecords && partitions.stream().anyMatch(one -> one.bytesFrom(0) > value);
     }
 
