@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides which of the records that leave the front of a log go to the trash: all, unless the archive has them or
+/// Decides which of the records that leave the front of a log go to the trash: all, unless the archive serves them or
 /// ordinary retention would have deleted them. The rule ignores the cause of a deletion, which followers do not know.
 /// Only a queue's finished jobs are set apart, as routine. A follower takes all deleted jobs for finished ones.
 ///
@@ -60,7 +60,8 @@ final class TrashRule {
     private long keptFrom(LogTrash.Ordinary ordinary, long newStart, LatestTimestamps timestamps) {
         var view = state.view();
         var from = Math.max(view.logStartOffset(), ordinary.end().value());
-        var head = tier.head().orElse(null);
+        // The archive of a compacted log is only a backup, which serves no reads and follows each deletion.
+        var head = tier.head().filter(_ -> !context.config().compacted()).orElse(null);
         if (ordinary.trustsArchive() && head != null && head.start().value() <= from) {
             from = Math.max(from, head.end().value());
         }

@@ -164,6 +164,20 @@ class TrashKeepingTest {
     }
 
     @Test
+    void theBackupOfACompactedLogDoesNotReplaceTheTrash() throws Exception {
+        var one = new TrashedLog(disk, TrashedLog.ROOT);
+        one.config.compacted(true);
+        one.open().fill(3);
+        var contents = new ArchiveHead.Contents("manifest", 1, one.nowMillis, new Offset(20), 1, one.nowMillis);
+        var head = new ArchiveHead(Offset.ZERO, new Offset(20), Optional.empty(), 1, Optional.of(contents));
+        one.log().tier().setHead(Optional.of(head));
+
+        one.deleteBefore(20);
+
+        assertEquals(offsets(0, 20), one.read());
+    }
+
+    @Test
     void aLogThatStartsOverKeepsNoRecordThatMayBeUncommitted() throws Exception {
         var one = TrashedLog.ofThreeSegments(disk);
         one.deleteBefore(12);

@@ -123,6 +123,8 @@ final class TrashPolicies {
                         : isBrief || isSmall || hasTinyLimit ? TrashPolicy.Configs.TINY : TrashPolicy.Configs.SETTLED,
                 TrashRules.defersCompaction(image.trash(), topic),
                 TrashRules.isRepartition(topic),
-                topic.archive().heads());
+                TopicConfigs.effective(topic.configs()).isCompacted()
+                        ? Map.of()
+                        : topic.archive().heads());
     }
 }
