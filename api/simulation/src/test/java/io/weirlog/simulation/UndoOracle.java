@@ -195,10 +195,12 @@ final class UndoOracle {
             check(
                     entry.isPresent()
                             && (offset == null || held.contains(offset) || (isImporting && offset < copiedEnd)),
-                    "U1: %s: after %s, neither a topic nor the trash has offset %s",
+                    "U1: %s: after %s, neither a topic nor the trash has offset %s; the trash has %s, and is %s",
                     lossOf(sent),
                     plan,
-                    String.valueOf(offset));
+                    String.valueOf(offset),
+                    held,
+                    entry.isPresent() ? "listed" : "not listed");
         }
         var lacking = offsets(evicted).stream().filter(at -> !held.contains(at)).toList();
         check(

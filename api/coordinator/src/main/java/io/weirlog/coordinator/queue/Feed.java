@@ -222,13 +222,7 @@ final class Feed {
 
     /// Counts the records that retention has deleted. Held ones stay, because their worker may have read them.
     private void dropBefore(Source source, long logStart, Changes changes) {
-        queue.losses()
-                .deleted(
-                        queue,
-                        source,
-                        source.firstOpen().map(Slot.Span::start).orElse(source.offset()),
-                        logStart,
-                        changes);
+        queue.losses().deleted(queue, source, firstUnheld(source, logStart), logStart, changes);
         if (logStart > source.offset()) {
             long gaps = source.lookahead().dropDeleted(source.offset(), logStart);
             source.count(Totals.Kind.SKIPPED, gaps, changes);
@@ -249,6 +243,16 @@ final class Feed {
                 changes.mayEndPart();
             }
         }
+    }
+
+    /// A held job may still be finished, and a restore must not repeat it then. Otherwise a later offer notes its loss.
+    private static long firstUnheld(Source source, long logStart) {
+        long parked =
+                source.pages().first().map(page -> page.first().span().start()).orElse(source.offset());
+        return source.slots(0, logStart).stream()
+                .filter(open -> !open.slot().isHeld())
+                .mapToLong(OpenSlot::start)
+                .reduce(parked, Math::min);
     }
 
     private void truncate(Source source, Offer.Truncated leader, Changes changes) {

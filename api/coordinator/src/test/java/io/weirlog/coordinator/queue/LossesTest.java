@@ -60,9 +60,16 @@ class LossesTest {
         bench.mail.deleteBefore(9);
         bench.pass(5_000);
         bench.reload();
-        assertEquals(
-                List.of(new Range(4, 9)),
-                Objects.requireNonNull(lost(bench.mail).get(0)).ranges());
+        assertEquals(List.of(new Range(6, 9)), lostMail(), "the worker may still finish its two jobs");
+
+        bench.pass(120_000);
+        bench.pass(5_000);
+        bench.reload();
+        assertEquals(List.of(new Range(4, 9)), lostMail(), "their lease has ended");
+    }
+
+    private List<Range> lostMail() {
+        return Objects.requireNonNull(lost(bench.mail).get(0)).ranges();
     }
 
     @Test
