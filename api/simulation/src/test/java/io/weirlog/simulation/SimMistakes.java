@@ -214,7 +214,6 @@ final class SimMistakes implements Activity {
             case DELETED_RECORDS -> purge();
             case PURGE_AND_DELETION -> {
                 purge();
-                await("the purge deletes nothing", oracle::lacksRecords);
                 hasDeleted = true;
                 caller.pause(500_000);
                 deleteTopic();
@@ -232,10 +231,11 @@ final class SimMistakes implements Activity {
         }
     }
 
+    /// A leader answers alone, so its successor may still have the records.
     private void purge() {
         var offsets = List.copyOf(ledger.acknowledged.keySet());
         var last = offsets.get(caller.random().nextInt(offsets.size() * 3 / 4, offsets.size()));
-        caller.insist(() -> deleteRecords(ledger, last + 1));
+        await("the purge deletes nothing", () -> deleteRecords(ledger, last + 1) && oracle.lacksRecords());
     }
 
     private boolean deleteRecords(SimLedger from, long before) {
