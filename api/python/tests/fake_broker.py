@@ -1,12 +1,13 @@
 """A gRPC server that accepts writes, for histories that need an outage or a second cluster at an exact moment."""
 
+import contextlib
 import queue
 import subprocess
 import sys
 import textwrap
 import threading
 import unittest
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
@@ -43,6 +44,10 @@ class FakeBroker:
         self.calls: list[str] = []
         self.records: list[common_pb2.Record] = []
         self.jobs: queue.Queue[common_pb2.Record] = queue.Queue()
+        self.settlements: list[queue_pb2.Settlement] = []
+        self.resume_tokens: list[bytes] = []
+        # Whether the next turn of a Work stream announces a stop.
+        self.drains = False
         # These functions run before the methods that they are named for.
         self.before: dict[str, Callable[[grpc.ServicerContext], object]] = {}
         self.start(credentials)
@@ -84,10 +89,9 @@ class FakeBroker:
             "Write": self._write,
             "Put": self._put,
             "Take": self._take,
-            "Settle": lambda _: queue_pb2.SettleResponse(),
         }
 
-        def serve(request: bytes, call: grpc.ServicerContext) -> Any:
+        def admit(call: grpc.ServicerContext) -> None:
             self.calls.append(method)
             if self.identity and headers.get("weirlog-cluster-identity", self.identity) != self.identity:
                 refuse(call, "FAILED_PRECONDITION", "CLUSTER_MISMATCH")
@@ -95,12 +99,22 @@ class FakeBroker:
                 refuse(call, "UNAUTHENTICATED", "LOGIN_REFUSED")
             if before := self.before.get(method):
                 before(call)
+
+        def work(requests: Iterator[bytes], call: grpc.ServicerContext) -> Iterator[bytes]:
+            admit(call)
+            for response in self._work(map(queue_pb2.WorkRequest.FromString, requests), call):
+                yield response.SerializeToString()
+
+        def serve(request: bytes, call: grpc.ServicerContext) -> Any:
+            admit(call)
             if method == "DescribeTopic":
                 self._check_topic(admin_pb2.DescribeTopicRequest.FromString(request).name, call)
             elif method == "Append":
                 self._check_topic(producer_pb2.AppendRequest.FromString(request).topic, call)
             return answers[method](request).SerializeToString()
 
+        if method == "Work":
+            return grpc.stream_stream_rpc_method_handler(work)
         return grpc.unary_unary_rpc_method_handler(serve) if method in answers else None
 
     def _check_topic(self, topic: str, call: grpc.ServicerContext) -> None:
@@ -136,15 +150,47 @@ class FakeBroker:
         return queue_pb2.PutResponse()
 
     def _take(self, request: bytes) -> queue_pb2.TakeResponse:
+        return queue_pb2.TakeResponse(jobs=self._lease(queue_pb2.TakeRequest.FromString(request).queue))
+
+    def _lease(self, topic: str) -> list[queue_pb2.Job]:
         try:
             record = self.jobs.get(timeout=0.02)
         except queue.Empty:
-            return queue_pb2.TakeResponse()
-        job = {
-            "topic": queue_pb2.TakeRequest.FromString(request).queue,
-            "record": {"value": record.value, "headers": record.headers},
-        }
-        return queue_pb2.TakeResponse(jobs=[job], lease={"seconds": 60})
+            return []
+        return [
+            queue_pb2.Job(receipt=record.value, topic=topic, record={"value": record.value, "headers": record.headers})
+        ]
+
+    def _work(
+        self, requests: Iterator[queue_pb2.WorkRequest], call: grpc.ServicerContext
+    ) -> Iterator[queue_pb2.WorkResponse]:
+        """An update with settlements counts as a call of "Settle". A job's value is its receipt and resume token."""
+        updates: queue.SimpleQueue[queue_pb2.WorkUpdate] = queue.SimpleQueue()
+
+        def read() -> None:
+            with contextlib.suppress(grpc.RpcError):
+                for request in requests:
+                    updates.put(request.update)
+
+        initial, credit = next(requests).initial, 0
+        self.resume_tokens.append(initial.resume_token)
+        threading.Thread(target=read, daemon=True).start()
+        yield queue_pb2.WorkResponse(initial={"lease": {"seconds": 60}, "heartbeat_interval": {"seconds": 600}})
+        while call.is_active():
+            if self.drains:
+                self.drains = False
+                yield queue_pb2.WorkResponse(draining={})
+            if credit and updates.empty() and (jobs := self._lease(initial.queue)):
+                credit -= 1
+                yield queue_pb2.WorkResponse(jobs={"jobs": jobs}, resume_token=jobs[0].receipt)
+            with contextlib.suppress(queue.Empty):
+                update = updates.get(timeout=0.01)
+                credit = 0 if update.cancel_credit else credit + update.credit
+                if update.settlements:
+                    self.settlements += update.settlements
+                    self.calls.append("Settle")
+                    self.before.get("Settle", id)(call)
+                yield queue_pb2.WorkResponse(settled={"update_id": update.update_id})
 
     def _store(self, records: Iterable[common_pb2.Record]) -> int:
         offset = len(self.records)

@@ -14,7 +14,7 @@ import grpc
 
 from fake_broker import FakeBroker
 from model_broker import Log, ModelBroker
-from weirlog._proto import cluster_pb2
+from weirlog._proto import cluster_pb2, queue_pb2
 from weirlog._proto import consumer_pb2 as pb
 
 
@@ -83,6 +83,8 @@ class Node(FakeBroker):
             return None if self._cluster.is_old else grpc.unary_stream_rpc_method_handler(self._watch)
         if method == "Consume":
             return grpc.stream_stream_rpc_method_handler(self._consume)
+        if method == "Work":
+            return super().service(details)
         handler = super().service(details) or self.reader.service(details)
 
         def serve(request: bytes, call: grpc.ServicerContext) -> Any:
@@ -116,6 +118,12 @@ class Node(FakeBroker):
                 yield message.SerializeToString()
         finally:
             self.watches.remove(messages)
+
+    def _work(
+        self, requests: Iterator[queue_pb2.WorkRequest], call: grpc.ServicerContext
+    ) -> Iterator[queue_pb2.WorkResponse]:
+        self._introduce(call)
+        return super()._work(requests, call)
 
     def _consume(self, requests: Iterator[bytes], call: grpc.ServicerContext) -> Iterator[bytes]:
         self._introduce(call)

@@ -92,9 +92,10 @@ class TokenTest(FakeBrokerTest):
         token = Mock(return_value="good")
         with ThreadPoolExecutor(1) as threads, self.client(token=token, timeout=1) as client:
             worker = threads.submit(client.work, "q", lambda _: client.stop())
-            until(lambda: "Take" in self.broker.calls)
+            until(lambda: self.broker.resume_tokens)
             with self.assertLogs("weirlog") as logs:
                 token.side_effect = OSError("no file")
+                self.broker.drains = True
                 until(lambda: logs.output or worker.done())
             token.side_effect = None
             self.client().put("q", "a")

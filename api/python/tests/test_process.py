@@ -81,7 +81,7 @@ class InterruptionTest(FakeBrokerTest):
         self.assertIn("1 jobs did not end", self.interrupted(source, "Settle").communicate(timeout=DEADLINE)[1])
 
     def test_a_signal_that_does_not_wake_the_main_thread_stops_a_worker(self) -> None:
-        self.broker.hold("Take")
+        self.broker.hold("Work")
         for kind, run in (("Client", ""), ("aio.Client", "asyncio.run")):
             self.broker.calls.clear()
             program = self.program(f"""
@@ -92,7 +92,7 @@ class InterruptionTest(FakeBrokerTest):
                 client.stop_on_signals()
                 {run}(client.work("q", print))
             """)
-            until(lambda: "Take" in self.broker.calls)
+            until(lambda: "Work" in self.broker.calls)
             program.terminate()
             self.assertEqual(0, program.wait(DEADLINE))
 

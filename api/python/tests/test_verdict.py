@@ -118,16 +118,15 @@ class VerdictTest(unittest.TestCase):
 
     def test_a_member_and_a_worker_leave_a_demoted_broker_that_still_gets_what_it_leads(self) -> None:
         self.enterContext(patch("weirlog._call.MOVE_SECONDS", 0.1))
-        self.first.hold("Take")
         client, changes = self.client(), list[str]()
         member = client.consumer(
             "t", group="g", on_revoked=lambda _: changes.append("revoked"), on_lost=lambda _: changes.append("lost")
         )
         self.threads.submit(client.work, "q", print)
-        until(lambda: "Take" in self.first.calls and member.poll(0.01))
+        until(lambda: "Work" in self.first.calls and member.poll(0.01))
         self.cluster.judge(0, demoted=True)
         until(lambda: member.poll(0.01) is not None and changes and any(node.reader.initials for node in self.others))
-        until(lambda: any("Take" in node.calls for node in self.others))
+        until(lambda: any("Work" in node.calls for node in self.others))
         client.producer().send("t", "a").result(DEADLINE)
         members = [one.group.member_id for node in self.others for one in node.reader.initials if one.HasField("group")]
         self.assertEqual((["lost"], ["m"], ["a"]), (changes, members, self.first.values))
@@ -156,7 +155,7 @@ class VerdictTest(unittest.TestCase):
             client.close(0)
 
     def test_the_word_of_a_broker_ends_with_a_timeout_there(self) -> None:
-        self.first.hold("Take")
+        self.first.hold("Work")
         client = self.client()
         self.threads.submit(client.work, "q", print)
         until(lambda: len(self.watched()) == 2)

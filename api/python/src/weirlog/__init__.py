@@ -24,13 +24,13 @@ from ._errors import (
     UnavailableError,
     WeirlogError,
 )
+from ._handlers import Bury, Retry
 from ._metrics import Metrics
 from ._partitions import Fetched
 from ._queue_control import QueueInfo
 from ._queues import Job
 from ._records import NewRecord, Position, Record, Written
 from ._transport import Tls
-from ._worker import Bury, Retry
 
 # Stubs that a program generates from the contract are named weirlog.v1. This package must not hide them.
 __path__ = pkgutil.extend_path(__path__, __name__)

@@ -2,7 +2,6 @@
 
 import contextlib
 import functools
-import inspect
 from collections.abc import Callable, Sequence
 from time import monotonic
 from typing import Concatenate, ParamSpec, Self, Unpack
@@ -15,14 +14,15 @@ from ._closing import close_blocking, keep_interruption
 from ._cluster import Cluster
 from ._consumer import ConsumerCore
 from ._delivery import Delivery, TracedSend
+from ._handlers import Handled, HandlerThreads, check_handler, check_returned, failed
 from ._producer import ProducerCore
-from ._queues import Job
+from ._queues import Job, settlement
 from ._records import Data, Headers, Timestamp, encode, to_bytes
 from ._runtime import T, Work
 from ._serialize import entry
 from ._session import Session
 from ._subscription import Subscription
-from ._worker import HandlerThreads, Worker
+from ._worker import Worker
 
 P = ParamSpec("P")
 
@@ -130,16 +130,15 @@ class Client(BaseClient):
 
         A job is done when the handler returns, and is retried when it raises. See also Retry and Bury.
         """
-        not_awaited = "an async handler needs weirlog.aio.Client"
-        if inspect.iscoroutinefunction(handler):
-            raise TypeError(not_awaited)
+        check_handler(handler, awaits=False)
 
-        def handle(job: Job) -> BaseException | None:
+        def handle(job: Job) -> Handled:
             try:
                 with self.process_span(job.record, queue):
-                    return TypeError(not_awaited) if inspect.iscoroutine(handler(job)) else None
+                    check_returned(handler(job))
             except BaseException as raised:
-                return raised
+                return failed(job, raised)
+            return Handled(settlement(job, "done"))
 
         runtime = self._session.runtime
         with contextlib.closing(HandlerThreads(handle, concurrency)) as threads:

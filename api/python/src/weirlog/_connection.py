@@ -4,6 +4,7 @@ They use grpcio's threaded API: grpc.aio shares one poller among event loops, an
 """
 
 import asyncio
+import contextlib
 import queue
 import sys
 import threading
@@ -25,6 +26,7 @@ R = TypeVar("R", bound=Message)
 Headers = list[tuple[str, str]]
 
 _PROBE_SECONDS = 30.0
+_RECEIVE_STEPS = 4
 
 
 def _blocks_gevent() -> bool:
@@ -53,14 +55,15 @@ class Stream(Generic[R]):
         self._outbox.put(None if request is None else request.SerializeToString())
 
     async def receive(self, timeout: float | None) -> R:
-        try:
-            async with asyncio.timeout(timeout):
-                received = await self._inbox.get()
-        except TimeoutError:
-            raise Failure("DEADLINE_EXCEEDED", f"{self._route} did not answer in time: check the broker") from None
-        if isinstance(received, Failure):
-            raise received
-        return received
+        """Waits in steps. A call that keeps the interpreter's lock also stalls the reader, and uses up only one."""
+        for _ in range(_RECEIVE_STEPS):
+            with contextlib.suppress(TimeoutError):
+                async with asyncio.timeout(timeout and timeout / _RECEIVE_STEPS):
+                    received = await self._inbox.get()
+                if isinstance(received, Failure):
+                    raise received
+                return received
+        raise Failure("DEADLINE_EXCEEDED", f"{self._route} did not answer in time: check the broker")
 
     def cancel(self) -> None:
         self._call.cancel()
@@ -168,6 +171,18 @@ class Connection:
         stream = self._stream(method, response, self.expected)
         self._begin(stream.entry)
         return stream
+
+    async def open(self, method: str, initial: Message, response: type[R], timeout: float) -> tuple[Stream[R], R]:
+        """Returns a stream, and the answer to its first message."""
+        stream = self.stream(method, response)
+        try:
+            stream.send(initial)
+            while not (answer := await stream.receive(timeout)).HasField("initial"):
+                pass
+        except BaseException:
+            stream.cancel()
+            raise
+        return stream, answer
 
     def watch(self, cluster: Identity | None) -> Stream[cluster_pb2.WatchBrokersResponse]:
         """Opens a stream that does not count as a call, and ends with the channel."""

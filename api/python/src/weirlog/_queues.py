@@ -40,6 +40,24 @@ class SuspectJob(Job):
     """A further field in `Job` would break programs that unpack its fields."""
 
 
+def to_job(queue: str, leased: pb.Job, lease: float) -> Job:
+    record = decode(leased.topic, leased.partition, leased.record)
+    return (SuspectJob if leased.suspect else Job)(queue, record, leased.attempt, lease, leased.receipt)
+
+
+def name_of(job: Job) -> str:
+    return f"the job {job.record.topic}-{job.record.partition}@{job.record.offset}"
+
+
+def settlement(job: Job, outcome: JobOutcome, seconds: float | None = None, reason: str = "") -> pb.Settlement:
+    return pb.Settlement(
+        receipt=job.receipt,
+        outcome=f"JOB_OUTCOME_{outcome.upper()}",
+        duration=duration(seconds),
+        reason=reason[:_REASON_CHARACTERS_MAX].encode(errors="replace").decode(),
+    )
+
+
 async def create_queue(
     cluster: Cluster,
     name: str,
@@ -121,13 +139,7 @@ async def take(
         lambda to, timeout: to.call("QueueService/Take", request, pb.TakeResponse, timeout + wait)
     )
     cluster.counters.records_received += len(taken.jobs)
-    lease = taken.lease.ToMilliseconds() / 1000
-    return [
-        (SuspectJob if job.suspect else Job)(
-            queue, decode(job.topic, job.partition, job.record), job.attempt, lease, job.receipt
-        )
-        for job in taken.jobs
-    ]
+    return [to_job(queue, job, taken.lease.ToMilliseconds() / 1000) for job in taken.jobs]
 
 
 async def settle(
@@ -139,13 +151,7 @@ async def settle(
     """
     if outcome not in get_args(JobOutcome):
         raise ValueError(f"outcome must be one of {get_args(JobOutcome)}, not {outcome!r}")
-    request = pb.SettleRequest(queue=job.queue)
-    request.settlements.add(
-        receipt=job.receipt,
-        outcome=f"JOB_OUTCOME_{outcome.upper()}",
-        duration=duration(seconds),
-        reason=reason[:_REASON_CHARACTERS_MAX].encode(errors="replace").decode(),
-    )
+    request = pb.SettleRequest(queue=job.queue, settlements=[settlement(job, outcome, seconds, reason)])
     answer = await cluster.call("QueueService/Settle", request, pb.SettleResponse)
     if answer.refused:
         raise of_problem(answer.refused[0].problem).error()

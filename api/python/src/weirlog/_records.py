@@ -142,7 +142,10 @@ def isolation(read_committed: bool) -> common_pb2.Isolation:
 
 
 def duration(seconds: float | None) -> Duration | None:
-    return None if seconds is None else Duration(seconds=int(seconds), nanos=int((seconds - int(seconds)) * 1e9))
+    try:
+        return None if seconds is None else Duration(seconds=int(seconds), nanos=int((seconds - int(seconds)) * 1e9))
+    except TypeError:
+        raise TypeError(f"a duration must be a number of seconds, not {seconds!r}") from None
 
 
 def key_hash(key: bytes) -> int:

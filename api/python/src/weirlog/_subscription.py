@@ -171,12 +171,6 @@ class Subscription:
 
 async def _open(initial: pb.ConsumeInitial, to: Connection, timeout: float) -> Opened:
     initial.cluster_id = to.cluster_id
-    stream = to.stream("ConsumerService/Consume", pb.ConsumeResponse)
-    try:
-        stream.send(pb.ConsumeRequest(initial=initial))
-        while not (answer := await stream.receive(timeout)).HasField("initial"):
-            pass
-    except BaseException:
-        stream.cancel()
-        raise
+    request = pb.ConsumeRequest(initial=initial)
+    stream, answer = await to.open("ConsumerService/Consume", request, pb.ConsumeResponse, timeout)
     return stream, answer.initial

@@ -15,8 +15,9 @@ from ._closing import close_async, keep_interruption
 from ._cluster import Cluster
 from ._consumer import ConsumerCore
 from ._delivery import Delivery, TracedSend
+from ._handlers import Handled, check_handler, check_returned, failed
 from ._producer import ProducerCore
-from ._queues import Job
+from ._queues import Job, settlement
 from ._records import Data, Headers, Timestamp, encode, to_bytes
 from ._runtime import T, Work, waking_for_signals
 from ._serialize import entry
@@ -154,15 +155,16 @@ class Client(BaseClient):
 
         A job is done when the handler returns, and is retried when it raises. See also Retry and Bury.
         """
+        check_handler(handler, awaits=True)
 
-        async def handle(job: Job) -> BaseException | None:
+        async def handle(job: Job) -> Handled:
             try:
                 with self.process_span(job.record, queue):
-                    if inspect.isawaitable(running := handler(job)):  # A plain function has done its job already.
-                        await running
+                    running = handler(job)  # A plain function has done its job already.
+                    check_returned(await running if inspect.isawaitable(running) else running)
             except (Exception, asyncio.CancelledError) as raised:
-                return raised
-            return None
+                return failed(job, raised)
+            return Handled(settlement(job, "done"))
 
         loop = asyncio.get_running_loop()
         worker = Worker(

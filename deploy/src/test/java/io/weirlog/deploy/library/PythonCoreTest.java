@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 class PythonCoreTest {
     @Test
     void passes() throws InterruptedException {
-        var command = "PYTHONPATH=src:tests /usr/bin/python3 -m unittest test_core test_reading test_stubs";
+        var command =
+                "PYTHONPATH=src:tests /usr/bin/python3 -m unittest test_core test_reading test_stubs test_work_ledger";
         try (var run = Run.shell(command, Repository.ROOT.resolve("api/python"))) {
             assertEquals("OK", run.success().getLast(), run::output);
         }
