@@ -8,7 +8,26 @@ import java.util.List;
 /// @param inDescriptor counts the entries of all maps among the nested messages
 /// @param inText counts only the messages that the text declares
 public record MessagePosition(String name, List<Integer> inDescriptor, List<Integer> inText) {
+    public static final String REMEDY = "Declare the type of whole records before the maps of its enclosing message";
+
+    private static final int NAMES_SHOWN_MAX = 3;
+
     public boolean dependsOnClient() {
         return !inDescriptor.equals(inText);
+    }
+
+    /// Returns the names of the messages whose indexes depend on the client.
+    public static List<String> disputed(List<MessagePosition> positions) {
+        return positions.stream()
+                .filter(MessagePosition::dependsOnClient)
+                .map(MessagePosition::name)
+                .toList();
+    }
+
+    /// Returns the words in which commands and warnings name such messages.
+    public static String disagreement(List<String> names) {
+        int shown = Math.min(names.size(), NAMES_SHOWN_MAX);
+        return "clients disagree on the index of " + String.join(", ", names.subList(0, shown))
+                + (shown < names.size() ? " and " + (names.size() - shown) + " more" : "");
     }
 }

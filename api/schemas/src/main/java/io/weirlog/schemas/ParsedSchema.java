@@ -49,6 +49,11 @@ public interface ParsedSchema {
         return List.of();
     }
 
+    /// Returns the position of the message that [#encode] writes for this name, or empty if there is none.
+    default Optional<MessagePosition> position(String message) {
+        return Optional.empty();
+    }
+
     /// Returns why this schema cannot read all records of the writer, or nothing if it can. The list is bounded.
     ///
     /// @param writer has the same format

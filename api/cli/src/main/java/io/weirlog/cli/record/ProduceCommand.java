@@ -77,7 +77,7 @@ public final class ProduceCommand extends ClientCommand {
                             topic,
                             partition,
                             records,
-                            encoding.encoders(client.schemas(), topic),
+                            encoding.encoders(client.schemas(), topic, streams()::report),
                             note -> streams().err().println("weirlog: " + SafeText.of(note))),
                     producer,
                     tally,

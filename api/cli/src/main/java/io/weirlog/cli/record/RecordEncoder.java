@@ -3,6 +3,7 @@ package io.weirlog.cli.record;
 import io.weirlog.cli.schema.SchemaTexts;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.schemas.Leniency;
+import io.weirlog.schemas.MessagePosition;
 import io.weirlog.schemas.ParsedSchema;
 import io.weirlog.schemas.SchemaException;
 import io.weirlog.server.text.MalformedInput;
@@ -11,6 +12,7 @@ import io.weirlog.v1.SchemaType;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -51,6 +53,18 @@ final class RecordEncoder {
         } catch (SchemaException e) {
             throw new CommandFailed(name + " cannot be parsed: " + e.getMessage(), e);
         }
+    }
+
+    /// Returns a warning if some clients will take the records for another message. No indexes suit all (ADR 87).
+    Optional<String> warning() {
+        return message.flatMap(schema::position)
+                .filter(MessagePosition::dependsOnClient)
+                .map(position -> "warning: in %s, %s, so Java's deserializer may misread these %ss. %s"
+                        .formatted(
+                                name,
+                                MessagePosition.disagreement(List.of(position.name())),
+                                part,
+                                MessagePosition.REMEDY));
     }
 
     byte[] encode(byte[] json, Notes notes) throws MalformedInput, CommandFailed {

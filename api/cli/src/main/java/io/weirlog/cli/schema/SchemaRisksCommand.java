@@ -27,8 +27,6 @@ import picocli.CommandLine.Option;
                     + " that different clients number differently."
         })
 final class SchemaRisksCommand extends ClientCommand {
-    private static final int NAMES_SHOWN_MAX = 3;
-
     private static final Columns<Row> COLUMNS = new Columns<Row>()
             .column("SUBJECT", "subject", row -> row.version().getSubject())
             .column("VERSION", "version", row -> row.version().getVersion())
@@ -65,13 +63,11 @@ final class SchemaRisksCommand extends ClientCommand {
     private static Optional<Risk> risk(Schemas schemas, int id) {
         try {
             var found = schemas.get(id);
-            var messages = SchemaTexts.parse(found.getSchema(), found.getDependenciesList()).positions().stream()
-                    .filter(MessagePosition::dependsOnClient)
-                    .map(MessagePosition::name)
-                    .toList();
+            var messages = MessagePosition.disputed(SchemaTexts.parse(found.getSchema(), found.getDependenciesList())
+                    .positions());
             return messages.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new Risk(messages, "clients disagree on the index of " + names(messages)));
+                    : Optional.of(new Risk(messages, MessagePosition.disagreement(messages)));
         } catch (SchemaException e) {
             return Optional.of(
                     new Risk(List.of(), "its records stay raw: " + ErrorLines.oneLine(String.valueOf(e.getMessage()))));
@@ -82,12 +78,5 @@ final class SchemaRisksCommand extends ClientCommand {
             // The version was permanently deleted after it was listed.
             return Optional.empty();
         }
-    }
-
-    private static String names(List<String> messages) {
-        int more = messages.size() - NAMES_SHOWN_MAX;
-        return more > 0
-                ? String.join(", ", messages.subList(0, NAMES_SHOWN_MAX)) + " and " + more + " more"
-                : String.join(", ", messages);
     }
 }

@@ -167,7 +167,10 @@ abstract class RecordScenarios {
               message Refunded { int32 refunded = 1; }
             }""");
         cli.node().create("events", 1);
-        cli.run(0, "{\"paid\":5}\n", "produce events --encode value --strict --value-message Order.Paid");
+        var nested = cli.run(0, "{\"paid\":5}\n", "produce events --encode value --strict --value-message Order.Paid");
+        assertSays(nested.err(), "warning: ", "events-value", "clients disagree on the index of Order.Paid,");
+        var outer = cli.run(0, "{}\n", "produce events --encode value --value-message Order");
+        assertFalse(outer.err().contains("warning"), outer::toString);
         assertEquals("{\"paid\":5}", cli.out("consume events -n 1 --decode value"));
     }
 
@@ -176,17 +179,19 @@ abstract class RecordScenarios {
     void onlyAValueGetsPaddedIndexes() {
         int id = cli.register("payments", "protobuf", """
             syntax = "proto3";
+            package shop;
             message Payment {
               map<string, string> labels = 1;
               message Paid { int32 paid = 1; }
               message Refunded { int32 refunded = 1; }
             }""");
         cli.node().create("payments", 1);
-        cli.run(
+        var produced = cli.run(
                 0,
                 "{\"paid\":5}|{\"paid\":5}\n",
                 "produce payments --strict --key-separator | --key-subject payments --key-message Payment.Paid"
                         + " --value-subject payments --value-message Payment.Paid");
+        assertSays(produced.err(), "the index of shop.Payment.Paid,", "these keys", "these values");
         assertEquals(
                 "00%08x0400020805\t00%08x840000020805".formatted(id, id),
                 cli.out("consume payments -n 1 --print key,value --format hex"));

@@ -101,6 +101,11 @@ class SchemaCommandsTest {
         cli.register("nested-safe", "protobuf", order.formatted("", map));
         assertEquals("no version is at risk", cli.out("schema risks --prefix nested-"));
         int id = cli.register("nested-value", "protobuf", order.formatted(map, ""));
+        assertSays(
+                cli.run(0, order.formatted(map, ""), "schema register nested-value - --format protobuf")
+                        .err(),
+                "warning: ",
+                "clients disagree on the index of Order.Paid, Order.Refunded");
         cli.out("schema delete nested-value -y");
         var risks = cli.run(1, "", "schema risks --prefix nested-").out();
         assertSays(risks, "nested-value", "clients disagree on the index of Order.Paid, Order.Refunded");

@@ -126,6 +126,14 @@ public final class ProtobufSchema implements ParsedSchema {
     }
 
     @Override
+    public Optional<MessagePosition> position(String message) {
+        return records.named(message)
+                .flatMap(type -> positions().stream()
+                        .filter(position -> position.name().equals(type.getFullName()))
+                        .findFirst());
+    }
+
+    @Override
     public Meaning meaning() throws SchemaException {
         try {
             return Meanings.of(file, linker, positions());

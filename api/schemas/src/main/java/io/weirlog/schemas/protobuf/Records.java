@@ -180,15 +180,22 @@ final class Records {
     }
 
     private Descriptor find(Optional<String> name) throws SchemaException {
-        var messages = MessageIndexes.withoutEntries(Linker.messages(file));
         if (name.isEmpty()) {
-            return messages.stream().findFirst().orElseThrow(() -> new SchemaException("the schema has no message"));
+            return messages().findFirst().orElseThrow(() -> new SchemaException("the schema has no message"));
         }
-        return Stream.of(name.get().replaceFirst("^\\.", ""), FileRules.join(file.getPackage(), name.get()))
-                .flatMap(full -> messages.stream()
-                        .filter(message -> message.getFullName().equals(full)))
-                .findFirst()
-                .orElseThrow(() -> new SchemaException("the schema has no message " + name.get()));
+        return named(name.get()).orElseThrow(() -> new SchemaException("the schema has no message " + name.get()));
+    }
+
+    /// @param name with or without the package
+    Optional<Descriptor> named(String name) {
+        return Stream.of(name.replaceFirst("^\\.", ""), FileRules.join(file.getPackage(), name))
+                .flatMap(full ->
+                        messages().filter(message -> message.getFullName().equals(full)))
+                .findFirst();
+    }
+
+    private Stream<Descriptor> messages() {
+        return MessageIndexes.withoutEntries(Linker.messages(file)).stream();
     }
 
     /// The library's own reader is lenient, and ignores all text after the first value.

@@ -53,6 +53,7 @@ public final class SchemaRegistry {
     private final SchemaWork work;
     private final SchemaCache cache;
     private final VersionLookups lookups;
+    private final IndexWarnings indexWarnings;
     private final BooleanSupplier strict;
 
     /// @param strict the present value of `schemas.compatibility.strict`
@@ -61,6 +62,7 @@ public final class SchemaRegistry {
         this.work = work;
         this.cache = cache;
         this.lookups = new VersionLookups(calls, work, cache);
+        this.indexWarnings = new IndexWarnings(work);
         this.strict = strict;
     }
 
@@ -68,13 +70,27 @@ public final class SchemaRegistry {
         return work.submit(request.getSerializedSize(), () -> {
             long deadlineNanos = System.nanoTime() + CHECK_NANOS_MAX;
             do {
-                var added = add(
-                        request, ResolvedSchema.of(calls, request.getSubject(), request.getSchema()), deadlineNanos);
+                var schema = ResolvedSchema.of(calls, request.getSubject(), request.getSchema());
+                var added = add(request, schema, deadlineNanos);
                 if (added.isPresent()) {
-                    return added.get();
+                    return indexWarnings.addTo(added.get(), schema);
                 }
             } while (System.nanoTime() - deadlineNanos < 0);
             throw new ProblemException(SchemaProblems.timedOut("the references kept changing: try again"));
+        });
+    }
+
+    /// Answers the registration of a caller who may add no version. Java's serializer prints an import anew from its
+    /// descriptor, so the version is found by meaning too.
+    public CompletableFuture<RegisterSchemaResponse> existing(RegisterSchemaRequest request) {
+        var lookup = LookUpSchemaRequest.newBuilder()
+                .setSubject(request.getSubject())
+                .setSchema(request.getSchema())
+                .setNormalize(request.getNormalize());
+        return work.submit(request.getSerializedSize(), () -> {
+            var schema = ResolvedSchema.of(calls, request.getSubject(), request.getSchema());
+            var found = lookups.lookUp(lookup.build(), schema).getVersion();
+            return indexWarnings.addTo(unchanged(found).orElseThrow(), schema);
         });
     }
 
@@ -129,6 +145,7 @@ public final class SchemaRegistry {
 
     /// A text with written-out entries gets a version of its own beside the shorter form. Version 0.4.0 answered with
     /// that form, so it stays the answer where a new version is refused, or would make an old schema the latest.
+    /// It also stays for a key, because the id is part of the bytes that choose a key's partition and identify it.
     private Optional<RegisterSchemaResponse> addWrittenOut(
             RegisterSchemaRequest request, Candidate candidate, ResolvedSchema shorter, long deadlineNanos) {
         var own = lookups.existing(request.getSubject(), false, candidate);
@@ -136,6 +153,9 @@ public final class SchemaRegistry {
             return unchanged(own.get());
         }
         var other = lookups.existing(request.getSubject(), false, Candidate.of(calls, work, shorter, false));
+        if (Subjects.isForKeys(request.getSubject())) {
+            return other.isPresent() ? unchanged(other.get()) : addKey(request, candidate, shorter, deadlineNanos);
+        }
         if (other.isEmpty()) {
             return tryToAdd(request, candidate, deadlineNanos);
         }
@@ -154,6 +174,21 @@ public final class SchemaRegistry {
             }
             return unchanged(other.get());
         }
+    }
+
+    /// A second version with the same meaning would take over the lookups of the key's other writers. A soft-deleted
+    /// version still has records, so its own text comes back, and its id with it.
+    private Optional<RegisterSchemaResponse> addKey(
+            RegisterSchemaRequest request, Candidate candidate, ResolvedSchema schema, long deadlineNanos) {
+        var known = lookups.equivalent(request.getSubject(), schema, candidate);
+        if (known.isEmpty()) {
+            return tryToAdd(request, candidate, deadlineNanos);
+        }
+        if (!known.get().getDeleted()) {
+            return unchanged(known.get());
+        }
+        var stored = schema.withText(known.get().getSchema().getText());
+        return tryToAdd(request, Candidate.of(calls, work, stored, false), deadlineNanos);
     }
 
     private boolean isLatest(SchemaVersion version) {
@@ -265,7 +300,9 @@ public final class SchemaRegistry {
     }
 
     public CompletableFuture<LookUpSchemaResponse> lookUp(LookUpSchemaRequest request) {
-        return work.submit(request.getSerializedSize(), () -> lookups.lookUp(request));
+        return work.submit(
+                request.getSerializedSize(),
+                () -> lookups.lookUp(request, ResolvedSchema.of(calls, request.getSubject(), request.getSchema())));
     }
 
     public CompletableFuture<CheckCompatibilityResponse> check(CheckCompatibilityRequest request) {

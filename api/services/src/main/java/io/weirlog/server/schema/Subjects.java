@@ -14,6 +14,11 @@ public final class Subjects {
         return request.hasId() || !resource(request.getSubject()).equals(request.getSubject());
     }
 
+    /// Returns whether the subject has the name that serializers give to the schemas of a topic's keys.
+    static boolean isForKeys(String subject) {
+        return subject.endsWith("-key");
+    }
+
     /// Returns the topic name whose access rules apply: `T` for `T-key` and `T-value`, and otherwise the subject.
     public static String resource(String subject) {
         for (var suffix : SUFFIXES) {

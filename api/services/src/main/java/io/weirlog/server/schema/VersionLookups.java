@@ -10,6 +10,7 @@ import io.weirlog.v1.SchemaError;
 import io.weirlog.v1.SchemaType;
 import io.weirlog.v1.SchemaVersion;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /// Finds the version of a subject that has a client's schema, in any form that may be stored. It runs within a task of
@@ -29,10 +30,32 @@ final class VersionLookups {
 
     /// Returns the version that makes a registration unnecessary.
     Optional<SchemaVersion> existing(String subject, boolean normalize, Candidate candidate) {
+        var request = LookUpSchemaRequest.newBuilder().setSubject(subject).setNormalize(normalize);
+        request.setAsRegistration(true);
+        return ifKnown(() -> search(() -> find(request.build(), candidate), request.build(), candidate));
+    }
+
+    /// Returns a version, perhaps soft-deleted, that has the candidate's meaning and references in either form. The
+    /// search uses a descriptor, because its indexes are the same in both forms.
+    Optional<SchemaVersion> equivalent(String subject, ResolvedSchema schema, Candidate candidate) {
+        var serialized = schema.withText(candidate.parsed().serialized().orElseThrow());
+        Candidate descriptor;
         try {
-            var request = LookUpSchemaRequest.newBuilder().setSubject(subject).setNormalize(normalize);
-            request.setAsRegistration(true);
-            return Optional.of(search(() -> find(request.build(), candidate), request.build(), candidate));
+            descriptor = Candidate.of(calls, work, serialized, false);
+        } catch (SchemaRefusal _) {
+            // The descriptor can exceed a limit that the text keeps.
+            return Optional.empty();
+        }
+        var request = LookUpSchemaRequest.newBuilder().setSubject(subject).setIncludeDeleted(true);
+        var references = Set.copyOf(schema.given().getReferencesList());
+        return ifKnown(() -> findInEitherForm(request.build(), serialized, descriptor))
+                .filter(version ->
+                        references.equals(Set.copyOf(version.getSchema().getReferencesList())));
+    }
+
+    private static Optional<SchemaVersion> ifKnown(Supplier<SchemaVersion> lookup) {
+        try {
+            return Optional.of(lookup.get());
         } catch (ProblemException e) {
             if (e.problem().getReason() != ErrorReason.ERROR_REASON_UNKNOWN_SCHEMA) {
                 throw e;
@@ -41,8 +64,7 @@ final class VersionLookups {
         }
     }
 
-    LookUpSchemaResponse lookUp(LookUpSchemaRequest request) {
-        var schema = ResolvedSchema.of(calls, request.getSubject(), request.getSchema());
+    LookUpSchemaResponse lookUp(LookUpSchemaRequest request, ResolvedSchema schema) {
         Candidate candidate;
         try {
             candidate = Candidate.of(calls, work, schema, request.getNormalize());

@@ -175,6 +175,94 @@ class SchemasAsWrittenTest {
         assertEquals(old, register("orders", WRITTEN_OUT), "an old schema does not become the latest");
     }
 
+    private void delete(SchemaVersion version) {
+        var request = DeleteSchemasRequest.newBuilder().setSubject(version.getSubject());
+        SchemaCalls.await(
+                registry.delete(request.setVersion(version.getVersion()).build()));
+    }
+
+    @Test
+    void aKeyKeepsItsIdWhenTheLevelRises() {
+        var old = register("orders-key", WRITTEN_OUT);
+        setLevel(5);
+        assertEquals(old, register("orders-key", WRITTEN_OUT));
+        assertEquals(old, lookUp("orders-key", WRITTEN_OUT));
+        var fresh = register("fresh-key", WRITTEN_OUT);
+        assertTrue(fresh.getSchema().getText().contains("message LabelsEntry"), fresh::toString);
+        var changed = register("orders-key", WRITTEN_OUT + " message Later {}");
+        assertTrue(changed.getSchema().getText().contains("message LabelsEntry"), changed::toString);
+    }
+
+    @Test
+    void aKeyKeepsItsIdAfterASoftDeletion() {
+        var old = register("orders-key", WRITTEN_OUT);
+        setLevel(5);
+        var fresh = register("fresh-key", WRITTEN_OUT);
+        for (var version : List.of(old, fresh)) {
+            delete(version);
+            var again = register(version.getSubject(), WRITTEN_OUT);
+            assertEquals(List.of(version.getId(), 2), List.of(again.getId(), again.getVersion()));
+        }
+    }
+
+    @Test
+    void anotherWriterOfAKeyDoesNotMoveTheIdThatALookupFinds() {
+        var sent = WRITTEN_OUT.replace("labels = 1;", "labels = 1; bool gift = 2;");
+        var old = register("orders-key", sent);
+        setLevel(5);
+        assertEquals(old, register("orders-key", WRITTEN_OUT.replace("repeated", "bool gift = 2; repeated")));
+        assertEquals(old, lookUp("orders-key", sent));
+    }
+
+    @Test
+    void aKeyDoesNotGetAVersionWithOtherIndexes() {
+        var mapLast = "syntax = 'proto3'; message Order { message Paid {} message Refunded {}"
+                + " map<string, string> labels = 1; }";
+        setLevel(5);
+        var other = register("orders-key", mapLast);
+        assertNotEquals(other.getId(), register("orders-key", WRITTEN_OUT).getId());
+    }
+
+    /// The import stands for version 0.5.0, which added the written-out form to the subjects of keys too.
+    @Test
+    void aKeyThatHasMovedToTheWrittenOutFormStaysUntilThatIsDeleted() {
+        var old = register("orders-key", WRITTEN_OUT);
+        setLevel(5);
+        setMode("orders-key", SchemaMode.SCHEMA_MODE_IMPORT);
+        var moved = register(request("orders-key", WRITTEN_OUT).setId(50).setVersion(2));
+        setMode("orders-key", SchemaMode.SCHEMA_MODE_READWRITE);
+        assertEquals(moved, register("orders-key", WRITTEN_OUT));
+        assertEquals(moved, lookUp("orders-key", WRITTEN_OUT));
+        assertEquals(old, register("orders-key", MAP));
+        delete(moved);
+        assertEquals(old, register("orders-key", WRITTEN_OUT));
+        assertEquals(old, lookUp("orders-key", WRITTEN_OUT));
+    }
+
+    private List<String> warnings(String subject, String text) {
+        return SchemaCalls.await(registry.register(request(subject, text).build())).getWarningsList().stream()
+                .map(warning -> warning.getRule() + ": " + warning.getDetail())
+                .toList();
+    }
+
+    @Test
+    void eachRegistrationThatGetsAVersionAtRiskWarns() {
+        var risk = List.of("MESSAGE_INDEX_AMBIGUOUS: clients disagree on the index of Order.Paid, Order.Refunded");
+        assertEquals(risk, warnings("orders", WRITTEN_OUT), "below level 5");
+        setLevel(5);
+        assertEquals(risk, warnings("texts", MAP), "new");
+        assertEquals(risk, warnings("texts", MAP), "repeated");
+        setMode("orders", SchemaMode.SCHEMA_MODE_READONLY);
+        assertEquals(risk, warnings("orders", WRITTEN_OUT), "read-only");
+        register("texts", MAP + " message Later {}");
+        assertEquals(risk, warnings("texts", WRITTEN_OUT), "older");
+        var withoutWrite = SchemaCalls.await(
+                registry.existing(request("texts", WRITTEN_OUT).build()));
+        assertEquals("Order.Paid", withoutWrite.getWarnings(0).getPath());
+        assertEquals(List.of(), warnings("fresh", WRITTEN_OUT));
+        assertEquals(List.of(), warnings("flat", "syntax = 'proto3'; message A { map<string, string> b = 1; }"));
+    }
+
     @Test
     void aVersionWithTheSendersIndexesGoesBeforeTheShorterForm() {
         var sent = WRITTEN_OUT.replace("labels = 1;", "labels = 1; bool gift = 2;");

@@ -87,20 +87,8 @@ final class SchemaApi {
                                 Operation.WRITE,
                                 request.getSubject(),
                                 call,
-                                () -> existing(request),
+                                () -> registry.existing(request),
                                 RegisterSchemaResponse::getVersion));
-    }
-
-    /// Java's serializer prints an import anew from its descriptor, so the version is found by meaning too.
-    private CompletableFuture<RegisterSchemaResponse> existing(RegisterSchemaRequest request) {
-        var lookup = LookUpSchemaRequest.newBuilder()
-                .setSubject(request.getSubject())
-                .setSchema(request.getSchema())
-                .setNormalize(request.getNormalize());
-        return registry.lookUp(lookup.build())
-                .thenApply(found -> RegisterSchemaResponse.newBuilder()
-                        .setVersion(found.getVersion())
-                        .build());
     }
 
     private CompletableFuture<LookUpSchemaResponse> lookUp(LookUpSchemaRequest request) {

@@ -147,6 +147,23 @@ abstract class SchemaFormScenarios {
     }
 
     @Test
+    void aKeyKeepsItsIdAndTheRegistrationNamesTheRisk() {
+        var basket = "syntax = 'proto3'; message Basket { %s message Paid {} }";
+        int id = admin.register(
+                "baskets-key", schema(basket.formatted("map<string, string> labels = 1;"), "schemaType:PROTOBUF"));
+        var writtenOut = schema(
+                basket.formatted("repeated LabelsEntry labels = 1;"
+                        + " message LabelsEntry { option map_entry = true; string key = 1; string value = 2; }"),
+                "schemaType:PROTOBUF");
+        var answer = admin.object("POST /subjects/baskets-key/versions", writtenOut);
+        assertEquals(id, answer.get("id").getAsInt());
+        assertTrue(String.valueOf(answer.get("warnings")).contains("the index of Basket.Paid"), answer::toString);
+        assertEquals(
+                id,
+                admin.object("POST /subjects/baskets-key", writtenOut).get("id").getAsInt());
+    }
+
+    @Test
     void resolvesAvro() {
         admin.register("unit", schema("{'type':'fixed','name':'base.Unit','size':1}", ""));
         var pair = schema(
