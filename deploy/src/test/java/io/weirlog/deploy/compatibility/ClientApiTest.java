@@ -11,6 +11,7 @@ import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.model.JApiBehavior;
+import japicmp.model.JApiChangeStatus;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiParameter;
@@ -21,11 +22,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -59,6 +62,57 @@ class ClientApiTest {
         var found = new TreeSet<String>();
         differences.stream().filter(ClientApiTest::isForPrograms).forEach(type -> found.addAll(broken(type)));
         assertEquals(new TreeSet<>(DELIBERATE.keySet()), found);
+        var gained = new TreeSet<>(gainedConstants(differences, release.files()));
+        // Programs of 0.5.0 use it.
+        gained.remove("io.weirlog.client.CapacityKey.SCHEMA_BYTES");
+        assertEquals(Set.of(), gained, "constants that closed enums have gained");
+    }
+
+    /// japicmp counts these as compatible. Unlike the frozen shapes, this covers `weirlog-testing` too.
+    ///
+    /// @param root of the older version's files
+    private static List<String> gainedConstants(List<JApiClass> differences, Path root) {
+        // An enum in a hidden interface is public by its own modifier, but no program can name it.
+        var visible = differences.stream().map(JApiClass::getFullyQualifiedName).collect(Collectors.toSet());
+        var gained = new ArrayList<String>();
+        for (var type : differences) {
+            var name = type.getFullyQualifiedName();
+            if (isForPrograms(type)
+                    && !name.startsWith("io.weirlog.v1.")
+                    && visible.contains(name.split("\\$", 2)[0])
+                    && type.getClassType().getOldType().equals("ENUM")
+                    && !EnumComments.says(root, name.substring("io.weirlog.".length()), EnumComments.OPEN)) {
+                type.getFields().stream()
+                        .filter(field -> field.getChangeStatus() == JApiChangeStatus.NEW)
+                        .filter(field -> field.getType().getNewValue().equals(name))
+                        .forEach(field -> gained.add(name + "." + field.getName()));
+            }
+        }
+        return gained;
+    }
+
+    @Test
+    void catchesAConstantThatALaterCommentAllows() throws Exception {
+        var comment = "\n/// " + EnumComments.OPEN + "\n";
+        var before = sample("before", "enum Closed { A } enum Kept { A }" + comment + "enum Open { A }");
+        var after = sample(
+                "after",
+                comment + "enum Closed { A, B } enum Kept { A; public static final int MAX = 1; }" + comment
+                        + "enum Open { A, B } enum Added { A }");
+        var differences = new JarArchiveComparator(new JarArchiveComparatorOptions()).compare(before, after);
+        assertEquals(List.of("io.weirlog.junit.Api$Closed.B"), gainedConstants(differences, folder.resolve("before")));
+    }
+
+    private JApiCmpArchive sample(String version, String members) throws IOException {
+        var sources = Files.createDirectories(folder.resolve(version + "/api/testing/src/main/java/io/weirlog/junit"));
+        var source = Files.writeString(
+                sources.resolve("Api.java"),
+                "package io.weirlog.junit; public interface Api {\n" + members + "} interface Hidden { enum Inner { "
+                        + (version.equals("after") ? "A, B" : "A") + " } }");
+        var classes = folder.resolve(version + "/classes").toString();
+        run("javac", List.of("-proc:none", "-d", classes, source.toString()));
+        run("jar", List.of("-cf", classes + ".jar", "-C", classes, "io"));
+        return new JApiCmpArchive(new File(classes + ".jar"), "0");
     }
 
     /// @param root of a version's files, after its build

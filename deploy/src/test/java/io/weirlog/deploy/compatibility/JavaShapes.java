@@ -8,18 +8,27 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
-/// Lists the components of public records and the subtypes of sealed types. A change of either keeps compiled programs
-/// linking, so japicmp accepts it, but record patterns and exhaustive switches no longer compile.
+/// Lists the components of public records, the subtypes of sealed types and the constants of enums. An addition keeps
+/// compiled programs linking, so japicmp accepts it, but record patterns and exhaustive switches no longer compile.
 final class JavaShapes {
     /// The classes that programs use. The rest of the contract's module is for nodes.
     static final String FOR_PROGRAMS = "io\\.weirlog\\.(client|common|junit|record|tls|v1)\\..*";
 
+    private static final String IS = " is ";
+
     private JavaShapes() {}
+
+    /// Returns the name of the enum that a line describes, if it does.
+    static Optional<String> enumOf(String line) {
+        var name = line.split(" ", 2)[0];
+        return line.startsWith(name + IS) ? Optional.of(name) : Optional.empty();
+    }
 
     /// @param lib a folder with the client's jars and their dependencies
     static List<String> of(Path lib) throws IOException, ClassNotFoundException {
@@ -41,7 +50,11 @@ final class JavaShapes {
                     shapes.add(Stream.of(type.getRecordComponents())
                             .map(part -> part.getGenericType().getTypeName() + " " + part.getName())
                             .collect(Collectors.joining(", ", name + " (", ")")));
-                } else if (isPublic(type) && type.isSealed() && !type.isEnum()) {
+                } else if (isPublic(type) && type.isEnum()) {
+                    shapes.add(Stream.of(type.getEnumConstants())
+                            .map(constant -> ((Enum<?>) constant).name())
+                            .collect(Collectors.joining(", ", name + IS, "")));
+                } else if (isPublic(type) && type.isSealed()) {
                     shapes.add(Stream.of(type.getPermittedSubclasses())
                             .map(Class::getName)
                             .sorted()
@@ -55,7 +68,7 @@ final class JavaShapes {
                 .toList();
     }
 
-    /// Leaves out the generated classes, which are many and have neither shape.
+    /// Leaves out the generated classes, which have no records or sealed types, and whose enums are open (ADR 114).
     private static List<String> classes(Path jar) throws IOException {
         try (var zip = new ZipFile(jar.toFile())) {
             return zip.stream()

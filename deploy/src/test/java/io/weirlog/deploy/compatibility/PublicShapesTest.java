@@ -13,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,9 +25,15 @@ import org.junit.jupiter.api.io.TempDir;
 /// `-Dweirlog.released.data=anew` writes the missing files, from the releases themselves.
 @Tag("side-by-side")
 class PublicShapesTest {
-    /// Version 0.3.0 added the component `role`, and no record can have the shapes of both releases.
-    private static final Map<Released, List<String>> LOST_IN_JAVA =
-            Map.of(Released.V0_2_0, List.of("client.AccessRule"));
+    /// Version 0.3.0 added the component `role`, and no record can have the shapes of both releases. Version 0.5.0
+    /// added `SCHEMA_BYTES`, and its own line keeps that enum closed.
+    private static final Map<Released, List<String>> LOST_IN_JAVA = Map.of(
+            Released.V0_2_0,
+            List.of("client.AccessRule"),
+            Released.V0_3_0,
+            List.of("client.CapacityKey"),
+            Released.V0_4_0,
+            List.of("client.CapacityKey"));
 
     @TempDir
     private Path folder;
@@ -33,11 +41,49 @@ class PublicShapesTest {
     @Test
     void java() throws Exception {
         var today = JavaShapes.of(Repository.ROOT.resolve("deploy/target/weirlog/lib"));
+        var silent = new TreeSet<String>();
+        today.forEach(line -> JavaShapes.enumOf(line).ifPresent(silent::add));
         for (var release : Released.values()) {
-            var frozen =
-                    frozen(release, "java", () -> JavaShapes.of(release.home().resolve("lib")));
+            var frozen = frozen(
+                    release,
+                    "java",
+                    () -> withoutOpenEnums(
+                            release.files(), JavaShapes.of(release.home().resolve("lib"))));
             assertEquals(LOST_IN_JAVA.getOrDefault(release, List.of()), changed(frozen, today), release.version());
+            frozen.forEach(line -> JavaShapes.enumOf(line).ifPresent(silent::remove));
         }
+        var sentences = List.of(EnumComments.OPEN, EnumComments.CLOSED);
+        silent.removeIf(name -> sentences.stream().anyMatch(one -> EnumComments.says(Repository.ROOT, name, one)));
+        assertEquals(Set.of(), silent, "the comment of a new enum has one of " + sentences);
+    }
+
+    private static List<String> withoutOpenEnums(Path root, List<String> shapes) {
+        return shapes.stream()
+                .filter(line -> JavaShapes.enumOf(line)
+                        .filter(name -> EnumComments.says(root, name, EnumComments.OPEN))
+                        .isEmpty())
+                .toList();
+    }
+
+    @Test
+    void onlyItsOwnCommentKeepsAnEnumFromBeingFrozen() throws Exception {
+        var sources = Files.createDirectories(folder.resolve("api/client/src/main/java/io/weirlog/client"));
+        Files.writeString(sources.resolve("Api.java"), """
+                public interface Api {
+                    /// A kind. Later releases may
+                    /// add constants.
+                    enum OpenKind { A }
+
+                    enum Open { A }
+
+                    /// Later releases add no constants.
+                    public enum Closed { A }
+                }
+                """);
+        var shapes = List.of(
+                "client.Api$OpenKind is A", "client.Api$Open is A", "client.Api$Closed is A", "client.Rule (int a)");
+        assertEquals(shapes.subList(1, 4), withoutOpenEnums(folder, shapes));
+        assertTrue(EnumComments.says(folder, "client.Api$Closed", EnumComments.CLOSED));
     }
 
     @Test
@@ -84,13 +130,24 @@ class PublicShapesTest {
     @Test
     @Tag("long")
     void catchesChangesInJava() throws Exception {
-        var before = javaShapes("record Rule(int a) {} sealed interface Start { record First() implements Start {} }");
+        var before = javaShapes("""
+                record Rule(int a) {}
+                sealed interface Start { record First() implements Start {} }
+                enum Grown { A }
+                enum Turned { A, B }
+                enum Kept { A }
+                """);
         var after = javaShapes("""
                 record Rule(int a, int b) { public Rule(int a) { this(a, 0); } }
                 sealed interface Start { record First() implements Start {} record Last() implements Start {} }
                 record Added(int a) {}
+                enum Grown { A, B }
+                enum Turned { B, A }
+                enum Kept { A; public static final Kept DEFAULT = A; }
                 """);
-        assertEquals(List.of("client.Api$Rule", "client.Api$Start"), changed(before, after));
+        assertEquals(
+                List.of("client.Api$Grown", "client.Api$Rule", "client.Api$Start", "client.Api$Turned"),
+                changed(before, after));
     }
 
     private List<String> javaShapes(String members) throws Exception {
