@@ -62,25 +62,26 @@ public final class FramedMarshaller<M extends MessageLite> implements Marshaller
     /// Decodes a whole message and takes ownership of its memory, without copying the payloads. The memory must be
     /// writable, because offsets are stamped into them later.
     public Framed<M> decode(BufferSource.Lease memory) throws IOException {
-        var decoder = new FramedDecoder<>(layout, memory.buffer());
-        M message;
+        var isOwner = true;
         try {
-            message = decoder.decode();
-        } catch (IOException | RuntimeException e) {
-            memory.release().run();
-            throw e;
-        }
-        var found = decoder.payloads();
-        if (areEmpty(found)) {
-            memory.release().run();
+            var decoder = new FramedDecoder<>(layout, memory.buffer());
+            var message = decoder.decode();
+            var found = decoder.payloads();
+            if (!areEmpty(found)) {
+                var lease = new SharedLease(memory.release(), found.size());
+                List<Payload> payloads = new ArrayList<>(found.size());
+                for (var bytes : found) {
+                    payloads.add(new ReceivedPayload(bytes, lease));
+                }
+                isOwner = false;
+                return new Framed<>(message, payloads);
+            }
             return new Framed<>(message, Collections.nCopies(found.size(), Payload.NONE));
+        } finally {
+            if (isOwner) {
+                memory.release().run();
+            }
         }
-        var lease = new SharedLease(memory.release(), found.size());
-        List<Payload> payloads = new ArrayList<>(found.size());
-        for (var bytes : found) {
-            payloads.add(new ReceivedPayload(bytes, lease));
-        }
-        return new Framed<>(message, payloads);
     }
 
     private static boolean areEmpty(List<ByteBuffer> payloads) {
@@ -104,10 +105,14 @@ public final class FramedMarshaller<M extends MessageLite> implements Marshaller
                 return detached(detachable);
             }
         }
+        return gathered(stream, length);
+    }
+
+    private BufferSource.Lease gathered(InputStream stream, int length) throws IOException {
         var lease = buffers.take(length);
         try {
             gather(stream, lease.buffer());
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             lease.release().run();
             throw e;
         }
@@ -120,11 +125,9 @@ public final class FramedMarshaller<M extends MessageLite> implements Marshaller
         var owned = detachable.detach();
         var bytes = ((HasByteBuffer) owned).getByteBuffer();
         if (bytes == null || bytes.isReadOnly()) {
-            var lease = buffers.take(owned.available());
-            gather(owned, lease.buffer());
-            owned.close();
-            lease.buffer().flip();
-            return lease;
+            try (owned) {
+                return gathered(owned, owned.available());
+            }
         }
         return new BufferSource.Lease(bytes, () -> closeQuietly(owned));
     }

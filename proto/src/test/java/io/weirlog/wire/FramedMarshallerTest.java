@@ -71,6 +71,31 @@ class FramedMarshallerTest {
     }
 
     @Test
+    void releasesItsBufferAfterAnError() {
+        var released = new AtomicInteger();
+        var counting =
+                new DataPlane(bytes -> new BufferSource.Lease(ByteBuffer.allocate(bytes), released::incrementAndGet));
+        class Failing extends InputStream implements KnownLength {
+            @Override
+            public int available() {
+                return 1;
+            }
+
+            @Override
+            public int read() {
+                throw new StackOverflowError();
+            }
+
+            @Override
+            public int read(byte[] bytes, int offset, int length) {
+                return read();
+            }
+        }
+        assertThrows(StackOverflowError.class, () -> counting.append().parseRequest(new Failing()));
+        assertEquals(1, released.get());
+    }
+
+    @Test
     void keepsOnePayloadForEachPart() throws IOException {
         var first = randomBytes(1000);
         var message = FetchResponse.newBuilder()

@@ -50,6 +50,9 @@ final class WorkSession {
     /// The stream that takes updates.
     private @Nullable Call active;
 
+    /// An error in receiving jobs, such as a full heap. Another stream would only use up the attempts of those jobs.
+    private @Nullable Error fatal;
+
     private int losses;
     private boolean abandoned;
 
@@ -134,6 +137,7 @@ final class WorkSession {
     /// Keeps a stream open until the worker has stopped.
     ///
     /// @throws WeirlogException on a non-retriable error, or if jobs were abandoned
+    /// @throws Error one that occurred in receiving jobs, after the running jobs are settled
     void run() throws InterruptedException {
         lock.lock();
         try {
@@ -145,6 +149,9 @@ final class WorkSession {
                 if (coordinator.isEmpty() && !isOver()) {
                     backOff(call);
                 }
+            }
+            if (fatal != null) {
+                throw fatal;
             }
             if (!ledger.isDrained()) {
                 throw WeirlogException.local(
@@ -308,6 +315,17 @@ final class WorkSession {
 
         @Override
         public void onError(Throwable failure) {
+            // gRPC reports whatever decoding throws as the cause of a cancellation.
+            for (var cause = failure; cause != null; cause = cause.getCause()) {
+                if (cause instanceof Error error) {
+                    locked(() -> {
+                        fatal = error;
+                        lose("sent jobs that could not be received: " + error);
+                        stop();
+                    });
+                    return;
+                }
+            }
             var why = WeirlogException.explain("the stream to " + address + " ended", failure);
             if (why.getReason() == ErrorReason.ERROR_REASON_UNSPECIFIED
                     && why.getCode() == Status.Code.CANCELLED.value()) {

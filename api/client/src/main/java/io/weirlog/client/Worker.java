@@ -121,8 +121,8 @@ public final class Worker implements AutoCloseable {
     }
 
     /// Completes when the worker has ended. It fails if the queue cannot be used, as with `UNKNOWN_QUEUE` or
-    /// `NOT_ALLOWED`, if the handler threw an `Error`, or if closing left jobs unsettled. Unreachable brokers do
-    /// not end a worker.
+    /// `NOT_ALLOWED`, after an `Error` in the handler or in receiving jobs, or if closing left jobs unsettled.
+    /// Unreachable brokers do not end a worker.
     public CompletableFuture<Void> ended() {
         return ended.copy();
     }
