@@ -6,12 +6,14 @@ import io.weirlog.cli.support.TopicCheck;
 import io.weirlog.client.Consumer;
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.ConsumerRecord;
+import io.weirlog.client.GroupConsumer;
 import io.weirlog.client.Isolation;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -24,6 +26,8 @@ public final class ConsumeCommand extends ClientCommand {
     /// The poll timeout when following a topic. Transaction markers do not end a poll, and a group commits past them
     /// only once the poll returns.
     private static final Duration FOLLOW_POLL = Duration.ofSeconds(1);
+
+    private static final Duration NEW_PARTITIONS_CHECK = Duration.ofSeconds(3);
 
     @Mixin
     private final GroupFlags group = new GroupFlags();
@@ -53,7 +57,8 @@ public final class ConsumeCommand extends ClientCommand {
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
-            description = "Exit when all partitions are read and no record arrives for this long; default 5s.")
+            description =
+                    "Exit when all partitions are read and no record arrives for this long; default 5s. With 0s, exit at the ends that the partitions had when the reading began.")
     private Duration timeout = Duration.ofSeconds(5);
 
     @Option(
@@ -142,16 +147,16 @@ public final class ConsumeCommand extends ClientCommand {
     @Override
     public Integer call() throws CommandFailed {
         check();
-        try (var client = bootstrap.client()) {
+        try (var client = bootstrap.client(builder -> builder.metadataMaxAge(NEW_PARTITIONS_CHECK))) {
             for (var topic : topics) {
                 TopicCheck.require(client, topic, partition);
             }
             if (group.name().isPresent()) {
                 consumeInGroup(client, group.name().get());
             } else {
-                var options = last.isPresent() ? lastOptions(client, last.get()) : options();
-                try (var consumer = client.consumer(options)) {
-                    print(client, consumer, NO_LISTENER);
+                var starts = lastStarts(client);
+                try (var consumer = client.consumer(options())) {
+                    print(client, consumer, starts, NO_LISTENER);
                 }
             }
         }
@@ -192,23 +197,23 @@ public final class ConsumeCommand extends ClientCommand {
     }
 
     private ConsumerOptions options() {
-        var options = reader().start(from);
+        var options = reader().start(last.isPresent() ? StartAt.latest() : from);
         for (var topic : topics) {
             partition.ifPresentOrElse(number -> options.partition(topic, number), () -> options.topic(topic));
         }
         return options.build();
     }
 
-    private ConsumerOptions lastOptions(WeirlogClient client, long count) throws CommandFailed {
+    private Optional<Map<PartitionRef, Long>> lastStarts(WeirlogClient client) throws CommandFailed {
+        if (last.isEmpty()) {
+            return Optional.empty();
+        }
         var partitions = topics.stream()
                 .flatMap(topic -> client.admin().describeTopic(topic).partitions().stream()
                         .map(described -> new PartitionRef(topic, described.partition())))
                 .filter(one -> partition.isEmpty() || partition.get() == one.partition())
                 .toList();
-        var options = reader();
-        LastRecords.starts(client, this::reader, partitions, count)
-                .forEach((one, start) -> options.partition(one.topic(), one.partition(), StartAt.offset(start)));
-        return options.build();
+        return Optional.of(LastRecords.starts(client, this::reader, partitions, last.get()));
     }
 
     private void consumeInGroup(WeirlogClient client, String name) throws CommandFailed {
@@ -218,7 +223,7 @@ public final class ConsumeCommand extends ClientCommand {
             options.listener(printed);
         }
         try (var consumer = client.groupConsumer(options.build())) {
-            print(client, consumer, new PrintListener() {
+            print(client, consumer, Optional.empty(), new PrintListener() {
                 @Override
                 public void printed(ConsumerRecord record) {
                     printed.printed(record);
@@ -238,18 +243,18 @@ public final class ConsumeCommand extends ClientCommand {
         }
     }
 
-    private void print(WeirlogClient client, Consumer consumer, PrintListener listener) throws CommandFailed {
+    private void print(
+            WeirlogClient client, Consumer consumer, Optional<Map<PartitionRef, Long>> starts, PrintListener listener)
+            throws CommandFailed {
+        var range = new ReadRange(consumer, client.admin(), starts, timeout.isZero() && !follow);
         var printer = new RecordPrinter(streams(), output, fields, form, missing, streams()::report);
         var decoder = new RecordDecoder(client.schemas()::get, decoded, full, streams()::report);
         long left = maxRecords.orElse(Long.MAX_VALUE);
         var idle = new IdleTimeout(timeout, System.nanoTime());
         while (left > 0) {
-            var records = consumer.poll(follow ? FOLLOW_POLL : idle.step());
+            var records = range.poll(follow ? FOLLOW_POLL : idle.step());
             if (records.isEmpty() && !follow && idle.isOver(consumer.caughtUp(), System.nanoTime())) {
-                var unread = IdleTimeout.unread(consumer.assignment(), consumer::caughtUp);
-                if (unread.isPresent()) {
-                    throw new CommandFailed(unread.get());
-                }
+                requireEnd(consumer);
                 break;
             }
             for (var record : records.subList(0, (int) Math.min(left, records.size()))) {
@@ -269,5 +274,22 @@ public final class ConsumeCommand extends ClientCommand {
             }
         }
         decoder.summarize();
+    }
+
+    /// Fails unless brokers have confirmed that the consumer has nothing more to read.
+    private void requireEnd(Consumer consumer) throws CommandFailed {
+        var paused = consumer.paused();
+        var unread = IdleTimeout.unread(consumer.assignment(), one -> paused.contains(one) || consumer.caughtUp(one));
+        if (unread.isPresent()) {
+            throw new CommandFailed(unread.get());
+        }
+        if (consumer.assignment().isEmpty()) {
+            if (!(consumer instanceof GroupConsumer member && member.memberId().isPresent())) {
+                throw new CommandFailed("there may be more records, but no broker has answered");
+            }
+            streams()
+                    .report("the group has given this member no partition: see weirlog group describe "
+                            + group.name().orElseThrow());
+        }
     }
 }

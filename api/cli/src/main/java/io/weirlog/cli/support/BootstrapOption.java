@@ -176,7 +176,8 @@ public final class BootstrapOption {
         return option.or(() -> Optional.ofNullable(variables().get(variable)).map(Path::of));
     }
 
-    private WeirlogClient client(UnaryOperator<WeirlogClient.Builder> adjusted) {
+    /// Like [#client()], with further settings. They also apply to later clients.
+    public WeirlogClient client(UnaryOperator<WeirlogClient.Builder> adjusted) {
         try {
             var builder = configured.orElseGet(() -> builder(addresses()));
             configured = Optional.of(builder);
