@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.gson.JsonPrimitive;
 import io.weirlog.cli.record.RecordFlags;
 import io.weirlog.cli.record.RecordLines;
+import io.weirlog.cli.record.StoredLines;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.cli.support.Json;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -77,8 +79,8 @@ final class QueuePutCommand extends NamedQueueCommand {
                 batches.putAll();
             } catch (CommandFailed | IOException | WeirlogException | CompletionException e) {
                 throw new CommandFailed(
-                        ErrorLines.describe(e) + "; confirmed before that: "
-                                + Quantities.count(batches.confirmed, "job"),
+                        ErrorLines.describe(e) + "; confirmed: " + Quantities.count(batches.confirmed, "job")
+                                + batches.stored.suffix(),
                         e);
             }
             var when = delay.map(time -> ", due in " + Units.showDuration(time))
@@ -108,6 +110,8 @@ final class QueuePutCommand extends NamedQueueCommand {
         private final Producer producer;
         private final RecordLines records;
         private final List<ProducerRecord> batch = new ArrayList<>();
+        private final List<StoredLines.Span> batchLines = new ArrayList<>();
+        private final StoredLines stored = new StoredLines();
         private long batchBytes;
         private long lineNumber;
         private long confirmed;
@@ -154,23 +158,46 @@ final class QueuePutCommand extends NamedQueueCommand {
                     flush();
                 }
                 batch.add(record);
+                batchLines.add(records.parsed());
                 batchBytes += line.length;
             });
         }
 
         private void flush() {
             if (due.isPresent() || delay.isPresent()) {
-                due.ifPresentOrElse(time -> queues.put(batch, time), () -> queues.put(batch, delay.orElseThrow()));
-                confirmed += batch.size();
+                putDelayed();
             } else {
-                // An idempotent producer needs no transaction to write each job once, so no marker takes an offset.
-                for (var sent : batch.stream().map(producer::send).toList()) {
-                    sent.join();
-                    confirmed++;
-                }
+                send();
             }
             batch.clear();
+            batchLines.clear();
             batchBytes = 0;
+        }
+
+        private void putDelayed() {
+            try {
+                due.ifPresentOrElse(time -> queues.put(batch, time), () -> queues.put(batch, delay.orElseThrow()));
+            } catch (WeirlogException e) {
+                batchLines.forEach(stored::failed);
+                throw e;
+            }
+            batchLines.forEach(stored::stored);
+            confirmed += batch.size();
+        }
+
+        /// An idempotent producer needs no transaction to write each job once, so no marker takes an offset.
+        private void send() {
+            var sent = batch.stream().map(producer::send).toList();
+            // The jobs after a failed one may be stored, so all are counted before the first failure is thrown.
+            for (int i = 0; i < sent.size(); i++) {
+                if (sent.get(i).handle((_, failure) -> failure == null).join()) {
+                    stored.stored(batchLines.get(i));
+                    confirmed++;
+                } else {
+                    stored.failed(batchLines.get(i));
+                }
+            }
+            sent.forEach(CompletableFuture::join);
         }
     }
 }

@@ -7,6 +7,7 @@ import io.weirlog.cli.support.OutputOption;
 import io.weirlog.cli.support.Progress;
 import io.weirlog.client.Producer;
 import io.weirlog.client.SendCallback;
+import io.weirlog.client.WeirlogException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -29,12 +30,12 @@ final class LineSender {
     /// Supplies the callback for each line's record.
     @FunctionalInterface
     private interface Callbacks {
-        SendCallback of(long line) throws InterruptedException;
+        SendCallback of(long line, SendCallback counting) throws InterruptedException;
     }
 
     /// Returns how many bytes were read.
     long send(InputStream input) throws IOException, InterruptedException, CommandFailed {
-        return send(input, line -> tally);
+        return send(input, (_, counting) -> counting);
     }
 
     /// Sends the input, prints every acknowledgement, and returns the number of bytes read.
@@ -42,7 +43,7 @@ final class LineSender {
             throws IOException, InterruptedException, CommandFailed {
         var printer = new AckPrinter(out, output);
         try {
-            return send(input, line -> printer.callback(line, tally));
+            return send(input, printer::callback);
         } finally {
             printer.finish();
         }
@@ -52,9 +53,9 @@ final class LineSender {
         var lines = records.lines(input);
         try {
             send(lines, callbacks);
-        } catch (CommandFailed | IOException mistake) {
+        } catch (CommandFailed | IOException | WeirlogException mistake) {
             producer.close();
-            throw new CommandFailed(ErrorLines.describe(mistake) + "; earlier lines: " + tally.sums());
+            throw new CommandFailed(ErrorLines.describe(mistake) + "; earlier lines: " + tally.sums(), mistake);
         }
         producer.close(); // This waits for in-flight records.
         return lines.bytes();
@@ -67,7 +68,7 @@ final class LineSender {
             var record = records.parse(next.get(), number);
             lines.separatedBy(records.separator());
             if (record.isPresent()) {
-                var callback = callbacks.of(number);
+                var callback = callbacks.of(number, tally.of(records.parsed()));
                 tally.handing();
                 try {
                     producer.send(record.get(), callback);

@@ -45,6 +45,8 @@ public final class RecordLines {
     /// The line feeds within quoted fields so far. Messages count them, as an editor does.
     private long quotedBreaks;
 
+    private StoredLines.Span parsed = new StoredLines.Span(0, 0);
+
     /// @param partition the partition for all records, or empty to let the producer choose
     /// @param notes receives notices about the input for the user
     public RecordLines(String topic, Optional<Integer> partition, RecordFlags flags, Consumer<String> notes) {
@@ -87,10 +89,16 @@ public final class RecordLines {
                 case JSON -> isBlank(plain) ? Optional.empty() : Optional.of(json(plain, number));
                 case CSV, SPREADSHEET, TABLE -> row(plain, number);
             };
+            parsed = new StoredLines.Span(number, index + quotedBreaks);
             return given.isPresent() ? Optional.of(record(given.get(), number)) : Optional.empty();
         } catch (MalformedInput fault) {
             throw new CommandFailed(loneReturn(plain).orElse(fault).inLine(number));
         }
+    }
+
+    /// Returns the lines of the record that [#parse] has returned last.
+    public StoredLines.Span parsed() {
+        return parsed;
     }
 
     /// Returns the cause of a fault in JSON or hexadecimal lines that were joined because they end in CR alone.

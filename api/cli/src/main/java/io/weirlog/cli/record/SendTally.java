@@ -17,6 +17,7 @@ public final class SendTally implements SendCallback {
     private static final String REASON_PREFIX = "ERROR_REASON_";
 
     private final Map<String, Long> failedByReason = new TreeMap<>();
+    private final StoredLines lines = new StoredLines();
     private long handed;
     private long acknowledged;
     private long failed;
@@ -31,6 +32,23 @@ public final class SendTally implements SendCallback {
     /// Undoes [#handing] when the producer was already closed.
     synchronized void notHanded() {
         handed--;
+    }
+
+    /// Returns a callback that also remembers the record's lines.
+    SendCallback of(StoredLines.Span span) {
+        return new SendCallback() {
+            @Override
+            public void onAcknowledged(Acknowledgement acknowledgement) {
+                lines.stored(span);
+                SendTally.this.onAcknowledged(acknowledgement);
+            }
+
+            @Override
+            public void onFailed(WeirlogException failure) {
+                lines.failed(span);
+                SendTally.this.onFailed(failure);
+            }
+        };
     }
 
     @Override
@@ -63,23 +81,28 @@ public final class SendTally implements SendCallback {
         return failedUnknown;
     }
 
-    /// Returns the totals, such as `7 acknowledged, 1 refused, 2 may be in the log`.
+    /// Returns the totals, such as `7 acknowledged, 1 refused, 2 may be in the log`, and the details.
     synchronized String sums() {
         var refused = failed - failedUnknown;
         var unknown = handed - acknowledged - refused;
         return Quantities.number(acknowledged) + " acknowledged"
                 + (refused == 0 ? "" : ", " + Quantities.number(refused) + " refused")
-                + (unknown == 0 ? "" : ", " + Quantities.number(unknown) + " may be in the log");
+                + (unknown == 0 ? "" : ", " + Quantities.number(unknown) + " may be in the log") + details();
     }
 
     /// Summarises the failures and their reasons in one line, or returns empty if there were none.
     public synchronized Optional<String> failures() {
-        return firstFailure.map(first -> Quantities.count(failed, "record") + " failed ("
+        return firstFailure.map(_ -> Quantities.count(failed, "record") + " failed ("
                 + failedByReason.entrySet().stream()
                         .map(entry -> Quantities.number(entry.getValue()) + " " + entry.getKey())
                         .collect(Collectors.joining(", "))
                 + (failedUnknown == 0 ? "" : "; " + Quantities.number(failedUnknown) + " may still be in the log")
-                + "), " + Quantities.number(acknowledged) + " acknowledged; the first failure: " + first);
+                + "), " + Quantities.number(acknowledged) + " acknowledged" + details());
+    }
+
+    private String details() {
+        return lines.suffix()
+                + firstFailure.map(first -> "; the first failure: " + first).orElse("");
     }
 
     /// Returns the reason as text, such as `record too large`.

@@ -311,7 +311,8 @@ class ClusterCommandsTest {
         assertEquals(400, seen.size());
         assertEquals(10, seen.stream().distinct().count(), "each key in one partition");
         assertEquals(
-                Console.failure(1, "line 2 has no key separator; earlier lines: 1 acknowledged"),
+                Console.failure(
+                        1, "line 2 has no key separator; earlier lines: 1 acknowledged; the last stored line is 1"),
                 withInput("a::1\nb\n", "produce keyed --key-separator ::"));
     }
 

@@ -25,12 +25,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -98,6 +100,84 @@ class RecordEdgesTest {
         assertEquals(
                 List.of("8", "9"), run("", "consume T --last 2 --timeout 100ms").lines());
         assertEquals(10, run("", "consume T --last 50 --timeout 100ms").lines().size());
+    }
+
+    /// Returns the lines of a command, and runs `meanwhile` whenever the command writes some.
+    private List<String> linesWhile(String line, Runnable meanwhile) {
+        var out = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] bytes, int offset, int length) {
+                super.write(bytes, offset, length);
+                meanwhile.run();
+            }
+        };
+        var err = new ByteArrayOutputStream();
+        var streams = Streams.of(new ByteArrayInputStream(new byte[0]), out, err, false);
+        assertEquals(0, Main.run(streams, arguments(line)), () -> err.toString(StandardCharsets.UTF_8));
+        return out.toString(StandardCharsets.UTF_8).lines().toList();
+    }
+
+    @Test
+    void theEndOfAGrowingTopicIsWhereItWas() {
+        node.write(topic, 0, 0, 3);
+        assertEquals(List.of("0", "1", "2"), linesWhile("consume T -e -n 9", () -> node.write(topic, 0, 3, 4)));
+    }
+
+    @Test
+    void aGroupCommitsNothingBeyondTheEnd() {
+        node.write(topic, 0, 0, 3);
+        var next = new AtomicInteger(3);
+        assertEquals(
+                List.of("0", "1", "2"),
+                linesWhile("consume T -g T -e -n 9", () -> run(next.getAndIncrement() + "\n", "produce T")));
+        assertEquals(List.of("3"), run("", "consume T -g T -e").lines());
+    }
+
+    @Test
+    @Tag("slow")
+    void theLastRecordsAreFollowedByThoseOfANewPartition() {
+        node.write(topic, 0, 0, 3);
+        var isFirst = new AtomicBoolean(true);
+        assertEquals(List.of("2", "new"), linesWhile("consume T --last 1 -n 2 --timeout 15s", () -> {
+            if (isFirst.getAndSet(false)) {
+                node.client().admin().createPartitions(topic, 2);
+                assertEquals(0, run("new\n", "produce T --partition 1").code());
+            }
+        }));
+    }
+
+    @Test
+    void theLastRecordsMayBeNone() {
+        node.client().admin().createPartitions(topic, 2);
+        node.write(topic, 0, 0, 3);
+        assertEquals(new Console(0, "", ""), run("", "consume T --last 0 -e"));
+        assertEquals(new Console(0, "2\n", ""), run("", "consume T --last 1 -e"));
+        assertEquals(new Console(0, "", ""), run("", "consume T --last 1 --partition 1 -e"));
+    }
+
+    @Test
+    @Tag("slow")
+    void aMemberWithoutPartitionsSaysSo() {
+        var console = run("", "consume -g T --topic-pattern absent.* -e");
+        assertEquals(0, console.code());
+        assertTrue(console.err().contains("has given this member no partition"), console.err());
+    }
+
+    @Test
+    void aRefusedLineIsNamedWithTheLastStoredOne() {
+        var large = "x".repeat(2_000_000);
+        var console = run("value\n\"a\nb\"\n" + large + "\n" + "c\n".repeat(50), "produce T --format csv");
+        assertEquals(1, console.code());
+        int later = Collections.frequency(values(), "c");
+        var told = "; line 4 failed; the last stored line is " + (later == 0 ? 3 : 4 + later) + ";";
+        assertTrue(console.err().contains(told), console.err());
+    }
+
+    @Test
+    void aFaultyLineDoesNotHideARefusedOne() {
+        var console = run("a:1\nb:" + "x".repeat(2_000_000) + "\nc\n", "produce T --key-separator :");
+        assertTrue(
+                console.err().contains("line 2 failed; the last stored line is 1; the first failure"), console.err());
     }
 
     @Test
