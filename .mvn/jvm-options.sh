@@ -1,5 +1,11 @@
 # Sourced by ./weirlog and by the launcher that is installed: options for the JVM. $1 is the command that it is to run.
 
+# `queue work` gives its jobs the caller's locale, if there is one. The names begin with _, because nodes refuse unknown
+# variables that begin with WEIRLOG_.
+if [ -n "${LC_ALL:-}${LC_CTYPE:-}${LANG:-}" ]; then
+    export _WEIRLOG_LC_ALL="${LC_ALL:-}" _WEIRLOG_LANGUAGE="${LANGUAGE:-}"
+fi
+
 # Arguments, file names and texts are UTF-8, whatever the session says or leaves out, as cron and containers do.
 for found in /usr/lib/locale/C.utf8 /usr/lib/locale/C.UTF-8; do
     [ ! -d "$found" ] || export LC_ALL=C.UTF-8 LANGUAGE=

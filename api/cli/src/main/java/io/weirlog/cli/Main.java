@@ -41,7 +41,7 @@ public final class Main {
                     .setExpandAtFiles(!QueueCommand.isLiteral(resolved))
                     .execute(resolved);
         } catch (OutOfMemoryError full) {
-            streams.err().println("weirlog: out of memory: allow more with WEIRLOG_JAVA_OPTS=-Xmx...");
+            streams.err().println("weirlog: " + ErrorLines.describe(full));
             code = CommandLine.ExitCode.SOFTWARE;
         }
         streams.out().flush();

@@ -14,9 +14,9 @@ import java.util.Map;
 public final class CommandProcess {
     private CommandProcess() {}
 
-    public static Console run(Path folder, Map<String, String> variables, String... arguments)
-            throws IOException, InterruptedException {
-        var command = new ArrayList<>(List.of(
+    /// Returns the command line that stands for `weirlog`.
+    public static List<String> java() {
+        return List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
@@ -24,7 +24,12 @@ public final class CommandProcess {
                 "--sun-misc-unsafe-memory-access=allow",
                 "-cp",
                 System.getProperty("java.class.path"),
-                Main.class.getName()));
+                Main.class.getName());
+    }
+
+    public static Console run(Path folder, Map<String, String> variables, String... arguments)
+            throws IOException, InterruptedException {
+        var command = new ArrayList<>(java());
         command.addAll(List.of(arguments));
         var out = Files.createTempFile(folder, "out", "");
         var err = Files.createTempFile(folder, "err", "");

@@ -2,6 +2,7 @@ package io.weirlog.cli.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.cli.support.Streams;
 import io.weirlog.client.Job;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The process of one job. The job reaches it on standard input and in the environment, never in the command line.
 final class JobProcess implements AutoCloseable {
@@ -33,16 +35,31 @@ final class JobProcess implements AutoCloseable {
     private final List<Thread> readers;
     private final AtomicInteger writing = new AtomicInteger();
     private final AtomicReference<String> errorTail = new AtomicReference<>("");
+    private volatile @Nullable Throwable pipeFailure;
 
-    JobProcess(ProcessBuilder builder, Job job, Streams streams) throws IOException {
+    JobProcess(ProcessBuilder builder, Orphans orphans, Job job, Streams streams) throws IOException {
+        restoreLocale(builder.environment());
         describe(job, builder.environment());
         this.streams = streams;
-        this.process = builder.start();
-        var threads = Thread.ofPlatform().daemon().name("weirlog-job-pipe");
+        this.process = orphans.start(builder);
+        var threads = Thread.ofPlatform()
+                .daemon()
+                .name("weirlog-job-pipe")
+                .uncaughtExceptionHandler((_, e) -> pipeFailure = e);
         threads.start(() -> feed(Objects.requireNonNullElse(job.record().value(), new byte[0])));
         this.readers = List.of(
                 threads.start(() -> copy(process.getInputStream(), streams.out(), false)),
                 threads.start(() -> copy(process.getErrorStream(), streams.err(), true)));
+    }
+
+    /// The launcher replaces the locale for the JVM's sake, and saves the caller's if there is one.
+    private static void restoreLocale(Map<String, String> environment) {
+        for (var variable : List.of("LC_ALL", "LANGUAGE")) {
+            var saved = environment.remove("_WEIRLOG_" + variable);
+            if (saved != null) {
+                environment.compute(variable, (_, _) -> saved.isEmpty() ? null : saved);
+            }
+        }
     }
 
     private static void describe(Job job, Map<String, String> environment) {
@@ -69,8 +86,8 @@ final class JobProcess implements AutoCloseable {
     }
 
     private void copy(InputStream from, PrintStream to, boolean isError) {
-        var buffer = new byte[BUFFER_BYTES];
         try (from) {
+            var buffer = new byte[BUFFER_BYTES];
             for (var count = from.read(buffer); count >= 0; count = from.read(buffer)) {
                 writing.incrementAndGet();
                 to.write(buffer, 0, count);
@@ -88,7 +105,7 @@ final class JobProcess implements AutoCloseable {
 
     /// Returns the exit code; empty if the time is up.
     ///
-    /// @throws IOException if the command's output was lost
+    /// @throws IOException if the command's input or output was lost
     OptionalInt await(Duration timeout) throws InterruptedException, IOException {
         if (!process.waitFor(timeout)) {
             return OptionalInt.empty();
@@ -97,7 +114,11 @@ final class JobProcess implements AutoCloseable {
             boolean ended;
             do {
                 ended = reader.join(OUTPUT_WAIT);
-            } while (!ended && writing.get() > 0);
+            } while (!ended && writing.get() > 0 && pipeFailure == null);
+        }
+        var failure = pipeFailure;
+        if (failure != null) {
+            throw new IOException(ErrorLines.describe(failure), failure);
         }
         if (streams.out().checkError()) {
             throw new IOException("the command's output cannot be written; its job stays in the queue");

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a command for each job, and turns its exit code into the job's result. Thread-safe.
-final class JobProcesses implements JobHandler {
+final class JobProcesses implements JobHandler, AutoCloseable {
     /// `EX_DATAERR` of sysexits.h: the input is wrong, so another attempt cannot help.
     private static final int EXIT_BURY = 65;
 
@@ -33,11 +33,13 @@ final class JobProcesses implements JobHandler {
     private final Duration timeout;
     private final Streams streams;
     private final Runnable stop;
+    private final Orphans orphans = new Orphans();
     private final CountDownLatch signalled = new CountDownLatch(1);
     private final LongAdder done = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private volatile @Nullable CommandFailed failure;
     private long remaining;
+    private long begun;
     private int running;
     private long idleSinceNanos = System.nanoTime();
     private boolean summarized;
@@ -56,7 +58,7 @@ final class JobProcesses implements JobHandler {
         if (!begin()) {
             return JobResult.release();
         }
-        try (var process = new JobProcess(command.get(), job, streams)) {
+        try (var process = new JobProcess(command.get(), orphans, job, streams)) {
             return result(job, process.await(timeout), process.lastError());
         } catch (IOException e) {
             // The job is not at fault: going on would use up the attempts of all jobs.
@@ -89,14 +91,23 @@ final class JobProcesses implements JobHandler {
     }
 
     private synchronized boolean begin() {
-        if (remaining == 0) {
+        if (!wantsJobs()) {
             return false;
         }
         if (--remaining == 0) {
             stop.run();
         }
+        begun++;
         running++;
         return true;
+    }
+
+    synchronized boolean wantsJobs() {
+        return remaining > 0 && failure == null && signalled.getCount() > 0;
+    }
+
+    synchronized long begun() {
+        return begun;
     }
 
     private synchronized void end() {
@@ -119,7 +130,9 @@ final class JobProcesses implements JobHandler {
     }
 
     /// Waits for commands that are being killed, and prints the totals once.
-    synchronized void finish() {
+    @Override
+    public synchronized void close() {
+        orphans.close();
         var deadlineNanos = System.nanoTime() + KILL_NANOS_MAX;
         try {
             while (running > 0 && deadlineNanos - System.nanoTime() > 0) {

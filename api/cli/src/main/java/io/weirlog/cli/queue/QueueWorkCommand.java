@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
                     + " ones time to finish."
         })
 final class QueueWorkCommand extends BaseCommand {
-    private static final long CHECK_MILLIS = 20;
+    private static final long CHECK_MILLIS = 100;
 
     /// The lease outlasts a command's timeout, so that the job is still this worker's while the command is killed.
     private static final Duration HOLD_MARGIN = Duration.ofMinutes(1);
@@ -73,7 +73,8 @@ final class QueueWorkCommand extends BaseCommand {
     @Option(
             names = "--idle-timeout",
             paramLabel = "DURATION",
-            description = "Exit when there was no job for this time; default: never.")
+            description =
+                    "Exit when there was no job for this time, and the queue answers that it has none; default: never.")
     private Optional<Duration> idleTimeout = Optional.empty();
 
     @Option(
@@ -82,6 +83,9 @@ final class QueueWorkCommand extends BaseCommand {
             description = "How long running commands may continue after the worker gets a signal to stop; default 20s."
                     + " After this time, the worker kills them and returns their jobs to the queue.")
     private Duration grace = Duration.ofSeconds(20);
+
+    /// The latest worker. Its first job may begin before the call that starts it has returned.
+    private volatile CompletableFuture<Worker> started = new CompletableFuture<>();
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException, ExecutionException {
@@ -98,22 +102,23 @@ final class QueueWorkCommand extends BaseCommand {
         try (var client = bootstrap.client()) {
             // Fail early on a wrong address, which a worker would retry forever.
             var _ = client.queues().describe(name);
-            var started = new CompletableFuture<Worker>();
             var processes = new JobProcesses(
                     this::child,
                     jobTimeout,
                     maxJobs,
                     streams(),
                     () -> started.join().stop());
-            var worker = client.worker(options, processes);
-            started.complete(worker);
+            started.complete(client.worker(options, processes));
             if (streams().terminal()) {
                 streams().report("working on queue " + name + "; Ctrl-C stops");
             }
-            try (var _ = new ShutdownHook("weirlog-interrupted", () -> interrupted(worker, processes))) {
-                await(worker, processes);
-            } finally {
-                processes.finish();
+            try (processes;
+                    var _ = new ShutdownHook("weirlog-interrupted", () -> interrupted(processes))) {
+                var empty = new EmptyQueue(client.queues(), name);
+                while (!awaitEnd(processes, empty)) {
+                    started = new CompletableFuture<>();
+                    started.complete(client.worker(options, processes));
+                }
             }
             processes.throwFailure();
         }
@@ -126,21 +131,28 @@ final class QueueWorkCommand extends BaseCommand {
         return child;
     }
 
-    private void await(Worker worker, JobProcesses processes) throws InterruptedException, ExecutionException {
+    /// Waits until the worker has ended. Returns false if it was stopped as idle, but there is more work.
+    private boolean awaitEnd(JobProcesses processes, EmptyQueue empty)
+            throws CommandFailed, InterruptedException, ExecutionException {
+        var worker = started.join();
         var ended = worker.ended();
-        while (idleTimeout.isPresent() && !ended.isDone()) {
-            if (processes.isIdleFor(idleTimeout.get())) {
+        while (idleTimeout.isPresent() && processes.wantsJobs() && !ended.isDone()) {
+            if (processes.isIdleFor(idleTimeout.get()) && empty.isLikely(processes.begun())) {
                 worker.stop();
+                ended.get();
+                return !processes.wantsJobs() || (processes.isIdleFor(idleTimeout.get()) && empty.isCertain());
             }
             TimeUnit.MILLISECONDS.sleep(CHECK_MILLIS);
         }
         ended.get();
+        return true;
     }
 
-    private void interrupted(Worker worker, JobProcesses processes) {
+    private void interrupted(JobProcesses processes) {
+        var worker = started.join();
         worker.stop();
         processes.signalled(grace);
         worker.close(grace);
-        processes.finish();
+        processes.close();
     }
 }

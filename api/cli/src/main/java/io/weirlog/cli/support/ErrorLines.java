@@ -96,6 +96,7 @@ public final class ErrorLines implements IParameterExceptionHandler, IExecutionE
             case MetadataFilesException unreadable -> message.orElse("the metadata cannot be read");
             case IllegalArgumentException wrong -> message.orElse("an option is out of its range");
             case WeirlogException refused -> message.orElse("failed");
+            case OutOfMemoryError full -> "out of memory: allow more with WEIRLOG_JAVA_OPTS=-Xmx...";
             case SourceException notRead -> notRead.getMessage();
             case NoSuchFileException missing -> "no such file: " + missing.getFile();
             case AccessDeniedException denied -> "permission denied: " + denied.getFile();

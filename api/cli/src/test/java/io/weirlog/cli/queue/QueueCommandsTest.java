@@ -2,19 +2,36 @@ package io.weirlog.cli.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.weirlog.cli.CommandProcess;
+import io.weirlog.cli.Console;
 import io.weirlog.client.Finding;
 import io.weirlog.client.JobResult;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.testing.Await;
+import io.weirlog.testing.FreePorts;
+import io.weirlog.testing.LossyProxy;
 import io.weirlog.v1.ErrorReason;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class QueueCommandsTest extends QueueNode {
@@ -74,6 +91,100 @@ class QueueCommandsTest extends QueueNode {
                 "@pom.xml @pom.xml\n$(exit 1)\n' @pom.xml",
                 done("queue work text -n 2", "--", "sh", "-c", "cat; echo \" $0\"", "@pom.xml"));
         assertEquals("", done("queue work text --idle-timeout 100ms", "--", "cat"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 16})
+    void aWorkerWithoutPatienceEndsOnlyAtAnEmptyQueue(int concurrency) {
+        var queue = "impatient" + concurrency;
+        var jobs = "abcdefghij";
+        create(queue, jobs.split(""));
+        var printed = done("queue work " + queue + " --idle-timeout 0s -j " + concurrency, "--", "cat");
+        assertEquals(jobs.length(), printed.length());
+        assertTrue(concurrency > 1 || printed.equals(jobs), printed);
+        assertEquals(jobs.length(), queues.describe(queue).figures().done());
+    }
+
+    @Test
+    void aSlowBrokerIsNoEmptyQueue() throws Exception {
+        create("distant", "a", "b");
+        var front = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
+        var broker = new InetSocketAddress(InetAddress.getLoopbackAddress(), node.clientPort());
+        try (var proxy = new LossyProxy(front, broker)) {
+            proxy.delay(Duration.ofMillis(100));
+            var line = "queue work distant --idle-timeout 50ms --bootstrap-only -b 127.0.0.1:" + front.getPort();
+            var worked = Console.run((line + " -- cat").split(" "));
+            assertEquals(0, worked.code(), worked.err());
+            assertEquals("ab", worked.out());
+        }
+    }
+
+    @Test
+    void jobsThatAWorkerCannotGetDoNotKeepIt() {
+        create("withheld", "held", "paused");
+        take("withheld");
+        queues.pause("withheld");
+        assertEquals("", done("queue work withheld --idle-timeout 0s", "--", "cat"));
+    }
+
+    @Test
+    void aWorkerSaysThatItLacksMemory(@TempDir Path folder) throws Exception {
+        done("topic create heavy -c max.message.bytes=8000000");
+        create("heavy");
+        for (var i = 0; i < 8; i++) {
+            put("heavy", "x".repeat(7_000_000));
+        }
+        var line = "queue work heavy -j 8 --idle-timeout 1s -b " + node.clientAddress() + " -- sleep 4";
+        var worked = CommandProcess.run(folder, Map.of("JAVA_TOOL_OPTIONS", "-Xmx48m"), line.split(" "));
+        assertEquals(1, worked.code(), worked.err());
+        assertContains("weirlog: out of memory: allow more", worked.err());
+    }
+
+    /// Runs a shell line, in which `"$@"` is a worker that runs the script for one job.
+    private String workFrom(String line, String queue, String options, String script) throws Exception {
+        var command = new ArrayList<>(List.of("sh", "-euc", line, "sh"));
+        command.addAll(CommandProcess.java());
+        command.addAll(List.of(("queue work " + queue + " " + options + " -b " + node.clientAddress()).split(" ")));
+        command.addAll(List.of("--", "sh", "-c", script));
+        var builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
+        builder.environment().keySet().removeIf(name -> name.startsWith("LC_") || name.startsWith("LANG"));
+        var process = builder.start();
+        try {
+            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"all, LC_ALL=C LANGUAGE=de, C de", "lang, LANG=POSIX, unset unset", "none, TZ=UTC, C.UTF-8"})
+    void jobsGetTheCallersLocale(String queue, String variables, String expected) throws Exception {
+        assumeTrue(Files.isDirectory(Path.of("/usr/lib/locale/C.utf8")), "needs the locale C.UTF-8");
+        create(queue, "job");
+        var launcher = "export " + variables + "; . ../../.mvn/jvm-options.sh; weirlog_jvm_options queue; exec \"$@\"";
+        var script = "echo ${LC_ALL-unset} ${LANGUAGE-unset}; env | grep ^_WEIRLOG; true";
+        assertEquals(expected, workFrom(launcher, queue, "-n 1", script));
+    }
+
+    /// The job leaves an orphan, and waits until that has left the table of processes.
+    @Test
+    void asTheFirstProcessOfAContainerAWorkerReapsOrphans() throws Exception {
+        var alone = "unshare -Urpf --kill-child --mount-proc";
+        assumeTrue(new ProcessBuilder("sh", "-c", alone + " true").start().waitFor() == 0, "needs namespaces");
+        create("orphans", "job");
+        var script = "pid=$(sleep 0.1 >/dev/null & echo $!); while [ -e /proc/$pid ]; do sleep 0.1; done; echo gone";
+        assertEquals("gone", workFrom("exec " + alone + " \"$@\"", "orphans", "-n 1 --job-timeout 10s", script));
+    }
+
+    @Test
+    void aRefusedJobIsNamedWithTheLastStoredOne() {
+        done("topic create picky -c max.message.bytes=1000");
+        create("picky");
+        var refused = run("a\nb\n" + "x".repeat(5_000) + "\nd\n", "queue put picky");
+        assertEquals(1, refused.code());
+        assertContains("3 jobs; line 3 failed; the last stored line is 4", refused.err());
+        var delayed = run("a\n" + "x".repeat(5_000) + "\n", "queue put picky --delay 366d");
+        assertContains("0 jobs; lines 1-2 failed", delayed.err());
     }
 
     @Test
