@@ -305,6 +305,9 @@ final class LogAppender {
         var view = state.view();
         var active = view.active();
         pending.writeTo(active.writer(), view.activeBytes());
+        for (var i = 0; i < pending.count(); i++) {
+            active.noteBatch(pending.header(i));
+        }
         index(active, view.activeBytes());
         var activeBytes = view.activeBytes() + (int) pending.bytes();
         keepCopy(view, activeBytes);

@@ -39,6 +39,11 @@ public final class LogSlice implements AutoCloseable {
 
         /// Records that the reader has not used the bytes, and will ask for them again.
         default void postponed() {}
+
+        /// See [LogSlice#mayLackRecords].
+        default boolean mayLackRecords() {
+            return true;
+        }
     }
 
     /// Takes over the caller's reference to the pin.
@@ -191,13 +196,25 @@ public final class LogSlice implements AutoCloseable {
 
     /// Returns the same bytes for another owner, who closes them separately.
     public LogSlice share() {
+        return part(0, length, baseOffset, nextOffset);
+    }
+
+    /// Returns some whole batches of this slice, for an owner who closes them separately.
+    public LogSlice part(int from, int count, Offset base, Offset next) {
+        Objects.checkFromIndexSize(from, count, length);
         if (file == null) {
-            return this;
+            return ofCopy(Objects.requireNonNull(memory).slice(position + from, count), base, next);
         }
         var shared = retained();
         Invariant.check(shared.retain(), "the file of an open slice at offset %s is gone", baseOffset);
         return new LogSlice(
-                shared, file, fresh, new FreshWrites.Run(position, length, baseOffset.value(), nextOffset.value()));
+                shared, file, fresh, new FreshWrites.Run(position + from, count, base.value(), next.value()));
+    }
+
+    /// Returns false only if each batch has a record for each of its offsets. It reads nothing, and is reliable only
+    /// after [#validateLoaded].
+    public boolean mayLackRecords() {
+        return file == null || retained().mayLackRecords();
     }
 
     /// Reads all bytes and discards them, so that a read error comes before anything is sent.
@@ -225,6 +242,7 @@ public final class LogSlice implements AutoCloseable {
             batches.continueAt(baseOffset.value());
             while (batches.next()) {
                 batches.validateCrc();
+                segment.noteBatch(batches.header());
             }
         } catch (CorruptLogException e) {
             file.report(e);

@@ -3,6 +3,7 @@ package io.weirlog.log;
 import io.weirlog.common.Invariant;
 import io.weirlog.log.storage.CachedReads;
 import io.weirlog.log.storage.Storage;
+import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -39,6 +40,8 @@ final class Segment implements LogSlice.Pin {
     private boolean durable;
     /// Whether all batches of the file were appended through this object.
     private volatile boolean beganEmpty;
+    /// Whether a batch that was appended or validated through this object has offsets without records.
+    private volatile boolean lacksRecords;
 
     /// Whether the file is longer than its batches. Owner thread only.
     private boolean preallocated;
@@ -151,6 +154,17 @@ final class Segment implements LogSlice.Pin {
     @Override
     public void transferring(int endPosition) {
         transferredEnd.accumulateAndGet(endPosition, Math::max);
+    }
+
+    void noteBatch(RecordBatch header) {
+        if (header.lacksRecords()) {
+            lacksRecords = true;
+        }
+    }
+
+    @Override
+    public boolean mayLackRecords() {
+        return lacksRecords;
     }
 
     int transferredEnd() {

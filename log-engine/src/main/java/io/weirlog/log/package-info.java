@@ -25,7 +25,9 @@
 ///
 /// Bytes that come from the disk may be damaged. A read that misses the page cache marks the whole rest of its segment
 /// as not validated, because the kernel reads ahead. A segment that has batches when it is opened is marked too.
-/// Kafka's Fetch validates marked bytes before it sends them ([LogSlice#validateLoaded]).
+/// Kafka's Fetch validates marked bytes before it sends them ([LogSlice#validateLoaded]). Each batch that it
+/// sends was thus appended or validated by this process, so a segment knows whether it has batches that lack records
+/// ([LogSlice#mayLackRecords]).
 @NullMarked
 package io.weirlog.log;
 

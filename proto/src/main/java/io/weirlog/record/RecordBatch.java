@@ -158,6 +158,11 @@ public final class RecordBatch {
         return buffer.getInt(start + BatchFormat.RECORD_COUNT_AT);
     }
 
+    /// Whether some of the batch's offsets have no record.
+    public boolean lacksRecords() {
+        return recordCount() <= lastOffsetDelta();
+    }
+
     /// Whether the stated CRC is that of the bytes. The batch's length must lie within the buffer.
     public boolean crcIsValid() {
         return crc() == computeCrc(buffer, start, sizeBytes());

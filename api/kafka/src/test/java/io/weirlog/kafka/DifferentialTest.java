@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.kafka.network.HandlerRegistry;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -132,6 +133,31 @@ class DifferentialTest {
             }
             assertExplained(comparison);
         }
+    }
+
+    /// The brokers keep different empty batches, so only the batches with records must be equal.
+    @Test
+    void compactedLogsAreAnsweredAsByKafka(@TempDir Path folder) throws Exception {
+        var setup = KafkaSetup.in(folder.resolve("weirlog")).with(StorageKeys.LOG_CLEANER_BACKOFF_MS, "200");
+        try (var kafka = new RealKafka(folder.resolve("kafka"), 1);
+                var node = setup.start();
+                var theirs = new Wire(kafka.port(1, false));
+                var ours = Wire.to(node)) {
+            for (var log : CompactedLog.values()) {
+                var left = log.createAt(kafka.port(1, false));
+                assertEquals(left, log.createAt(KafkaSide.of(node).port()));
+                assertEquals(withRecords(log.recordCounts(theirs)), withRecords(log.recordCounts(ours)), log.topic());
+                var read = PlainReader.read(ours, log.topic(), 0);
+                assertEquals(left, read.stream().flatMap(List::stream).toList(), log.topic());
+                assertTrue(read.size() <= log.recordCounts(theirs).size(), log.topic());
+            }
+        }
+    }
+
+    private static List<List<Integer>> withRecords(List<List<Integer>> recordCounts) {
+        return recordCounts.stream()
+                .map(answer -> answer.stream().filter(count -> count > 0).toList())
+                .toList();
     }
 
     private static void resume(Map<String, Comparison.Run> runs, List<Script> scripts, String phase)

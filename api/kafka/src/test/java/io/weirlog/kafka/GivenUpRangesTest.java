@@ -15,6 +15,7 @@ import io.weirlog.v1.ArchiveRange;
 import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.RepairArchiveRequest;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -145,6 +146,7 @@ class GivenUpRangesTest {
             assertEquals(rest, streamed(from));
             assertEquals(rest, polled(from, "read_uncommitted"));
             assertEquals(rest, polled(from, "read_committed"));
+            assertEquals(rest, readPlainly(from));
         }
     }
 
@@ -189,6 +191,15 @@ class GivenUpRangesTest {
             return wanted.setOffset(fetched.getNextOffset()).getOffset() == END;
         });
         return values;
+    }
+
+    private List<String> readPlainly(long from) throws IOException {
+        try (var client = Wire.to(node)) {
+            return PlainReader.read(client, TOPIC, from).stream()
+                    .flatMap(List::stream)
+                    .map(String::valueOf)
+                    .toList();
+        }
     }
 
     private List<String> streamed(long from) {

@@ -106,6 +106,7 @@ final class RealKafka implements AutoCloseable {
             share.coordinator.state.topic.min.isr=1
             share.coordinator.state.topic.num.partitions=2
             controller.quorum.append.linger.ms=0
+            log.cleaner.backoff.ms=200
             log.cleaner.dedupe.buffer.size=2097152
             """.formatted(data, id, listeners, controllerPort, login, id == 1 ? "broker,controller" : "broker");
     }

@@ -281,6 +281,11 @@ final class BlockCache {
         }
 
         @Override
+        public boolean mayLackRecords() {
+            return stored.index().lacksRecords();
+        }
+
+        @Override
         public void postponed() {
             isFinished = false;
         }

@@ -21,6 +21,7 @@ final class BlockIndex extends BatchSplitter {
     private final int[] crcs = new int[SPANS_MAX];
     private final CRC32C spanCrc = new CRC32C();
     private int spans;
+    private boolean lacksRecords;
 
     /// Whole batches of the block.
     record Run(int position, int length, long baseOffset, long nextOffset) {}
@@ -37,6 +38,7 @@ final class BlockIndex extends BatchSplitter {
 
     @Override
     protected void end(RecordBatch header, int position) {
+        lacksRecords |= header.lacksRecords();
         int end = position + header.sizeBytes();
         if (end - positions[spans] >= Math.ceilDiv(blockBytes, SPANS_MAX) || end == blockBytes) {
             endOffsets[spans] = header.nextOffset();
@@ -44,6 +46,11 @@ final class BlockIndex extends BatchSplitter {
             positions[++spans] = end;
             spanCrc.reset();
         }
+    }
+
+    /// Whether a batch of the block has offsets without records.
+    boolean lacksRecords() {
+        return lacksRecords;
     }
 
     /// Finds the batches from the one that holds `from`; the first may exceed `maxBytes`. Thread-safe.

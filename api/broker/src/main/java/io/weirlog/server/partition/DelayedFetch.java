@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <T> the result of reading one partition, which holds on to its bytes until it is closed
 public abstract class DelayedFetch<T extends DelayedFetch.Result> {
-    private static final long WAIT_MILLIS_MAX = 60_000;
+    public static final long WAIT_MILLIS_MAX = 60_000;
 
     private final ScheduledExecutorService timers;
     private final Executor executor;

@@ -1,6 +1,7 @@
 package io.weirlog.server.partition;
 
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -46,6 +47,12 @@ public record PartitionRead(
     public PartitionRead withEpochReadFrom(OptionalLong offset) {
         return new PartitionRead(
                 id, from, lastEpoch, maxBytes, isolation, fromFollower, exactEpoch, offset, loadedBytesMax);
+    }
+
+    /// Returns the read that follows this one, whose epoch was validated already.
+    public PartitionRead continuedAt(Offset next) {
+        return new PartitionRead(id, next.value(), Optional.empty(), maxBytes, isolation, fromFollower)
+                .loadingAtMost(loadedBytesMax);
     }
 
     /// Returns this read for a reader that will drop a larger slice, or look at only a part of it.

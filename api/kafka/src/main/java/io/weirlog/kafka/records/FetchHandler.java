@@ -145,11 +145,24 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
                     slices.forEach(LogSlice::close);
                     return new Reply.Disconnect(lapse.get());
                 }
-                connection.pacing().delivered();
+                if (delivers(answer)) {
+                    connection.pacing().delivered();
+                }
             }
             positions.known(connection.closed()).ifPresent(NamedPositions.OfConnection::responded);
             scope.sending(answer);
         }
         return reply;
+    }
+
+    private static boolean delivers(FetchResponseData answer) {
+        for (var topic : answer.responses()) {
+            for (var partition : topic.partitions()) {
+                if (FetchedPartition.delivers(partition)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 }

@@ -5,14 +5,16 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.kafka.api.ClusterView;
+import io.weirlog.kafka.api.JoinedRecords;
 import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.kafka.api.PartitionLookup;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.api.RequestedTopic;
 import io.weirlog.kafka.api.SliceRecords;
-import io.weirlog.log.LogSlice;
 import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.server.partition.DelayedFetch;
 import io.weirlog.server.partition.IsolationLevel;
 import io.weirlog.server.partition.PartitionRead;
 import io.weirlog.server.partition.PartitionReadResult;
@@ -20,7 +22,7 @@ import io.weirlog.server.partition.PartitionReads;
 import io.weirlog.server.partition.PreferredReplicas;
 import io.weirlog.server.partition.ReadRefusal;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +38,7 @@ import org.apache.kafka.common.message.FetchResponseData.LeaderIdAndEpoch;
 import org.apache.kafka.common.message.FetchResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FetchRequest;
 
@@ -54,6 +57,9 @@ final class PartitionFetcher {
     private static final int LEADERS_SINCE = 12;
     /// From this version on, the client also learns the leader's address (KIP-951).
     private static final int ENDPOINTS_SINCE = 16;
+
+    /// Clients that move only with a record use earlier versions.
+    private static final int EMPTY_BATCHES_SINCE = 12;
 
     private final Sources sources;
     private final FetchRequestData request;
@@ -83,22 +89,35 @@ final class PartitionFetcher {
     ///
     /// @param bytesMax the limit for the whole response
     /// @param bytesFound the bytes already read from earlier partitions
-    record Room(long bytesMax, long bytesFound) {
+    /// @param isUnused whether the response has no records yet. The first batch is then returned regardless of its
+    ///     size, so that the consumer can make progress.
+    record Room(long bytesMax, long bytesFound, boolean isUnused) {
         long bytesLeft() {
             return bytesMax - bytesFound;
         }
 
-        /// Returns whether the response has no records yet. The first batch is then returned regardless of its size, so
-        /// that the consumer can make progress.
-        boolean isUnused() {
-            return bytesFound == 0;
+        /// A client may ask for a batch without records again and again, which must not keep out a large batch.
+        Room after(FetchedPartition found) {
+            var isUsed = !found.isIdle() && FetchedPartition.delivers(found.answer());
+            return new Room(bytesMax, bytesFound + found.sizeBytes(), isUnused && !isUsed);
         }
 
-        /// Returns whether the slice may be copied. The limit covers the whole response, because a client may request
-        /// thousands of partitions and never read the response.
-        boolean allowsCopy(LogSlice slice) {
-            return slice.length() <= COPIED_SLICE_BYTES_MAX && bytesFound + slice.length() <= COPIED_BYTES_MAX;
+        boolean has(int bytes) {
+            return bytesFound == 0 || bytes <= bytesLeft();
         }
+
+        /// Returns whether the bytes may be copied. The limit covers the whole response, because a client may request
+        /// thousands of partitions and never read the response.
+        boolean allowsCopy(int bytes) {
+            return bytes <= COPIED_SLICE_BYTES_MAX && bytesFound + bytes <= COPIED_BYTES_MAX;
+        }
+    }
+
+    /// An older client may rewind at an answer without records that comes before its own deadline. It has rounded that
+    /// deadline down to milliseconds, and its clock may be slower.
+    long waitMillis() {
+        long asked = request.minBytes() > 0 ? request.maxWaitMs() : 0;
+        return asked > 0 && version < EMPTY_BATCHES_SINCE ? asked + 1 + asked / 1000 : asked;
     }
 
     RequestedTopic topic(FetchTopic wanted) {
@@ -140,22 +159,13 @@ final class PartitionFetcher {
         var lastEpoch = wanted.lastFetchedEpoch() < 0
                 ? Optional.<LeaderEpoch>empty()
                 : Optional.of(new LeaderEpoch(wanted.lastFetchedEpoch()));
-        var read = new PartitionRead(id, wanted.fetchOffset(), lastEpoch, bytesMax, isolation, mayReadFollower());
+        var read = new PartitionRead(id, wanted.fetchOffset(), lastEpoch, bytesMax, isolation, mayReadFollower())
+                .loadingAtMost(room.isUnused() ? Integer.MAX_VALUE : bytesMax);
         Function<PartitionReadResult, FetchedPartition> translation = outcome -> switch (outcome) {
-            case PartitionReadResult.Data data -> {
-                boolean fits = room.isUnused() || data.slice().length() <= bytesMax;
-                if (positions.isPresent()) {
-                    long from = wanted.fetchOffset();
-                    long next = fits && !data.slice().isEmpty()
-                            ? data.slice().nextOffset().value()
-                            : from;
-                    positions.get().read(image, wanted.partition(), from, next, System.nanoTime());
-                }
-                yield data(id, wanted, data, room, fits);
-            }
+            case PartitionReadResult.Data data -> data(image, wanted, read, data, room);
             case PartitionReadResult.Refused(var refusal) -> refused(id, wanted, refusal);
         };
-        var reading = sources.reads().read(room.isUnused() ? read : read.loadingAtMost(bytesMax));
+        var reading = sources.reads().read(read);
         // A future would keep the ColdReadException of a copy from the caller.
         return reading.isDone()
                 ? CompletableFuture.completedFuture(translation.apply(reading.join()))
@@ -208,23 +218,47 @@ final class PartitionFetcher {
     }
 
     private static FetchedPartition atOnce(PartitionData answer) {
-        return new FetchedPartition(answer, Optional.empty(), Optional.empty());
+        return FetchedPartition.of(answer, Optional.empty());
     }
 
     private FetchedPartition data(
-            TopicPartition id, FetchPartition wanted, PartitionReadResult.Data data, Room room, boolean fits) {
+            TopicImage topic, FetchPartition wanted, PartitionRead read, PartitionReadResult.Data first, Room room) {
+        try {
+            var found = RecordSearch.from(sources.reads(), read, first);
+            if (found.isEmpty()) {
+                return unreadable(read.id(), wanted);
+            }
+            var batches = found.get().batches();
+            var next = batches.parts().isEmpty()
+                    ? read.from()
+                    : batches.nextOffset().value();
+            positions.ifPresent(named -> named.read(topic, wanted.partition(), read.from(), next, System.nanoTime()));
+            return answer(read.id(), wanted, found.get(), room);
+        } catch (IOException e) {
+            sources.reads().logFailure(read.id(), e);
+            return unreadable(read.id(), wanted);
+        }
+    }
+
+    private FetchedPartition answer(TopicPartition id, FetchPartition wanted, RecordSearch.Found found, Room room)
+            throws IOException {
+        var data = found.data();
+        var batches = found.batches();
         var answer = answer(wanted)
                 .setHighWatermark(data.toldWatermark().value())
                 .setLastStableOffset(data.lastStableOffset().value())
                 .setLogStartOffset(data.logStartOffset().value());
-        var readableEnd = isolation == IsolationLevel.READ_COMMITTED ? data.lastStableOffset() : data.highWatermark();
-        // The reader gets the rest by asking again, not by waiting for new records.
-        var more = data.slice().isEmpty() || (fits && !data.slice().nextOffset().isBefore(readableEnd))
-                ? Optional.of(new FetchedPartition.More(id, readableEnd, isolation, data.download()))
+        // Before the end, the reader gets the rest by asking again, not by waiting for new records.
+        var more = found.isAtEnd()
+                ? Optional.of(new FetchedPartition.More(
+                        id, RecordSearch.readableEnd(data, isolation), isolation, data.download()))
                 : Optional.<FetchedPartition.More>empty();
-        if (!fits || data.slice().isEmpty()) {
-            data.slice().close();
-            return new FetchedPartition(answer, Optional.empty(), more);
+        // An older client gets a batch without records when its wait is over, and never if it asks for too long a wait.
+        var isIdle = !batches.hasRecords() && version < EMPTY_BATCHES_SINCE;
+        var isWithheld = isIdle && (waitMillis() > DelayedFetch.WAIT_MILLIS_MAX || !room.has(batches.sizeBytes()));
+        if (batches.parts().isEmpty() || isWithheld) {
+            batches.close();
+            return FetchedPartition.of(answer, more);
         }
         if (isolation == IsolationLevel.READ_COMMITTED) {
             answer.setAbortedTransactions(data.aborted().stream()
@@ -233,45 +267,22 @@ final class PartitionFetcher {
                             .setFirstOffset(aborted.firstOffset()))
                     .toList());
         }
-        try {
-            validate(data.slice());
-            if (!room.allowsCopy(data.slice())) {
-                return new FetchedPartition(
-                        answer.setRecords(new SliceRecords(data.slice())), Optional.of(data.slice()), more);
-            }
-            return new FetchedPartition(answer.setRecords(copy(data.slice())), Optional.empty(), more);
-        } catch (IOException e) {
-            sources.reads().logFailure(id, e);
-            return unreadable(id, wanted);
+        if (room.allowsCopy(batches.sizeBytes())) {
+            answer.setRecords(MemoryRecords.readableRecords(batches.copy()));
+            return new FetchedPartition(answer, List.of(), more, isIdle);
         }
+        var parts = batches.parts().stream().<BaseRecords>map(SliceRecords::new).toList();
+        answer.setRecords(parts.size() == 1 ? parts.getFirst() : new JoinedRecords(parts));
+        return new FetchedPartition(answer, batches.parts(), more, isIdle);
     }
 
     /// Returns a storage error. Clients retry it without backoff, so a leader delays it like an empty response: until
     /// another partition has records, leadership ends or the fetch times out.
     private FetchedPartition unreadable(TopicPartition id, FetchPartition wanted) {
         var never = new FetchedPartition.More(id, new Offset(Long.MAX_VALUE), isolation, Optional.empty());
-        return new FetchedPartition(
+        return FetchedPartition.of(
                 answer(wanted).setErrorCode(Errors.KAFKA_STORAGE_ERROR.code()),
-                Optional.empty(),
                 sources.partitions().view(id) instanceof PartitionView.Leading ? Optional.of(never) : Optional.empty());
-    }
-
-    /// Closes the slice if it fails. Many of Kafka's clients check no CRC, and none covers a batch's offset.
-    private static void validate(LogSlice slice) throws IOException {
-        try {
-            slice.validateLoaded();
-        } catch (IOException | RuntimeException | Error e) {
-            slice.closeUnread();
-            throw e;
-        }
-    }
-
-    private static MemoryRecords copy(LogSlice slice) throws IOException {
-        try (slice) {
-            var bytes = ByteBuffer.allocate(slice.length());
-            slice.copyTo(bytes);
-            return MemoryRecords.readableRecords(bytes.flip());
-        }
     }
 
     private FetchedPartition refused(TopicPartition id, FetchPartition wanted, ReadRefusal refusal) {

@@ -59,7 +59,7 @@ public final class PendingFetch extends DelayedFetch<FetchedPartition> {
             RequestContext context,
             PartitionFetcher fetcher,
             int bytesMax) {
-        super(dependencies.timers(), dependencies.executor(), request.minBytes() > 0 ? request.maxWaitMs() : 0);
+        super(dependencies.timers(), dependencies.executor(), fetcher.waitMillis());
         this.dependencies = dependencies;
         this.request = request;
         this.scope = scope;
@@ -117,14 +117,14 @@ public final class PendingFetch extends DelayedFetch<FetchedPartition> {
     }
 
     private void readInto(List<CompletableFuture<FetchedPartition>> reading) {
-        var bytesFound = 0L;
+        var room = new PartitionFetcher.Room(bytesMax, 0, true);
         deniedPartitions = 0;
         for (var topic : due) {
             int first = reading.size();
             var key = Map.entry(topic.topicId(), topic.topic());
             var denial = denials.computeIfAbsent(key, _ -> fetcher.denial(topic, context));
             if (denial == Errors.NONE) {
-                bytesFound = readTopic(topic, bytesFound, reading);
+                room = readTopic(topic, room, reading);
                 // The fetch may have waited for a minute. It must get no records written after a right ended.
                 denial = fetcher.denial(topic, context);
             }
@@ -136,18 +136,19 @@ public final class PendingFetch extends DelayedFetch<FetchedPartition> {
         }
     }
 
-    /// Returns the bytes found so far, including those of earlier topics.
-    private long readTopic(FetchTopic topic, long bytesBefore, List<CompletableFuture<FetchedPartition>> reading) {
-        var bytesFound = bytesBefore;
+    /// Returns the room that is left for later topics.
+    private PartitionFetcher.Room readTopic(
+            FetchTopic topic, PartitionFetcher.Room before, List<CompletableFuture<FetchedPartition>> reading) {
+        var room = before;
         var named = fetcher.topic(topic);
         for (var wanted : topic.partitions()) {
-            var fetched = fetcher.fetch(named, wanted, new PartitionFetcher.Room(bytesMax, bytesFound));
+            var fetched = fetcher.fetch(named, wanted, room);
             if (fetched.isDone() && !fetched.isCompletedExceptionally()) {
-                bytesFound += fetched.join().sizeBytes();
+                room = room.after(fetched.join());
             }
             reading.add(fetched);
         }
-        return bytesFound;
+        return room;
     }
 
     private static void deny(FetchTopic topic, Errors denial, List<CompletableFuture<FetchedPartition>> results) {
@@ -179,7 +180,7 @@ public final class PendingFetch extends DelayedFetch<FetchedPartition> {
         long bytes = 0;
         int settled = 0;
         for (var one : found) {
-            bytes += one.sizeBytes();
+            bytes += one.isIdle() ? 0 : one.sizeBytes();
             settled += one.more().isEmpty() ? 1 : 0;
         }
         return (found.size() == deniedPartitions && !scope.hasMoreThan(found.size()))
@@ -220,7 +221,7 @@ public final class PendingFetch extends DelayedFetch<FetchedPartition> {
                 var result = next.next();
                 scope.found(topic, result);
                 entry.partitions().add(result.answer());
-                result.slice().ifPresent(slices::add);
+                slices.addAll(result.slices());
             }
             answer.responses().add(entry);
         }

@@ -147,8 +147,7 @@ class FetchSessionsTest {
             var data = new PartitionData().setPartitionIndex(number).setRecords(MemoryRecords.readableRecords(bytes));
             var id = new TopicPartition(new TopicId(new UUID(1, 2)), number);
             var more = new FetchedPartition.More(id, Offset.ZERO, IsolationLevel.READ_UNCOMMITTED, Optional.empty());
-            scope.found(
-                    new FetchTopic().setTopic("t"), new FetchedPartition(data, Optional.empty(), Optional.of(more)));
+            scope.found(new FetchTopic().setTopic("t"), FetchedPartition.of(data, Optional.of(more)));
             topic.partitions().add(data);
         }
         var response = new FetchResponseData();
