@@ -6,7 +6,6 @@ import subprocess
 import sys
 import textwrap
 import threading
-import unittest
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
@@ -14,7 +13,7 @@ from typing import Any
 import grpc
 
 import weirlog
-from support import DEADLINE
+from support import DEADLINE, LoggingTest
 from weirlog._proto import admin_pb2, cluster_pb2, common_pb2, producer_pb2, queue_pb2, status_pb2, transactions_pb2
 
 
@@ -198,7 +197,7 @@ class FakeBroker:
         return offset
 
 
-class FakeBrokerTest(unittest.TestCase):
+class FakeBrokerTest(LoggingTest):
     def setUp(self) -> None:
         self.broker = self.start_broker()
 

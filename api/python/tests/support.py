@@ -1,5 +1,6 @@
 """What the tests with brokers share. README.md names the variables that lead to the brokers."""
 
+import contextlib
 import logging
 import os
 import socket
@@ -9,10 +10,12 @@ import textwrap
 import time
 import unittest
 import uuid
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
+from typing import Any
 
 import weirlog
+from weirlog._handover import drain
 
 ADDRESS = os.environ.get("WEIRLOG_TEST_ADDRESS", "")
 DEADLINE = 30
@@ -43,8 +46,26 @@ def texts(consumer: weirlog.Consumer, count: int) -> list[str]:
     return found
 
 
+class LoggingTest(unittest.TestCase):
+    """Its assertions also see the messages that the client's thread has handed over, and none of earlier tests."""
+
+    @contextlib.contextmanager
+    def assertLogs(self, logger: Any = None, level: Any = None) -> Iterator[Any]:  # type: ignore[override]
+        drain()
+        with super().assertLogs(logger, level) as logs:
+            yield logs
+            drain()
+
+    @contextlib.contextmanager
+    def assertNoLogs(self, logger: Any = None, level: Any = None) -> Iterator[None]:  # type: ignore[override]
+        drain()
+        with super().assertNoLogs(logger, level):
+            yield
+            drain()
+
+
 @unittest.skipUnless(ADDRESS, "needs a broker in WEIRLOG_TEST_ADDRESS")
-class BrokerTest(unittest.TestCase):
+class BrokerTest(LoggingTest):
     def setUp(self) -> None:
         self.client = self.enterContext(weirlog.Client(ADDRESS))
         self.name = new_name()

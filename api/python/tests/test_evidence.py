@@ -14,14 +14,14 @@ from unittest.mock import Mock, patch
 
 import weirlog
 from model_broker import TOPIC, Log, ModelBroker
-from support import DEADLINE, until
+from support import DEADLINE, LoggingTest, until
 
 
 def offsets(records: Iterable[weirlog.Record]) -> list[int]:
     return [record.offset for record in records]
 
 
-class ModelTest(unittest.TestCase):
+class ModelTest(LoggingTest):
     def setUp(self) -> None:
         self.log = Log([0] * 10)
         self.broker = self.enterContext(contextlib.closing(ModelBroker(self.log)))

@@ -11,7 +11,7 @@ from unittest.mock import patch
 
 import weirlog
 from fake_cluster import FakeCluster
-from support import DEADLINE, until
+from support import DEADLINE, LoggingTest, until
 from weirlog._proto import cluster_pb2
 from weirlog._verdict import Verdict
 
@@ -55,7 +55,7 @@ class RulesTest(unittest.TestCase):
             self.assertEqual(expected, verdict.leads(0, address, seen, answered), (address, seen, answered))
 
 
-class VerdictTest(unittest.TestCase):
+class VerdictTest(LoggingTest):
     def setUp(self) -> None:
         self.enterContext(patch("weirlog._cluster._ATTEMPT_SECONDS", 600))
         self.enterContext(patch("weirlog._transport._OPTIONS", [("grpc.use_local_subchannel_pool", 1)]))

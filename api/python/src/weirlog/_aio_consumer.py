@@ -57,7 +57,7 @@ class Consumer(BaseConsumer):
             for change in self._last_changes():
                 await self._announce(change)
         finally:
-            await close_async(self._core.session, self._core.close)
+            await close_async(self._core.session.runtime, self._core.close)
 
     async def __aenter__(self) -> Self:
         await self._open(close_if_cancelled=True)

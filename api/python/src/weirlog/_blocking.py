@@ -15,6 +15,7 @@ from ._cluster import Cluster
 from ._consumer import ConsumerCore
 from ._delivery import Delivery, TracedSend
 from ._handlers import Handled, HandlerThreads, check_handler, check_returned, failed
+from ._handover import drain
 from ._producer import ProducerCore
 from ._queues import Job, settlement
 from ._records import Data, Headers, Timestamp, encode, to_bytes
@@ -25,6 +26,15 @@ from ._subscription import Subscription
 from ._worker import Worker
 
 P = ParamSpec("P")
+
+
+def _run(session: Session, work: Work[T]) -> T:
+    """A program may rely on the spans of a call having ended when it returns."""
+    try:
+        return session.runtime.run(work)
+    finally:
+        if session.cluster.tracing:
+            drain()
 
 
 class Producer:
@@ -55,11 +65,11 @@ class Producer:
 
     def flush(self) -> None:
         """Waits for all records sent so far. Raises a failure that no Delivery has raised yet."""
-        self._session.runtime.run(self._core.flush())
+        _run(self._session, self._core.flush())
 
     def close(self, timeout: float | None = None) -> None:
         """Refuses further records, and flushes. Records that are not acknowledged within `timeout` fail."""
-        close_blocking(self._session, self._core.close, timeout)
+        close_blocking(self._session.runtime, self._core.close, timeout)
 
     def __enter__(self) -> Self:
         return self
@@ -80,7 +90,7 @@ def _method(call: Callable[Concatenate[Cluster, P], Work[T]]) -> Callable[Concat
     @functools.wraps(call)
     def method(client: BaseClient, /, *args: P.args, **kwargs: P.kwargs) -> T:
         session = client._session
-        return session.runtime.run(session.counted(lambda: call(session.cluster, *args, **kwargs)))
+        return _run(session, session.counted(lambda: call(session.cluster, *args, **kwargs)))
 
     return method
 
@@ -148,12 +158,12 @@ class Client(BaseClient):
                 runtime.wait(running)
             finally:
                 if not running.done():
-                    close_blocking(self._session, worker.close)
+                    close_blocking(self._session.runtime, worker.close)
 
     def close(self, timeout: float | None = None) -> None:
         """Closes the client's workers, consumers and producers within `timeout`, and then its connections."""
         try:
-            close_blocking(self._session, self._session.close, timeout)
+            close_blocking(self._session.runtime, self._session.close, timeout)
         finally:
             self._session.runtime.join()
 

@@ -49,7 +49,7 @@ class Consumer(BaseConsumer):
             for change in self._last_changes():
                 self._announce(change)
         finally:
-            close_blocking(self._core.session, self._core.close)
+            close_blocking(self._core.session.runtime, self._core.close)
 
     def __enter__(self) -> Self:
         return self

@@ -18,13 +18,10 @@ from concurrent.futures import Future
 from dataclasses import dataclass
 from math import inf
 from time import monotonic
-from typing import TYPE_CHECKING
 
 from ._errors import WeirlogError
-from ._runtime import Work, waking_for_signals
-
-if TYPE_CHECKING:
-    from ._session import Session
+from ._handover import drain, drain_async
+from ._runtime import Runtime, Work, waking_for_signals
 
 GRACE_SECONDS = 3.0
 _INTERRUPTIONS = (KeyboardInterrupt, asyncio.CancelledError)
@@ -76,30 +73,33 @@ def keep_interruption(*raised: object) -> contextlib.AbstractContextManager[None
     return contextlib.suppress(WeirlogError) if interrupted else contextlib.nullcontext()
 
 
-def close_blocking(session: "Session", close: Close, timeout: float | None = None) -> None:
-    close_within(session, close, _limit(timeout))
-
-
-def close_within(session: "Session", close: Close, limit: CloseLimit) -> None:
+def close_blocking(runtime: Runtime, close: Close, timeout: float | None = None) -> None:
     try:
-        if not (future := session.begin_close(close(limit))).done():
-            session.runtime.wait(future)
+        close_within(runtime, close, _limit(timeout))
+    finally:
+        drain()
+
+
+def close_within(runtime: Runtime, close: Close, limit: CloseLimit) -> None:
+    try:
+        if not (future := runtime.begin_close(close(limit))).done():
+            runtime.wait(future)
         future.result()
     except KeyboardInterrupt:
         if limit is not _AT_ONCE:
             with contextlib.suppress(WeirlogError):
-                close_within(session, close, _AT_ONCE if limit.interrupted else INTERRUPTED)
+                close_within(runtime, close, _AT_ONCE if limit.interrupted else INTERRUPTED)
         raise
 
 
-async def close_async(session: "Session", close: Close, timeout: float | None = None, *, detach: bool = False) -> None:
+async def close_async(runtime: Runtime, close: Close, timeout: float | None = None, *, detach: bool = False) -> None:
     """A close that is cancelled continues in the background.
 
     With `detach`, so does one that follows a cancellation and outlasts the grace period: the program may live on.
     """
     limit = _limit(timeout)
     detach &= timeout is None and isinstance(sys.exception(), _INTERRUPTIONS)
-    future: Future[None] = session.begin_close(close(NO_LIMIT if detach else limit))
+    future: Future[None] = runtime.begin_close(close(NO_LIMIT if detach else limit))
     waiting = asyncio.wrap_future(future)
     waiting.add_done_callback(asyncio.Future.exception)  # The failures of a close without a waiter are logged already.
     try:
@@ -107,6 +107,8 @@ async def close_async(session: "Session", close: Close, timeout: float | None = 
             await asyncio.wait([waiting], timeout=GRACE_SECONDS if detach else None)
     finally:
         if _follows_ctrl_c():
-            session.note_abandoned(future)
+            runtime.abandoned.add(future)
+            future.add_done_callback(runtime.abandoned.discard)
+    await drain_async()
     if future.done():
         future.result()

@@ -17,11 +17,12 @@ from ._connection import Connection, R
 from ._connections import AVOID_SECONDS, Connections
 from ._errors import AccessError, ClosedError, NotFoundError, WeirlogError
 from ._failure import Failure
+from ._handover import log
 from ._identity import Identity
 from ._login import Login
 from ._metrics import Counters
 from ._proto import admin_pb2, cluster_pb2
-from ._runtime import T, log, wait_for
+from ._runtime import T, wait_for
 from ._tracing import Tracing
 from ._transport import Transport
 

@@ -7,10 +7,11 @@ from time import monotonic
 from ._closing import NO_LIMIT, CloseLimit
 from ._ending import Ending
 from ._errors import PartitionLostError, UnavailableError, WeirlogError, closed
+from ._handover import log
 from ._reading import Change, Offsets, lost
 from ._records import Position, Record
 from ._recovery import RETRY_SECONDS
-from ._runtime import Runtime, check_fork, log, wait_for
+from ._runtime import Runtime, check_fork, wait_for
 from ._session import Session
 from ._streams import Streams
 from ._subscription import Subscription

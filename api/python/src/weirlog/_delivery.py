@@ -7,10 +7,11 @@ from time import monotonic
 from typing import Any, Self
 
 from ._errors import WeirlogError
+from ._handover import log
 from ._lane import Batch, Results
 from ._proto import common_pb2
 from ._records import Written
-from ._runtime import Runtime, check_fork, log, waking_for_signals
+from ._runtime import Runtime, check_fork, waking_for_signals
 from ._serialize import entry_of
 from ._tracing import Tracing
 
@@ -71,10 +72,10 @@ class Delivery:
                 return
             try:
                 callback(self)
-            except BaseException:
+            except BaseException as raised:  # A SystemExit would end the client's thread.
                 if not self._unreported.runtime.is_current:
                     raise
-                log.exception("the callback of a delivery failed")  # A SystemExit would end the client's thread.
+                log.error("the callback of a delivery failed", exc_info=raised)
 
         self._future.add_done_callback(call)
 

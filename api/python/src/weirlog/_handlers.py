@@ -9,9 +9,9 @@ from numbers import Real
 from queue import SimpleQueue
 from typing import NamedTuple
 
+from ._handover import log
 from ._proto import queue_pb2 as pb
 from ._queues import Job, name_of, settlement
-from ._runtime import log
 
 _DELAY_SECONDS_MAX = 7 * 24 * 3600
 _YIELDS = "a generator cannot be a handler, because calling it does not run its body"

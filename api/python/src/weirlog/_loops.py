@@ -18,8 +18,8 @@ from types import CodeType, FrameType
 from typing import NamedTuple
 
 from ._consumer import ConsumerCore
+from ._handover import log
 from ._records import Record
-from ._runtime import log
 
 _REPETITIONS_UNTIL_WARNING = 3
 # The jumps of an `await`, as at the end of `async with`, each with the instruction before it.

@@ -16,11 +16,12 @@ from ._closing import CloseLimit
 from ._cluster import METADATA_MAX_AGE
 from ._delivery import Delivery, Parked, Unreported
 from ._errors import BufferFullError, NotFoundError, RecordTooLargeError, WeirlogError, closed
+from ._handover import log
 from ._lane import Batch, Lane, Results, Topic, unsent
 from ._lookups import Lookups
 from ._proto import cluster_pb2, producer_pb2
 from ._records import Compression, key_hash
-from ._runtime import Runtime, check_fork, check_positive, log, wait_for
+from ._runtime import Runtime, check_fork, check_positive, wait_for
 from ._session import Session
 
 # The memory of a buffered record beyond its bytes, roughly.

@@ -8,10 +8,10 @@ from ._admin import create_topic, new_request_id
 from ._cluster import Cluster
 from ._errors import AlreadyExistsError, NotFoundError, WeirlogError
 from ._failure import of_problem
+from ._handover import log
 from ._proto import cluster_pb2
 from ._proto import queue_pb2 as pb
 from ._records import Data, NewRecord, Record, decode, duration, encode_all
-from ._runtime import log
 from ._tracing import send_spans
 
 JobOutcome = Literal["done", "retry", "bury", "extend", "release"]

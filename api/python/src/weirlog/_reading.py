@@ -6,11 +6,11 @@ from typing import Literal, NamedTuple
 
 from ._cursor import Assignment, Cursor, Mark
 from ._errors import PartitionLostError
+from ._handover import log
 from ._proto import common_pb2
 from ._proto import consumer_pb2 as pb
 from ._records import Record
 from ._routes import Routes
-from ._runtime import log
 from ._subscription import Subscription
 
 Offsets = dict[Cursor, Mark]

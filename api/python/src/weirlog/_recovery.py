@@ -11,9 +11,9 @@ from ._cluster import Cluster
 from ._cursor import Cursor
 from ._errors import WeirlogError
 from ._failure import Failure
+from ._handover import log
 from ._records import Position
 from ._routes import Routes
-from ._runtime import log
 from ._subscription import Subscription
 
 RETRY_SECONDS = 0.25

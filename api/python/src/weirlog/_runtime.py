@@ -2,7 +2,6 @@
 
 import asyncio
 import contextlib
-import logging
 import os
 import sys
 import threading
@@ -12,13 +11,12 @@ from math import inf
 from time import monotonic
 from typing import Any, ClassVar, TypeVar
 
-from ._errors import ForkedError, closed
+from ._errors import ClosedError, ForkedError, closed
 from ._forks import NativeThreads
+from ._handover import ClientThread, hand_over
 
 T = TypeVar("T")
 Work = Coroutine[Any, Any, T]
-
-log = logging.getLogger("weirlog")
 
 _JOIN_SECONDS = 5.0
 # A signal that arrives just before a wait, or at another thread, is handled only when the main thread wakes.
@@ -39,7 +37,10 @@ class _LoopThread:
 
     def __init__(self, predecessors: list["_LoopThread"]) -> None:
         self.loop = asyncio.new_event_loop()
-        self.thread = threading.Thread(target=self._serve, args=(predecessors,), name="weirlog", daemon=True)
+        # The loop would log by itself in these two cases.
+        self.loop.set_debug(False)
+        self.loop.set_exception_handler(lambda loop, facts: hand_over(lambda: loop.default_exception_handler(facts)))
+        self.thread = ClientThread(target=self._serve, args=(predecessors,), name="weirlog", daemon=True)
         self.users = 1
         self._join_others: Callable[[float], None] = lambda _: None
 
@@ -89,6 +90,8 @@ class Runtime:
         self._stopped = False
         # An event loop holds its tasks only weakly.
         self._running: set[Future[Any]] = set()
+        # The closes whose wait Ctrl-C has ended. The program's exit does not wait for them either.
+        self.abandoned: set[Future[None]] = set()
 
     @property
     def started(self) -> bool:
@@ -111,6 +114,16 @@ class Runtime:
         self._running.add(future)
         future.add_done_callback(self._running.discard)
         return future
+
+    def begin_close(self, closing: Work[None]) -> Future[None]:
+        """Starts to close something. Nothing is left to close in a forked process, or after the client's close."""
+        if not self.forked:
+            with contextlib.suppress(ClosedError):
+                return self.submit(closing)
+        closing.close()
+        nothing: Future[None] = Future()
+        nothing.set_result(None)
+        return nothing
 
     def run(self, work: Work[T]) -> T:
         """Blocks until the work is done. An interruption cancels it."""

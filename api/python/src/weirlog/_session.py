@@ -6,13 +6,12 @@ import contextlib
 import sys
 import threading
 from collections.abc import Callable
-from concurrent.futures import Future
 from dataclasses import asdict
 from typing import Protocol
 
 from ._closing import INTERRUPTED, NO_LIMIT, CloseLimit, close_within
 from ._cluster import Cluster
-from ._errors import ClosedError, WeirlogError, closed
+from ._errors import WeirlogError, closed
 from ._metrics import Metrics
 from ._runtime import Runtime, T, Work, check_fork
 
@@ -41,7 +40,6 @@ class Session:
         self.readers: set[Reader] = set()
         self.writers: set[Writer] = set()
         self._lock = threading.Lock()
-        self._abandoned: set[Future[None]] = set()
         self._closed = False
         atexit.register(self._at_exit)
 
@@ -73,21 +71,6 @@ class Session:
         for reader in list(self.readers):
             self.runtime.soon(reader.wake)
 
-    def begin_close(self, closing: Work[None]) -> Future[None]:
-        """Starts to close something. Nothing is left to close in a forked process, or after the client's close."""
-        if not Runtime.forked:
-            with contextlib.suppress(ClosedError):
-                return self.runtime.submit(closing)
-        closing.close()
-        nothing: Future[None] = Future()
-        nothing.set_result(None)
-        return nothing
-
-    def note_abandoned(self, closing: Future[None]) -> None:
-        """Notes that Ctrl-C has ended the wait for a close, so the program's exit does not wait for it either."""
-        self._abandoned.add(closing)
-        closing.add_done_callback(self._abandoned.discard)
-
     async def close(self, limit: CloseLimit) -> None:
         """Closes readers first, because the handlers of running jobs may still write."""
         self.stop()
@@ -108,8 +91,8 @@ class Session:
     def _at_exit(self) -> None:
         if not self.runtime.started:
             return
-        if self._abandoned or isinstance(getattr(sys, "last_value", None), KeyboardInterrupt):
+        if self.runtime.abandoned or isinstance(getattr(sys, "last_value", None), KeyboardInterrupt):
             with contextlib.suppress(WeirlogError):  # The log has the number of the records that failed.
-                close_within(self, self.close, INTERRUPTED)
+                close_within(self.runtime, self.close, INTERRUPTED)
         else:
-            close_within(self, self.close, NO_LIMIT)
+            close_within(self.runtime, self.close, NO_LIMIT)

@@ -12,13 +12,14 @@ from ._connection import Stream
 from ._cursor import Cursor, Link
 from ._errors import PartitionLostError, WeirlogError, is_outage
 from ._failure import Failure, of_problem
+from ._handover import log
 from ._partitions import find_ends
 from ._proto import consumer_pb2 as pb
 from ._reading import Reading, lost
 from ._records import Position
 from ._recovery import RETRY_SECONDS, Recovery
 from ._routes import Routes
-from ._runtime import Work, log
+from ._runtime import Work
 from ._session import Session
 from ._subscription import Subscription
 

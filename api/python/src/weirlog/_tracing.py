@@ -1,10 +1,13 @@
 """Spans by OpenTelemetry's conventions for messaging. Only a client with `tracing` imports OpenTelemetry."""
 
 import contextlib
+import functools
+import time
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ._errors import WeirlogError
+from ._handover import hand_over
 from ._proto import common_pb2
 from ._records import Record, Written
 
@@ -81,7 +84,8 @@ class Tracing:
             )
             span.record_exception(result)
             span.set_status(self._api.Status(self._api.StatusCode.ERROR, str(result)))
-        span.end()
+        # A processor may export the span at once.
+        hand_over(functools.partial(span.end, time.time_ns()))
 
     def _attributes(self, operation: str, topic: str) -> dict[str, str | int]:
         return {

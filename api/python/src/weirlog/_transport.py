@@ -12,7 +12,7 @@ from time import monotonic
 import grpc
 
 from ._errors import TlsError
-from ._runtime import log
+from ._handover import log
 
 # The contents of the authority, the key and the certificate.
 TlsFiles = list[bytes | None]

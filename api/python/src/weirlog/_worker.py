@@ -15,9 +15,10 @@ from ._connection import Connection, Stream
 from ._errors import UnavailableError, WeirlogError, is_outage
 from ._failure import Failure, of_problem
 from ._handlers import Handled
+from ._handover import log
 from ._proto import queue_pb2 as pb
 from ._queues import Job, name_of, settlement, to_job
-from ._runtime import check_positive, from_any_thread, log, wait_for
+from ._runtime import check_positive, from_any_thread, wait_for
 from ._session import Session
 from ._work_ledger import WorkLedger
 

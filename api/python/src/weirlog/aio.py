@@ -16,6 +16,7 @@ from ._cluster import Cluster
 from ._consumer import ConsumerCore
 from ._delivery import Delivery, TracedSend
 from ._handlers import Handled, check_handler, check_returned, failed
+from ._handover import drain_async
 from ._producer import ProducerCore
 from ._queues import Job, settlement
 from ._records import Data, Headers, Timestamp, encode, to_bytes
@@ -31,6 +32,15 @@ __all__ = ["Client", "Consumer", "Producer"]
 
 # A loop that never has to wait lets other tasks run after so many records.
 _RECORDS_PER_TURN = 256
+
+
+async def _run(session: Session, work: Work[T]) -> T:
+    """A program may rely on the spans of a call having ended when it returns."""
+    try:
+        return await session.runtime.run_async(work)
+    finally:
+        if session.cluster.tracing:
+            await drain_async()
 
 
 class _Turns(asyncio.Lock):
@@ -69,11 +79,11 @@ class Producer:
 
     async def flush(self) -> None:
         """Waits for all records sent so far. Raises a failure that no Delivery has raised yet."""
-        await self._session.runtime.run_async(self._core.flush())
+        await _run(self._session, self._core.flush())
 
     async def close(self, timeout: float | None = None) -> None:
         """Refuses further records, and flushes. Records that are not acknowledged within `timeout` fail."""
-        await close_async(self._session, self._core.close, timeout, detach=True)
+        await close_async(self._session.runtime, self._core.close, timeout, detach=True)
 
     async def __aenter__(self) -> Self:
         return self
@@ -107,7 +117,7 @@ def _method(call: Callable[Concatenate[Cluster, P], Work[T]]) -> Callable[Concat
     @functools.wraps(call)
     async def method(client: BaseClient, /, *args: P.args, **kwargs: P.kwargs) -> T:
         session = client._session
-        return await session.runtime.run_async(session.counted(lambda: call(session.cluster, *args, **kwargs)))
+        return await _run(session, session.counted(lambda: call(session.cluster, *args, **kwargs)))
 
     return method
 
@@ -176,12 +186,12 @@ class Client(BaseClient):
                 await asyncio.shield(asyncio.wrap_future(running))
         finally:
             if not running.done():
-                await close_async(self._session, worker.close)
+                await close_async(self._session.runtime, worker.close)
 
     async def close(self, timeout: float | None = None) -> None:
         """Closes the client's workers, consumers and producers within `timeout`, and then its connections."""
         try:
-            await close_async(self._session, self._session.close, timeout)
+            await close_async(self._session.runtime, self._session.close, timeout)
         finally:
             await self._session.runtime.join_async()
 
