@@ -323,6 +323,21 @@ class ConnectionTest {
     }
 
     @Test
+    void noticesTheEndBehindQueuedRequestsAndStillServesThem() throws IOException {
+        try (var client = port.connect()) {
+            client.send(ApiKeys.LEAVE_GROUP, VERSION, new LeaveGroupRequestData().setGroupId("group"));
+            beat(client);
+            await(() -> asked.size() == 1 && asked.getFirst().context.hurry().isDone());
+            beat(client);
+        }
+        await(() -> asked.getFirst().context.end().isDone());
+        asked.getFirst().reply.complete(Reply.of(new LeaveGroupResponseData()));
+        await(() -> asked.size() == 3);
+        asked.get(1).answer(Errors.NONE);
+        asked.get(2).answer(Errors.NONE);
+    }
+
+    @Test
     void sendsTheLastAnswersBeforeItStops() throws IOException {
         try (var client = port.connect();
                 var idle = port.connect()) {

@@ -15,13 +15,16 @@ import io.weirlog.kafka.ShareWire.Delivery;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.v1.DescribeQueueRequest;
 import io.weirlog.v1.ExplainRequest;
 import io.weirlog.v1.ExplainServiceGrpc;
+import io.weirlog.v1.QueueServiceGrpc;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -110,6 +113,23 @@ class ShareFetchTest {
         }
         write("last");
         assertEquals(List.of(new Delivery(values.size(), "last", 1)), member.take(100, acknowledgements));
+    }
+
+    @Test
+    void aFetchWhoseClientHasGoneAcquiresNothing() throws IOException {
+        var queues = QueueServiceGrpc.newBlockingStub(NODE.get().channel);
+        var describe = DescribeQueueRequest.newBuilder().setQueue(topic).build();
+        try (var gone = ShareWire.joined(NODE.get(), topic)) {
+            gone.wire.send(ApiKeys.SHARE_FETCH, 2, gone.next(1).setMaxWaitMs(60_000));
+            gone.wire.send(ApiKeys.SHARE_FETCH, 2, gone.next(1).setMaxWaitMs(60_000));
+            await(() -> queues.describeQueue(describe).getSummary().getIdleWorkers() == 1);
+        }
+        await(
+                () -> "the fetch ends before its wait",
+                Duration.ofSeconds(10),
+                () -> queues.describeQueue(describe).getSummary().getIdleWorkers() == 0);
+        write("a");
+        assertEquals(List.of(new Delivery(0, "a", 1)), member.take(1));
     }
 
     @Test

@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
 /// @param client the principal, address and client id
 /// @param frame the request's bytes; a handler that needs them beyond its response retains the frame
 /// @param hurry completes when a waiting handler should respond with what it has: another request waits behind this
-///     one ([FetchPacing#hurries]), the connection has closed, or the node is stopping
+///     one ([FetchPacing#hurries]), the client has left, or the node is stopping
 /// @param end completes only in the latter two cases: for handlers that have no partial response
 public record RequestContext(
         short version,

@@ -38,6 +38,9 @@ final class FrameReader {
     /// Reading from a throttled client stops once this many bytes are buffered.
     private static final int UNUSED_BYTES_MAX = 64 * 1024;
 
+    /// Each read keeps a whole buffer, however few bytes it has brought.
+    private static final int UNUSED_READS_MAX = 32;
+
     private static final int ARRIVAL_SECONDS = 30;
     /// The slowest accepted transfer rate. It extends the arrival deadline of large requests.
     private static final int BYTES_PER_SECOND_MIN = 32 * 1024;
@@ -288,7 +291,11 @@ final class FrameReader {
 
     /// Returns whether so few bytes are buffered that a paused connection may read more.
     boolean hasLittle() {
-        return arrivedBytes < UNUSED_BYTES_MAX;
+        return arrivedBytes < UNUSED_BYTES_MAX && arrived.size() < UNUSED_READS_MAX;
+    }
+
+    boolean isEmpty() {
+        return !measured && arrivedBytes == 0;
     }
 
     /// Restarts the arrival deadline after the broker itself paused reading.

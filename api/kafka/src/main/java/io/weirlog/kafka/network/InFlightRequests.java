@@ -60,9 +60,22 @@ final class InFlightRequests {
 
     /// Returns whether a SASL request is in flight. No other request runs alongside one.
     boolean isLoggingIn() {
+        return runs(ApiKeys.SASL_HANDSHAKE) || runs(ApiKeys.SASL_AUTHENTICATE);
+    }
+
+    /// Returns whether a request that acquires or acknowledges the records of a share group is in flight.
+    boolean isSettling() {
+        return runs(ApiKeys.SHARE_FETCH) || runs(ApiKeys.SHARE_ACKNOWLEDGE);
+    }
+
+    private boolean runs(ApiKeys api) {
         var first = waiting.peek();
-        var api = first == null ? null : first.exchange.key();
-        return api == ApiKeys.SASL_HANDSHAKE || api == ApiKeys.SASL_AUTHENTICATE;
+        return first != null && first.exchange.key() == api;
+    }
+
+    /// Returns whether a request is in flight that may wait for records or for other clients. Appends do not.
+    boolean mayWait() {
+        return !waiting.isEmpty() && pipelining != Pipelining.PIPELINED;
     }
 
     void answered(Entry entry, Result result) {

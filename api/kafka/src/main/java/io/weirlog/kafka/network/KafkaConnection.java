@@ -5,6 +5,10 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslClosedEngineException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
@@ -38,6 +42,9 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// [RequestIntake] has the first two states, and [InFlightRequests] the others.
+///
+/// When the client's input ends, all waits end. The requests that have arrived still start, because a producer with
+/// `acks=0` does not wait for them. Then the connection closes.
 final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
 
@@ -56,6 +63,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private final InFlightRequests inFlight = new InFlightRequests();
     private boolean proceeding;
     private boolean drains;
+    private boolean left;
     private boolean ended;
     private boolean lostAnswer;
     private boolean secured;
@@ -97,6 +105,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
+        context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         var checks = Scheduler.every(
                 port.timing().checkInterval(), context.executor(), "kafka-timeouts", () -> checkTimeouts(context));
         var _ = context.channel().closeFuture().addListener(_ -> checks.cancel(false));
@@ -134,10 +143,17 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         if (queued != null && pacing.hurries(queued.key())) {
             inFlight.hurry();
         }
-        context.channel().config().setAutoRead(intake.wantsBytes() && !takesNothing());
-        if (drains && intake.peek() == null && inFlight.isFree()) {
+        // Only a read reveals that the client of a waiting request has left, so a queued request does not stop reading.
+        var reads = intake.wantsBytes() || (inFlight.mayWait() && intake.mayReadAhead());
+        context.channel().config().setAutoRead(reads && !left && !takesNothing());
+        if ((drains && intake.peek() == null && inFlight.isFree()) || (left && hasServedAll())) {
             var _ = context.close();
         }
+    }
+
+    /// Closing releases the records of the share sessions as failed, so their last requests must finish first.
+    private boolean hasServedAll() {
+        return !inFlight.isSettling() && (intake.isEmpty() || (intake.wantsBytes() && !takesNothing()));
     }
 
     /// Returns the next request, if it is there.
@@ -164,7 +180,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         var entry = inFlight.begin(exchange);
         pacing.begun(exchange.key(), clock.nanoTime());
         port.meters().received(exchange.context());
-        if (drains) {
+        if (drains || left) {
             exchange.context().stop();
         }
         switch (exchange.pipelining()) {
@@ -277,6 +293,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void writeFailed(ChannelHandlerContext context, Throwable failure) {
+        if (failure instanceof SslClosedEngineException) {
+            // TLS 1.2 and BoringSSL send nothing after the client's alert, but earlier requests may still be queued.
+            proceed(context);
+            return;
+        }
         // The response parts after the failed one fail with the same cause.
         if (!lostAnswer && DamagedLogException.isCauseOf(failure)) {
             lostAnswer = true;
@@ -328,6 +349,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             } else if (!inFlight.hasUnsent()) {
                 var _ = context.close();
             }
+        } else if (event instanceof ChannelInputShutdownEvent) {
+            leave(context);
         } else if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
             secured = true;
             session.secured(
@@ -336,6 +359,16 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             connected.known(session.client());
         }
         context.fireUserEventTriggered(event);
+    }
+
+    private void leave(ChannelHandlerContext context) {
+        left = true;
+        if (intake.holdsBack() && ((DuplexChannel) context.channel()).isInputShutdown()) {
+            var _ = context.close(); // The client has given up on its quota, and repeats these requests elsewhere.
+            return;
+        }
+        inFlight.stop();
+        proceed(context);
     }
 
     private void drain(ChannelHandlerContext context) {

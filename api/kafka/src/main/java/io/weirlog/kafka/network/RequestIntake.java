@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Turns the bytes of a connection into its next request. Used by the connection's thread.
 ///
-/// Nothing more is read while a request waits to start, for memory or for its turn, or while the client is beyond a
+/// Little more is read while a request waits to start, for memory or for its turn, or while the client is beyond a
 /// quota. The network then holds back what the client sends.
 final class RequestIntake {
     /// The interval for polling for free memory. The allocator gives no notification, and one per finished append would
@@ -80,9 +80,18 @@ final class RequestIntake {
         return next == null && !awaitsRetry && !holdsBack();
     }
 
+    /// Returns whether a few more bytes may be buffered behind a request that waits for its turn.
+    boolean mayReadAhead() {
+        return next != null && frames.hasLittle();
+    }
+
+    boolean isEmpty() {
+        return next == null && frames.isEmpty();
+    }
+
     /// Returns whether a quota suspends reading. A request that has reserved memory is still read and served, so that
     /// it does not withhold the memory from others.
-    private boolean holdsBack() {
+    boolean holdsBack() {
         return (pause.isOn() || gate.isWaiting()) && !frames.isGathering();
     }
 

@@ -121,7 +121,7 @@ final class PendingShareFetch {
                             } else if (inPlace) {
                                 return deliverInPlace(ranges, bytesMax);
                             } else {
-                                deliver(read(ranges, bytesMax));
+                                deliver(ranges, read(ranges, bytesMax));
                             }
                             return CompletableFuture.<Void>completedFuture(null);
                         },
@@ -153,11 +153,12 @@ final class PendingShareFetch {
 
     private CompletableFuture<Void> deliverInPlace(List<LeasedRange> ranges, long bytesMax) {
         try {
-            deliver(CachedReads.only(() -> read(ranges, bytesMax)));
+            deliver(ranges, CachedReads.only(() -> read(ranges, bytesMax)));
             return CompletableFuture.completedFuture(null);
         } catch (ColdReadException e) {
             return CompletableFuture.runAsync(
-                    () -> deliver(read(ranges, bytesMax)), broker.dependencies().executor());
+                    () -> deliver(ranges, read(ranges, bytesMax)),
+                    broker.dependencies().executor());
         }
     }
 
@@ -204,7 +205,12 @@ final class PendingShareFetch {
         }
     }
 
-    private void deliver(Found found) {
+    private void deliver(List<LeasedRange> ranges, Found found) {
+        if (context.end().isDone()) { // The client has left during the read.
+            found.close();
+            settle(givenBack(ranges));
+            return;
+        }
         try {
             found.errors().forEach(answer::add);
             found.batches().forEach(answer::add);
