@@ -99,14 +99,19 @@ final class RaftPortNegotiator implements ProtocolNegotiator {
             var peer = context.channel().remoteAddress();
             if (first == PortAdmission.TLS_HANDSHAKE_RECORD) {
                 negotiate(context, secure);
-                var _ = context.pipeline()
-                        .get(SslHandler.class)
-                        .handshakeFuture()
-                        .addListener(done -> {
-                            if (!done.isSuccess()) {
-                                admission.handshakeFailed(peer, done.cause());
-                            }
-                        });
+                var tls = context.pipeline().get(SslHandler.class);
+                var _ = tls.handshakeFuture().addListener(done -> {
+                    if (!done.isSuccess()) {
+                        admission.handshakeFailed(peer, done.cause());
+                    }
+                });
+                // Answer `close_notify` as the other ports do. Ratis has its own copy of Netty, so they share no code.
+                var secured = context.pipeline().context(tls);
+                var _ = tls.sslCloseFuture().addListener(alert -> {
+                    if (alert.isSuccess()) {
+                        tls.close(secured, secured.newPromise());
+                    }
+                });
                 return true;
             }
             var leave = admission.admitPlaintext(peer);

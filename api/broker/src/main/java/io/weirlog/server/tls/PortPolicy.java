@@ -63,8 +63,9 @@ final class PortPolicy implements PortAdmission {
         return leave.isPresent();
     }
 
-    /// Reports the handshake if it fails.
+    /// Reports the handshake if it fails, and answers the client's `close_notify`.
     void watch(Channel connection, SslHandler handler) {
+        CloseNotify.answer(connection, handler);
         var peer = connection.remoteAddress();
         var _ = handler.handshakeFuture().addListener(done -> {
             if (!done.isSuccess()) {

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.weirlog.metadata.PortAdmission;
+import io.weirlog.server.tls.CloseNotify;
 import io.weirlog.server.tls.HttpTls;
 import io.weirlog.tls.TlsFailure;
 import io.weirlog.v1.ErrorReason;
@@ -51,6 +52,7 @@ final class HttpsGate {
         var _ = handler.handshakeFuture()
                 .addListener(done -> TlsFailure.of(done.cause()).ifPresent(failure -> refused(peer, failure)));
         context.pipeline().addAfter(context.name(), null, handler);
+        CloseNotify.answer(context.channel(), handler);
     }
 
     /// Returns the refusal for a connection that is secure enough only for probes, otherwise empty.
