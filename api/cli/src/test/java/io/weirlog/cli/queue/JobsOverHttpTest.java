@@ -1,5 +1,6 @@
 package io.weirlog.cli.queue;
 
+import static io.weirlog.testing.Await.await;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,9 +11,13 @@ import io.weirlog.client.QueueSettings;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.v1.DescribeQueueRequest;
+import io.weirlog.v1.QueueServiceGrpc;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class JobsOverHttpTest extends QueueNode {
@@ -51,6 +58,86 @@ class JobsOverHttpTest extends QueueNode {
         assertContains("INVALID_RECEIPT", post(400, "web/settle", "{'done': ['AAAA', " + second.get("receipt") + "]}"));
         awaitJobs("web", jobs -> jobs.done() == 1 && jobs.unfinished() == 0);
         post(200, "web/settle", "{'done': [" + second.get("receipt") + "]}");
+    }
+
+    /// Sends requests to `/v1/`, each given as its path and its body, and reads no answer.
+    private Socket posted(String... pathsAndBodies) throws IOException {
+        var requests = new StringBuilder();
+        for (int i = 0; i < pathsAndBodies.length; i += 2) {
+            var body = pathsAndBodies[i + 1].replace('\'', '"');
+            requests.append("POST /v1/" + pathsAndBodies[i] + " HTTP/1.1\r\nHost: localhost\r\n")
+                    .append("Content-Type: application/json\r\nContent-Length: " + body.length() + "\r\n\r\n" + body);
+        }
+        var socket = new Socket(
+                InetAddress.getLoopbackAddress(), node.node.httpPort().orElseThrow());
+        socket.setSoTimeout(10_000);
+        socket.getOutputStream().write(requests.toString().getBytes(US_ASCII));
+        return socket;
+    }
+
+    private String halfClosed(String... pathsAndBodies) throws IOException {
+        try (var socket = posted(pathsAndBodies)) {
+            socket.shutdownOutput();
+            return new String(socket.getInputStream().readAllBytes(), US_ASCII);
+        }
+    }
+
+    /// Gives up long before a take's own wait is over.
+    private void awaitTakes(String queue, int count) {
+        var service = QueueServiceGrpc.newBlockingStub(node.channel);
+        var request = DescribeQueueRequest.newBuilder().setQueue(queue).build();
+        await(
+                () -> count + " waiting takes",
+                Duration.ofSeconds(10),
+                () -> service.describeQueue(request).getSummary().getIdleWorkers() == count);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"closed", "reset", "pipelined"})
+    void aTakeEndsWithItsCaller(String queue) throws Exception {
+        create(queue);
+        var take = "queues/" + queue + "/take";
+        try (var caller = queue.equals("pipelined")
+                ? posted(take, "{'wait': '30s'}", "QueueService/ListQueues", "{}")
+                : posted(take, "{'wait': '30s'}")) {
+            caller.setSoLinger(queue.equals("reset"), 0);
+            awaitTakes(queue, 1);
+        }
+        awaitTakes(queue, 0);
+        put(queue, "job");
+        assertEquals(1, taken(queue, "{}").get("attempt").getAsInt());
+    }
+
+    @Test
+    void aJobThatIsLeasedAsItsCallerLeavesKeepsItsAttempt() throws Exception {
+        create("late");
+        queues.pause("late");
+        put("late", "job");
+        try (var caller = posted("queues/late/take", "{'wait': '30s'}")) {
+            awaitTakes("late", 1);
+            caller.shutdownOutput();
+            queues.resume("late");
+            assertContains("\"jobs\":[]", new String(caller.getInputStream().readAllBytes(), US_ASCII));
+        }
+        assertEquals(1, taken("late", "{}").get("attempt").getAsInt());
+    }
+
+    @Test
+    void changesFinishWithoutTheirCaller() throws Exception {
+        create("left", "first", "second");
+        var first = taken("left", "{}").get("receipt");
+        var second = taken("left", "{}").get("receipt");
+        posted("queues/left/settle", "{'done': [" + first + "]}").close();
+        assertContains("\"jobs\":[]", halfClosed("queues/left/take", "{'wait': '30s', 'done': [" + second + "]}"));
+        posted("queues/left/put", "{'records': [{'value': 'third'}]}").close();
+        awaitJobs("left", jobs -> jobs.done() == 2 && jobs.ready() == 1);
+    }
+
+    @Test
+    void aCallerThatHalfClosesGetsWhatIsThereWithoutAWait() throws Exception {
+        create("half", "job");
+        assertContains("\"records\":[]", halfClosed("topics/half/search", "{'from': 'latest', 'wait': '30s'}"));
+        await(() -> halfClosed("queues/half/take", "{}").contains("\"attempt\":1"));
     }
 
     /// Runs a check on a node whose memory is full of an unread answer. The queue `large` has large jobs, and the topic

@@ -13,6 +13,7 @@ import io.weirlog.v1.FetchResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.Optional;
 
 /// Takes memory for a service's response before it is parsed, and keeps it until the request's next call. Without
 /// memory the call fails with [HttpMemory.Exhausted] as its cause, so this suits only calls that change nothing.
@@ -47,8 +48,11 @@ final class ChargedResponses implements ClientInterceptor {
                 .mapToLong(FetchPartition::getMaxRecords)
                 .sum();
         long bytes = Math.min(RECORD_BYTES * records, (long) RECORDS_FACTOR * JsonCalls.FETCH_BYTES_MAX);
-        return consumer.withOption(EXPECTED_BYTES, request.getMinBytes() > 0 ? 0 : bytes)
-                .fetch(request);
+        var waited = request.getMinBytes() > 0
+                ? HttpCaller.current().await(() -> consumer.fetch(request))
+                : Optional.<FetchResponse>empty();
+        return waited.orElseGet(() -> consumer.withOption(EXPECTED_BYTES, bytes)
+                .fetch(request.toBuilder().clearMinBytes().build()));
     }
 
     private void resize(long bytes, long heldBytes) {

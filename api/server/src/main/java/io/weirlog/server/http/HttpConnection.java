@@ -7,6 +7,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -44,10 +46,16 @@ import org.slf4j.LoggerFactory;
 ///
 /// Most clients read the response only after sending the whole request. So an oversized or refused body is read and
 /// discarded, up to `DISCARDED_BYTES_MAX`, unless the client waits for permission (`Expect: 100-continue`).
+///
+/// When the client's input ends, the requests that have arrived are served without their waits ([HttpCaller]), and the
+/// connection closes.
 final class HttpConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
     private static final long DISCARDED_BYTES_MAX = 16L << 20;
+    /// Reading goes on during a request until this many parts of later requests wait.
+    private static final int PARTS_AHEAD_MAX = 8;
+
     private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
                     "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ENGLISH)
             .withZone(ZoneOffset.UTC);
@@ -56,6 +64,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private final HttpConnections<Channel> connections;
     private final Executor executor;
     private final HttpAnswer turnedAway;
+    private final HttpCaller caller = new HttpCaller();
 
     private @Nullable HttpRequest request;
     private ByteString.Output body = ByteString.newOutput();
@@ -115,12 +124,27 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
         removed = true;
+        caller.leave();
         next.forEach(ReferenceCountUtil::release);
         next.clear();
         if (!served) {
             leave();
         } else if (onlyAsks()) {
             work.cancel(new ClosedChannelException());
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (!(event instanceof ChannelInputShutdownEvent)) {
+            return;
+        }
+        caller.leave();
+        // After TLS's alert the socket is still open, so the client may be reading.
+        if (served && onlyAsks() && next.isEmpty() && ((DuplexChannel) context.channel()).isInputShutdown()) {
+            var _ = context.close();
+        } else {
+            takeNext(context);
         }
     }
 
@@ -158,8 +182,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             }
         }
         taking = false;
-        // Keep reading during a GET, because only a read detects that the client has disconnected.
-        context.channel().config().setAutoRead(!entering && (!served || (onlyAsks() && next.isEmpty())));
+        // Keep reading during a request, because only a read detects that the client has disconnected.
+        context.channel().config().setAutoRead(!entering && next.size() < PARTS_AHEAD_MAX);
+        if (caller.hasLeft() && !served && !entering) {
+            var _ = context.close();
+        }
     }
 
     private void take(ChannelHandlerContext context, HttpObject part) {
@@ -275,7 +302,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
         var call = outcome.head.withBody(isTooLarge() ? Optional.empty() : Optional.of(body.toByteString()));
         body = ByteString.newOutput(); // An idle connection holds no permit, so it must hold no body.
-        work = Context.ROOT.withCancellation();
+        work = caller.newRequestContext().withCancellation();
         var user = room().flatMap(HttpService.Room::user);
         executor.execute(work.wrap(() -> {
             var answer = answer(call, user);

@@ -42,6 +42,11 @@ final class QueueCalls {
     /// The heap that a refused receipt takes in an answer.
     private static final long REFUSAL_BYTES = 2_048;
 
+    /// A client that leaves later than this after its request has hung up, and not just half-closed.
+    private static final Duration HALF_CLOSE_MAX = Duration.ofMillis(500);
+    /// Bounds the refusals that a take keeps while it waits.
+    private static final int KEPT_BYTES_MAX = 2 << 10;
+
     /// The service validates delays and leases. This bound only keeps them within protobuf's range.
     private static final Duration DURATION_MAX = Duration.ofDays(10_000);
 
@@ -115,25 +120,63 @@ final class QueueCalls {
                 .setQueue(queue)
                 .addAllSettlements(settlements(fields))
                 .setMaxJobs((int) fields.integer("max_jobs", 1, JOBS_MAX).orElse(1))
-                .setMaxWait(RecordsJson.proto(
-                        fields.duration("wait", JsonCalls.WAIT_MAX).orElse(WAIT_DEFAULT)));
+                .setMaxWait(RecordsJson.proto(Duration.ZERO));
+        var wait = fields.duration("wait", JsonCalls.WAIT_MAX).orElse(WAIT_DEFAULT);
         fields.duration("lease", DURATION_MAX).map(RecordsJson::proto).ifPresent(request::setLease);
         requestId(fields).ifPresent(request::setRequestId);
-        var response = service.take(request.build());
-        // A lease that runs out costs its job an attempt, so the wait for memory is short. A take with an id is not
-        // refused: it cannot give its jobs back, because a repetition may have delivered them.
-        boolean hasJobs = response.getJobsCount() > 0;
-        if (hasJobs) {
-            memory.waitAtMost(Duration.ofMillis(ProtoTimes.millis(response.getLease()) / 4), !request.hasRequestId());
+        long begunNanos = System.nanoTime();
+        // The first call cannot be cancelled, so its settlements finish whatever the client does.
+        var ready = service.take(request.build());
+        var spent = Duration.ofNanos(System.nanoTime() - begunNanos);
+        if (ready.getJobsCount() > 0 || spent.compareTo(wait) >= 0 || ready.getSerializedSize() > KEPT_BYTES_MAX) {
+            return deliver(ready, form, request.hasRequestId(), spent.compareTo(HALF_CLOSE_MAX) < 0);
         }
+        var waited = await(request.build(), wait.minus(spent)).orElse(TakeResponse.getDefaultInstance());
+        return deliver(ready.toBuilder().mergeFrom(waited).build(), form, request.hasRequestId(), false);
+    }
+
+    /// Repeats a take that has found no jobs, now with its wait.
+    private Optional<TakeResponse> await(TakeRequest first, Duration wait) {
+        var again = first.toBuilder()
+                .clearSettlements()
+                .setMaxWait(RecordsJson.proto(wait))
+                .build();
         try {
-            return taken(response, form);
+            return HttpCaller.current().await(() -> service.take(again));
+        } catch (StatusRuntimeException e) {
+            if (first.getSettlementsCount() == 0) {
+                throw e;
+            }
+            return Optional.empty(); // An error would hide the outcome of the settlements.
+        }
+    }
+
+    /// Gives the jobs back if they cannot reach the client. A take with an id keeps them for its repetition, which may
+    /// have delivered them already.
+    ///
+    /// @param isPrompt whether a client that has left so far counts as one that has half-closed, and still reads
+    private HttpAnswer deliver(TakeResponse response, JsonRecordWriter form, boolean hasId, boolean isPrompt) {
+        boolean mayRelease = response.getJobsCount() > 0 && !hasId;
+        if (response.getJobsCount() > 0) {
+            // A lease that runs out costs its job an attempt, so the wait for memory is short.
+            memory.waitAtMost(Duration.ofMillis(ProtoTimes.millis(response.getLease()) / 4), mayRelease);
+        }
+        var caller = HttpCaller.current();
+        boolean isHalfClosed = isPrompt && caller.hasLeft();
+        HttpAnswer answer;
+        try {
+            answer = taken(response, form);
         } catch (HttpMemory.Exhausted | StatusRuntimeException e) {
-            if (hasJobs && !request.hasRequestId()) {
+            if (mayRelease) {
                 release(response.getJobsList());
             }
             throw e;
         }
+        if (mayRelease && caller.hasLeft() && !isHalfClosed) {
+            release(response.getJobsList());
+            return taken(response.toBuilder().clearJobs().build(), form);
+        }
+        return answer;
     }
 
     private HttpAnswer taken(TakeResponse response, JsonRecordWriter form) {

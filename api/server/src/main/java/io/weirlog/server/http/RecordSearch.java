@@ -88,6 +88,9 @@ final class RecordSearch {
                 unread.removeAll(problems.keySet());
                 fetch(wait);
             } else if (!moved) {
+                if (HttpCaller.current().hasLeft()) {
+                    break; // The pause would not wait.
+                }
                 fetch(PAUSE);
             }
         }

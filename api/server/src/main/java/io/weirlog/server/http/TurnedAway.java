@@ -4,6 +4,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,7 @@ final class TurnedAway extends ChannelInboundHandlerAdapter {
         var pipeline = channel.pipeline().addLast(handler);
         pipeline.remove(HttpConnection.class);
         pipeline.remove(HttpServerCodec.class); // The next handler gets the bytes that it has not decoded.
-        channel.config().setAutoRead(true);
+        channel.config().setAutoRead(true).setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
         if (hasAsked) {
             handler.answer(pipeline.lastContext());
         }
