@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// A response in a form in which those of two brokers can be compared. Arrays have no order, and what a broker
 /// chooses by itself is reduced to its meaning.
 final class Answer {
-    /// Prose, addresses and measurements. Error messages are ignored too.
+    /// Prose, addresses and measurements.
     private static final Set<String> IGNORED = Set.of(
             "documentation",
             "throttle_time_ms",
@@ -80,6 +81,21 @@ final class Answer {
     private final Map<String, String> firstValues = new TreeMap<>();
     private final Object fields;
 
+    /// An error message. Its words are the broker's own, so only its presence counts. Weirlog, which is `other`,
+    /// may explain a refusal that Kafka leaves without a message.
+    private record Message(Errors error, @Nullable String text) {
+        Optional<String> difference(Message other) {
+            boolean explains = other.error != Errors.NONE && other.form().equals("text");
+            return explains || (text == null) == (other.text == null)
+                    ? Optional.empty()
+                    : Optional.of(form() + "/" + other.form());
+        }
+
+        private String form() {
+            return text == null ? "null" : text.isEmpty() ? "empty" : "text";
+        }
+    }
+
     /// @param chosen further fields of which only the presence counts
     /// @param request the values that the request named, as text. Entries about other owners' names are dropped.
     Answer(Struct response, Map<String, String> variables, List<String> chosen, String request) {
@@ -130,6 +146,9 @@ final class Answer {
                 var named = isElement && NAMED.contains(field) ? key : entry;
                 compare(named, isElement ? field : key, left.get(key), right.get(key), found);
             }
+        } else if (one instanceof Message left && other instanceof Message right) {
+            left.difference(right)
+                    .ifPresent(how -> found.putIfAbsent(field + "=" + how, brief(left) + " / " + brief(right)));
         } else if (!Objects.equals(one, other)) {
             found.putIfAbsent(field + entry, brief(one) + " / " + brief(other));
         }
@@ -147,9 +166,14 @@ final class Answer {
     }
 
     private void put(Map<String, Object> result, String name, @Nullable Object value) {
-        if (!name.endsWith("error_message") && !IGNORED.contains(name)) {
+        if (name.endsWith("error_message")) {
+            var code = String.valueOf(result.getOrDefault(name.replace("message", "code"), "0"));
+            result.put(name, new Message(Errors.forCode(Short.parseShort(code)), (String) value));
+        } else if (!IGNORED.contains(name)) {
             result.put(name, value(name, value));
-        } else if (value != null) {
+            return;
+        }
+        if (value != null) {
             firstValues.putIfAbsent(name, value.toString());
         }
     }

@@ -2,7 +2,10 @@ package io.weirlog.kafka;
 
 import static io.weirlog.kafka.Admins.known;
 import static io.weirlog.kafka.Admins.refused;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.NodeStartException;
@@ -14,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
@@ -22,8 +27,12 @@ import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicCollection;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -43,6 +52,7 @@ import org.apache.kafka.common.requests.CreateTopicsResponse;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,6 +98,73 @@ class TopicAdministrationTest {
         assertEquals(3, found.partitions().size());
         assertEquals(created.topicId("orders").get(), found.topicId());
         assertEquals(List.of(), found.partitions().getFirst().elr());
+    }
+
+    private static Executable begins(String words, Supplier<KafkaFuture<?>> call) {
+        return () -> {
+            var message = String.valueOf(known(assertThrows(ExecutionException.class, call.get()::get)
+                            .getCause())
+                    .getMessage());
+            assertTrue(message.startsWith(words), message);
+        };
+    }
+
+    /// A shell script has only the text to tell these refusals from failures.
+    @Test
+    void theRefusalsOfASecondRunBeginWithKafkasWords() throws Exception {
+        node.create("twice", 2);
+        var unknown = "This server does not host this topic-partition.";
+        var password = new UserScramCredentialDeletion("gone", ScramMechanism.SCRAM_SHA_256);
+        assertAll(
+                begins(
+                        "Topic 'twice' already exists. topic \"twice\" exists already",
+                        () -> admin.createTopics(List.of(topic("twice", 2))).all()),
+                begins(unknown, () -> admin.deleteTopics(List.of("gone")).all()),
+                begins(
+                        unknown,
+                        () -> admin.createPartitions(Map.of("gone", NewPartitions.increaseTo(2)))
+                                .all()),
+                begins(
+                        "Topic already has 2 partition(s).",
+                        () -> admin.createPartitions(Map.of("twice", NewPartitions.increaseTo(2)))
+                                .all()),
+                begins(
+                        "The topic twice currently has 2 partition(s); 1 would not be an increase.",
+                        () -> admin.createPartitions(Map.of("twice", NewPartitions.increaseTo(1)))
+                                .all()),
+                begins(
+                        "No partition reassignment is in progress.",
+                        () -> admin.alterPartitionReassignments(
+                                        Map.of(new TopicPartition("twice", 0), Optional.empty()))
+                                .all()),
+                begins(
+                        "The group id does not exist.",
+                        () -> admin.deleteConsumerGroups(List.of("gone")).all()),
+                begins(
+                        "Group gone not found.",
+                        () -> admin.describeConsumerGroups(List.of("gone")).all()),
+                begins(
+                        "Group gone not found.",
+                        () -> admin.describeShareGroups(List.of("gone")).all()),
+                begins(
+                        "Attempt to delete a user credential that does not exist",
+                        () -> admin.alterUserScramCredentials(List.of(password)).all()),
+                begins(
+                        "Attempt to describe a user credential that does not exist: gone",
+                        () -> admin.describeUserScramCredentials(List.of("gone"))
+                                .description("gone")));
+    }
+
+    @Test
+    void successHasNoMessage() throws Exception {
+        var request = new CreateTopicsRequestData();
+        request.topics()
+                .add(new CreatableTopic().setName("quiet").setNumPartitions(1).setReplicationFactor((short) 1));
+        try (var client = Wire.to(node)) {
+            var answer = (CreateTopicsResponse) client.ask(ApiKeys.CREATE_TOPICS, 7, request);
+            assertEquals(Map.of(Errors.NONE, 1), answer.errorCounts());
+            assertNull(answer.data().topics().find("quiet").errorMessage());
+        }
     }
 
     @Test

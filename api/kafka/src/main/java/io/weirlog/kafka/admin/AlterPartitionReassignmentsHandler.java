@@ -42,12 +42,15 @@ public final class AlterPartitionReassignmentsHandler
         var moves = new ArrayList<PartitionMove>();
         var asked = new ArrayList<ReassignablePartitionResponse>();
         var answer = new AlterPartitionReassignmentsResponseData()
+                .setErrorMessage(null)
                 .setAllowReplicationFactorChange(request.allowReplicationFactorChange());
         for (var topic : request.topics()) {
             var entry = new ReassignableTopicResponse().setName(topic.name());
             answer.responses().add(entry);
             for (var partition : topic.partitions()) {
-                var response = new ReassignablePartitionResponse().setPartitionIndex(partition.partitionIndex());
+                var response = new ReassignablePartitionResponse()
+                        .setPartitionIndex(partition.partitionIndex())
+                        .setErrorMessage(null);
                 entry.partitions().add(response);
                 var mistake = mistake(topic.name(), partition, request.allowReplicationFactorChange());
                 if (mistake.isPresent()) {

@@ -103,7 +103,9 @@ public final class AlterUserScramCredentialsHandler
                             } else {
                                 alter(calls, change);
                             }
-                            return new AlterUserScramCredentialsResult().setUser(change.user());
+                            return new AlterUserScramCredentialsResult()
+                                    .setUser(change.user())
+                                    .setErrorMessage(null);
                         },
                         (change, error) -> new AlterUserScramCredentialsResult()
                                 .setUser(change.user())
@@ -151,7 +153,8 @@ public final class AlterUserScramCredentialsHandler
         for (var deletion : change.deleted()) {
             var mechanism = mechanism(deletion.mechanism());
             if (!kept.remove(mechanism)) {
-                throw Errors.RESOURCE_NOT_FOUND.exception("the user has no password for that mechanism, " + mechanism);
+                throw Errors.RESOURCE_NOT_FOUND.exception("Attempt to delete a user credential that does not exist: "
+                        + "the user has no password for that mechanism, " + mechanism);
             }
             deleted.add(mechanism);
         }

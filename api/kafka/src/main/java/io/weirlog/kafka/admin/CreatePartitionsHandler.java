@@ -1,6 +1,7 @@
 package io.weirlog.kafka.admin;
 
 import io.weirlog.kafka.api.BrokerHandler;
+import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.access.Operation;
@@ -11,6 +12,7 @@ import io.weirlog.v1.Replicas;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.InvalidPartitionsException;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
@@ -47,7 +49,7 @@ public final class CreatePartitionsHandler
                         (topic, error) -> failed(topic, error.error().code()).setErrorMessage(error.message()))));
     }
 
-    private static CreatePartitionsTopicResult addPartitions(
+    private CreatePartitionsTopicResult addPartitions(
             AdminCalls calls, CreatePartitionsTopic topic, boolean validateOnly) {
         var request = CreatePartitionsRequest.newBuilder()
                 .setName(topic.name())
@@ -55,7 +57,17 @@ public final class CreatePartitionsHandler
                 .addAllReplicas(replicas(topic))
                 .setValidateOnly(validateOnly)
                 .build();
-        calls.ask(service -> service.createPartitions(request));
+        try {
+            calls.ask(service -> service.createPartitions(request));
+        } catch (InvalidPartitionsException e) {
+            topics.newest().join();
+            throw topics.image()
+                    .topic(topic.name())
+                    .map(found -> found.partitions().size())
+                    .filter(count -> count >= topic.count())
+                    .map(count -> KafkaErrors.noIncrease(topic.name(), count, topic.count(), e))
+                    .orElse(e);
+        }
         return new CreatePartitionsTopicResult().setName(topic.name());
     }
 

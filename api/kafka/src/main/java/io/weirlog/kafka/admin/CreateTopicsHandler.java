@@ -100,7 +100,7 @@ public final class CreateTopicsHandler extends BrokerHandler<CreateTopicsRequest
                 .setValidateOnly(validateOnly)
                 .build();
         var created = calls.ask(service -> service.createTopic(request)).getTopic();
-        var result = new CreatableTopicResult().setName(topic.name());
+        var result = new CreatableTopicResult().setName(topic.name()).setErrorMessage(null);
         if (!created.getTopicId().isEmpty()) {
             result.setTopicId(
                     ClusterView.uuid(TopicId.fromBytes(created.getTopicId().toByteArray())));

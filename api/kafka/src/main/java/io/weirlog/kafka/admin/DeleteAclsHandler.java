@@ -69,7 +69,9 @@ public final class DeleteAclsHandler extends BrokerHandler<DeleteAclsRequestData
         if (filters.size() > 1 && outcomes.stream().anyMatch(outcome -> outcome.is(Errors.INVALID_REQUEST))) {
             return AdminCalls.inHalves(filters, half -> delete(calls, half));
         }
-        var results = filters.stream().map(_ -> new DeleteAclsFilterResult()).toList();
+        var results = filters.stream()
+                .map(_ -> new DeleteAclsFilterResult().setErrorMessage(null))
+                .toList();
         var outcome = outcomes.iterator();
         firstFilters.forEach((rule, filter) ->
                 results.get(filter).matchingAcls().add(DeleteAclsResponse.matchingAcl(rule, outcome.next())));

@@ -80,7 +80,8 @@ public final class DeleteTopicsHandler extends BrokerHandler<DeleteTopicsRequest
                         wanted,
                         topic -> List.of(Optional.ofNullable(topic.name()), topic.topicId()),
                         topic -> delete(calls, topic),
-                        (topic, error) -> failed(topic, error.error().code()).setErrorMessage(error.message()))
+                        (topic, error) ->
+                                failed(topic, error.error().code()).setErrorMessage(error.messageWithFallback()))
                 .forEach(answer.responses()::add);
         return Reply.now(answer);
     }

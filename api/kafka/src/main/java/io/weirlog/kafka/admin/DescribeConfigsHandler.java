@@ -83,7 +83,7 @@ public final class DescribeConfigsHandler
                     .toList());
         } catch (ApiException e) {
             var error = ApiError.fromThrowable(e);
-            return result.setErrorCode(error.error().code()).setErrorMessage(error.message());
+            return result.setErrorCode(error.error().code()).setErrorMessage(error.messageWithFallback());
         }
     }
 

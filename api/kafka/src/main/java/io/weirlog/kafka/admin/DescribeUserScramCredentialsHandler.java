@@ -6,6 +6,7 @@ import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.UserCredentials;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.listener.ServedBroker;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -72,7 +73,8 @@ public final class DescribeUserScramCredentialsHandler
                 .orElseGet(() -> new DescribeUserScramCredentialsResult()
                         .setUser(name)
                         .setErrorCode(Errors.RESOURCE_NOT_FOUND.code())
-                        .setErrorMessage("there is no user with a password of that name"));
+                        .setErrorMessage("Attempt to describe a user credential that does not exist: "
+                                + ServerProblems.shortened(name) + " (there is no user with a password of that name)"));
     }
 
     private static DescribeUserScramCredentialsResult described(UserCredentials user) {

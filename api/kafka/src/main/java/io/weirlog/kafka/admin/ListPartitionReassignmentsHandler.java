@@ -32,7 +32,7 @@ public final class ListPartitionReassignmentsHandler
 
     @Override
     protected CompletableFuture<Reply> handle(ListPartitionReassignmentsRequestData request, RequestContext context) {
-        var answer = new ListPartitionReassignmentsResponseData();
+        var answer = new ListPartitionReassignmentsResponseData().setErrorMessage(null);
         var image = topics.image();
         if (request.topics() == null) {
             image.topics().forEach(topic -> list(topic, topic.partitions(), answer));

@@ -4,14 +4,19 @@ import io.grpc.Status;
 import io.weirlog.log.BatchCheckResult;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.ReadRefusal;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Maps the broker's refusals to Kafka's error codes. Clients decide by the code alone whether to retry.
+///
+/// A shell script has only the text. So the refusals that a script expects when it runs a second time begin with
+/// Kafka's sentence, and the broker's own message follows.
 public final class KafkaErrors {
     private static final int FETCH_NOT_AVAILABLE_SINCE = 11;
 
@@ -33,7 +38,41 @@ public final class KafkaErrors {
             return Errors.POLICY_VIOLATION.exception(problem.getMessage());
         }
         var error = isUnexplained && isUnanswered ? Errors.REQUEST_TIMED_OUT : of(problem.getReason());
-        return error.exception(problem.getMessage());
+        var refusal = error.exception(problem.getMessage());
+        if (error == Errors.TOPIC_ALREADY_EXISTS) {
+            return beginning("Topic '" + problem.getMetadataOrDefault("topic", "") + "' already exists.", refusal);
+        }
+        return error == Errors.UNKNOWN_TOPIC_OR_PARTITION || error == Errors.NO_REASSIGNMENT_IN_PROGRESS
+                ? beginning(error.message(), refusal)
+                : refusal;
+    }
+
+    /// Words the refusal of a partition count that is no increase.
+    public static ApiException noIncrease(String topic, int partitions, int wanted, ApiException refusal) {
+        return beginning(
+                partitions == wanted
+                        ? "Topic already has " + partitions + " partition(s)."
+                        : "The topic " + topic + " currently has " + partitions + " partition(s); " + wanted
+                                + " would not be an increase.",
+                refusal);
+    }
+
+    /// Words the refusal of a request about a missing group. Other refusals stay as they are.
+    public static ApiException ofGroup(String group, ApiException refusal) {
+        return refusal instanceof GroupIdNotFoundException
+                ? beginning("Group " + ServerProblems.shortened(group) + " not found.", refusal)
+                : refusal;
+    }
+
+    /// As [#ofGroup], for a deletion. Kafka sends no message for it, so its clients show the error's own sentence.
+    public static ApiException ofDeletedGroup(ApiException refusal) {
+        return refusal instanceof GroupIdNotFoundException
+                ? beginning(Errors.GROUP_ID_NOT_FOUND.message(), refusal)
+                : refusal;
+    }
+
+    private static ApiException beginning(String kafkasWords, ApiException refusal) {
+        return Errors.forException(refusal).exception(kafkasWords + " " + refusal.getMessage());
     }
 
     static Errors of(ErrorReason reason) {

@@ -8,6 +8,7 @@ import io.weirlog.coordinator.group.GroupReply.GroupDescription;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.coordinator.group.InstanceId;
 import io.weirlog.kafka.api.ClusterView;
+import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.auth.RequestAuthorizer;
@@ -88,7 +89,7 @@ public final class ConsumerGroupDescribeHandler
         }
         return groups.ask(new GroupRequest.DescribeGroup(new GroupId(group)))
                 .thenApply(reply -> described(((GroupReply.Described) reply).group()))
-                .exceptionally(failure -> undescribed(GroupErrors.of(failure)))
+                .exceptionally(failure -> undescribed(KafkaErrors.ofGroup(group, GroupErrors.of(failure))))
                 .thenApply(described -> described.setGroupId(group));
     }
 

@@ -3,6 +3,7 @@ package io.weirlog.kafka.group;
 import io.weirlog.common.Futures;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupRequest;
+import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.share.ShareGroups;
@@ -69,8 +70,9 @@ public final class DeleteGroupsHandler extends GroupHandler<DeleteGroupsRequestD
 
     private CompletableFuture<DeletableGroupResult> delete(String group) {
         return groups.ask(new GroupRequest.DeleteGroup(new GroupId(group), false))
-                .handle((_, failure) ->
-                        failure == null ? result(group, Errors.NONE.code()) : failed(group, GroupErrors.of(failure)));
+                .handle((_, failure) -> failure == null
+                        ? result(group, Errors.NONE.code())
+                        : failed(group, KafkaErrors.ofDeletedGroup(GroupErrors.of(failure))));
     }
 
     private static DeletableGroupResult failed(String group, ApiException failure) {

@@ -7,6 +7,7 @@ import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupReply.GroupDescription;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.coordinator.group.InstanceId;
+import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.auth.RequestAuthorizer;
@@ -72,7 +73,7 @@ public final class DescribeGroupsHandler extends GroupHandler<DescribeGroupsRequ
         return groups.ask(new GroupRequest.DescribeGroup(new GroupId(group)))
                 .handle((reply, failure) -> (failure == null
                                 ? described(((GroupReply.Described) reply).group())
-                                : undescribed(GroupErrors.of(failure), version))
+                                : undescribed(KafkaErrors.ofGroup(group, GroupErrors.of(failure)), version))
                         .setGroupId(group));
     }
 

@@ -188,6 +188,9 @@ final class PendingProduce {
 
         private void failed(Errors error) {
             response.setErrorCode(error.code());
+            if (error == Errors.INVALID_TXN_STATE || error == Errors.TRANSACTION_ABORTABLE) {
+                response.setErrorMessage(error.message());
+            }
             // A producer whose state has expired resets its sequence only if it gets the log start offset.
             if (partitions.view(id) instanceof PartitionView.Leading leading) {
                 response.setLogStartOffset(leading.start().value());

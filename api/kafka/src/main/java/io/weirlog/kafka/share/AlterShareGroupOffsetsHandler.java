@@ -90,7 +90,8 @@ public final class AlterShareGroupOffsetsHandler
             result.partitions()
                     .add(new AlterShareGroupOffsetsResponsePartition()
                             .setPartitionIndex(number)
-                            .setErrorCode(error.code()));
+                            .setErrorCode(error.code())
+                            .setErrorMessage(error == Errors.NONE ? null : error.message()));
         }
         return result;
     }

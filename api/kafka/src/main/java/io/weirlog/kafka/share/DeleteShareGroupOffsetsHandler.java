@@ -58,8 +58,10 @@ public final class DeleteShareGroupOffsetsHandler
                 response.responses().add(result(topic, Errors.NONE.code()).setTopicId(id.orElse(Uuid.ZERO_UUID)));
             } else {
                 response.responses()
-                        .add(result(topic, Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
-                                .setErrorMessage("the group has no offsets in this topic"));
+                        .add(
+                                result(topic, Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
+                                        .setErrorMessage(
+                                                "There is no offset information to delete. the group has no offsets in this topic"));
             }
         }
         if (change.getRemoveTopicsCount() > 0) {

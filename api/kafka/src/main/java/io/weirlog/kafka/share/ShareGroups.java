@@ -2,6 +2,7 @@ package io.weirlog.kafka.share;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.group.GroupId;
+import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.PartitionImage;
@@ -102,7 +103,8 @@ public final class ShareGroups {
     QueueView require(String group) {
         var view = queues.current(group);
         if (!view.isGroup()) {
-            throw Errors.GROUP_ID_NOT_FOUND.exception("there is no share group with this id");
+            throw KafkaErrors.ofGroup(
+                    group, Errors.GROUP_ID_NOT_FOUND.exception("there is no share group with this id"));
         }
         return view;
     }

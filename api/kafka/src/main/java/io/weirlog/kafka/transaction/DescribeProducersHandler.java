@@ -63,7 +63,7 @@ public final class DescribeProducersHandler
     private CompletableFuture<Void> describe(String topic, int number, PartitionResponse response) {
         var id = partitions.find(topic, number);
         if (id.isEmpty()) {
-            response.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+            fail(response, Errors.UNKNOWN_TOPIC_OR_PARTITION);
             return CompletableFuture.completedFuture(null);
         }
         return broker.entries()
@@ -72,9 +72,9 @@ public final class DescribeProducersHandler
                 .orTimeout(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .handle((found, failure) -> {
                     if (failure != null) {
-                        response.setErrorCode(Errors.REQUEST_TIMED_OUT.code());
+                        fail(response, Errors.REQUEST_TIMED_OUT);
                     } else if (found.isEmpty()) {
-                        response.setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code());
+                        fail(response, Errors.NOT_LEADER_OR_FOLLOWER);
                     } else {
                         response.setActiveProducers(found.get().stream()
                                 .map(DescribeProducersHandler::state)
@@ -82,6 +82,10 @@ public final class DescribeProducersHandler
                     }
                     return null;
                 });
+    }
+
+    private static void fail(PartitionResponse response, Errors error) {
+        response.setErrorCode(error.code()).setErrorMessage(error.message());
     }
 
     private static ProducerState state(ProducerTable.Entry producer) {
