@@ -70,25 +70,24 @@ final class LeftoverLogs {
     void deleteLeftOver(Set<TopicId> deleted) {
         deleteTails(deleted);
         for (var directory : directories.partitions()) {
-            if (!keepIfOf(deleted, directory)) {
-                deleteIfOf(deleted, directory);
+            try {
+                var topic = PartitionIdentity.topicIdIn(storage, directory).filter(deleted::contains);
+                if (topic.isPresent() && !keepAs(topic.get(), directory)) {
+                    deleteIfOf(deleted, directory);
+                }
+            } catch (IOException e) {
+                LOG.warn("{} is kept, although its topic may have been deleted", directory, e);
             }
         }
     }
 
-    private boolean keepIfOf(Set<TopicId> deleted, Path directory) {
+    private boolean keepAs(TopicId topic, Path directory) {
         var name = String.valueOf(directory.getFileName());
         var dash = name.lastIndexOf('-');
         try {
-            var topic = PartitionIdentity.topicIdIn(storage, directory).filter(deleted::contains);
-            return topic.isPresent()
-                    && keepClosed(
-                            directory,
-                            new PartitionIdentity(
-                                    name.substring(0, dash),
-                                    new TopicPartition(topic.get(), Integer.parseInt(name.substring(dash + 1)))),
-                            Offset.ZERO);
-        } catch (IOException | NumberFormatException e) {
+            var id = new TopicPartition(topic, Integer.parseInt(name.substring(dash + 1)));
+            return keepClosed(directory, new PartitionIdentity(name.substring(0, dash), id), Offset.ZERO);
+        } catch (NumberFormatException e) {
             LOG.debug("{} does not go to the trash", directory, e);
             return false;
         }

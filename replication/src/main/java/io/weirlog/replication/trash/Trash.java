@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
 public final class Trash {
     private static final Logger LOG = LoggerFactory.getLogger(Trash.class);
 
+    /// A log that the trash does not keep is deleted for good, so one passing error of the disk must not decide that.
+    static final int KEEP_ATTEMPTS = 5;
+
     private final Storage storage;
     private final DataDirectories directories;
     private final ReplicationClock clock;
@@ -94,12 +97,17 @@ public final class Trash {
                 .isPresent();
         var durableEnd = replica.isDurable() ? replica.end() : OptionalLong.empty();
         var target = TrashNames.log(folder.root(), id, sinceMillis, watermark, isFinal, durableEnd);
-        try {
-            DeletedLog.prepare(storage, directory, identity, of(id, directory, () -> false));
-            folder.moveIn(directory, target);
-        } catch (IOException e) {
-            LOG.warn("{} is deleted, because the trash cannot keep it: {}", directory, e.toString());
-            return false;
+        for (var attempt = 1; ; attempt++) {
+            try {
+                DeletedLog.prepare(storage, directory, identity, of(id, directory, () -> false));
+                folder.moveIn(directory, target);
+                break;
+            } catch (IOException e) {
+                if (attempt == KEEP_ATTEMPTS) {
+                    LOG.warn("{} is deleted, because the trash cannot keep it: {}", directory, e.toString());
+                    return false;
+                }
+            }
         }
         var log = new DeletedLog(storage, target, replica.end());
         folder.addLog(new TrashItem.Log(id, folder.root(), sinceMillis, log, watermark, isFinal));

@@ -178,6 +178,17 @@ class TrashKeepingTest {
     }
 
     @Test
+    void aPassingErrorOfTheDiskDoesNotDeleteALogForGood() throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        one.follow(DELETED, 0);
+        disk.faults().failNth(Operation.RENAME, 1);
+
+        one.deleteLog();
+
+        assertEquals(offsets(0, 30), one.read());
+    }
+
+    @Test
     void aLogThatStartsOverKeepsNoRecordThatMayBeUncommitted() throws Exception {
         var one = TrashedLog.ofThreeSegments(disk);
         one.deleteBefore(12);
@@ -315,7 +326,12 @@ class TrashKeepingTest {
         assertEquals(new Offset(10), one.log().logStartOffset());
         one.append(one.nowMillis, -1);
         one.follow(DELETED, 0);
-        disk.faults().failNth(Operation.RENAME, 1);
+        var end = disk.faults().calls(Operation.RENAME) + Trash.KEEP_ATTEMPTS;
+        disk.faults().onBoundary(next -> {
+            if (next == Operation.RENAME && disk.faults().calls(next) < end) {
+                disk.faults().failNth(next, 1);
+            }
+        });
         one.deleteLog();
         assertEquals(List.of(), one.onDisk());
     }
