@@ -65,6 +65,13 @@ public final class RecordReader {
                 batch, checkedCompression(batch).decompress(batch.packedRecords(), decompressedBytesMax));
     }
 
+    /// Returns a new reader that shares this one's decompressed records. This one must not have read any.
+    ///
+    /// @param batch this reader's batch, or an equal one
+    public RecordReader copyFor(RecordBatch batch) {
+        return new RecordReader(batch, records.duplicate());
+    }
+
     /// Checks the fields of the header that a reader relies on, and returns the batch's compression.
     static Compression checkedCompression(RecordBatch batch) throws MalformedBatchException {
         var compression = batch.compression();

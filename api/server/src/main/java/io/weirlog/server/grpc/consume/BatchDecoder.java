@@ -1,12 +1,14 @@
 package io.weirlog.server.grpc.consume;
 
 import io.weirlog.record.CheckedBatches;
+import io.weirlog.record.Compression;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
 import io.weirlog.record.UnpackedBatch;
 import io.weirlog.server.partition.AbortedBatches;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /// Decodes the records of one response. Skips control batches and aborted batches, and stops before a damaged batch.
@@ -32,6 +34,10 @@ final class BatchDecoder {
     /// @param lastEpoch the leader epoch of the last batch before `nextOffset`
     record Progress(int records, long nextOffset, OptionalInt lastEpoch) {}
 
+    /// @param bytesMax the limit for the decompressed size of a batch
+    /// @param keeps whether a batch that the response leaves unfinished is added to `partlyRead`
+    record Unpacking(int bytesMax, PartlyReadBatches partlyRead, boolean keeps) {}
+
     private BatchDecoder(Source source, Room room, RecordSink sink) {
         this.source = source;
         this.room = room;
@@ -40,16 +46,16 @@ final class BatchDecoder {
     }
 
     /// @throws MalformedBatchException if no record comes before the damage
-    static Progress decode(Source source, Room room, RecordSink sink, int decompressedBytesMax)
+    static Progress decode(Source source, Room room, RecordSink sink, Unpacking unpacking)
             throws MalformedBatchException {
         var decoder = new BatchDecoder(source, room, sink);
         // After the last batch, the trailing offsets without records are skipped too.
-        long next = decoder.takeBatches(decompressedBytesMax) ? source.endOffset() : decoder.nextOffset;
+        long next = decoder.takeBatches(unpacking) ? source.endOffset() : decoder.nextOffset;
         return new Progress(decoder.records, next, decoder.epoch);
     }
 
     /// Returns whether all batches were taken.
-    private boolean takeBatches(int decompressedBytesMax) throws MalformedBatchException {
+    private boolean takeBatches(Unpacking unpacking) throws MalformedBatchException {
         var checked = new CheckedBatches(source.batches(), source.firstOffset(), source.endOffset());
         while (checked.hasNext()) {
             RecordBatch batch;
@@ -69,17 +75,33 @@ final class BatchDecoder {
                 return false;
             }
             boolean isVisible = !batch.isControl() && !source.aborted().has(batch);
-            if (isVisible) {
-                try (var unpacked = UnpackedBatch.open(batch, decompressedBytesMax)) {
-                    if (!takeRecords(unpacked.records(), written)) {
-                        return false;
-                    }
-                }
+            if (isVisible && !takeBatch(batch, written, unpacking)) {
+                return false;
             }
             nextOffset = batch.lastOffset() + 1;
             epoch = written;
         }
         return true;
+    }
+
+    /// Returns whether all records had room.
+    private boolean takeBatch(RecordBatch batch, OptionalInt written, Unpacking unpacking)
+            throws MalformedBatchException {
+        boolean isCompressed = batch.compressionId() != Compression.NONE.id();
+        var kept = isCompressed ? unpacking.partlyRead().find(batch) : Optional.<RecordReader>empty();
+        if (kept.isEmpty() && !(isCompressed && unpacking.keeps())) {
+            try (var unpacked = UnpackedBatch.open(batch, unpacking.bytesMax())) {
+                return takeRecords(unpacked.records(), written);
+            }
+        }
+        var unread = kept.isPresent() ? kept.get() : RecordReader.open(batch, unpacking.bytesMax());
+        boolean isFinished = takeRecords(unread.copyFor(batch), written);
+        if (isFinished) {
+            unpacking.partlyRead().forget(batch);
+        } else if (kept.isEmpty()) {
+            unpacking.partlyRead().keep(batch, unread);
+        }
+        return isFinished;
     }
 
     /// Returns whether all records had room.

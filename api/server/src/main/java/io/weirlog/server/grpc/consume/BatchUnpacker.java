@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 /// Bounds the memory for decoding batches.
 ///
 /// A few kilobytes may decompress to a hundred megabytes, while a response holds one megabyte. So only a few large
-/// batches are decoded at once, and only the returned records are kept.
+/// batches are decoded at once, and [PartlyReadBatches] keeps them for the following responses.
 final class BatchUnpacker {
     private static final int SMALL_BYTES = 1 << 20;
     /// Compression ratios up to this value are common. Such batches need no permit unless they are very large.
@@ -21,6 +21,7 @@ final class BatchUnpacker {
 
     private final int bytesMax;
     private final Semaphore large;
+    private final PartlyReadBatches partlyRead = new PartlyReadBatches(FixedPool.DECODING.bytesMax() / 2);
 
     /// @param bytesMax the maximum decompressed size of one batch
     BatchUnpacker(int bytesMax) {
@@ -40,7 +41,8 @@ final class BatchUnpacker {
                         SMALL_BYTES,
                         Math.max(SMALL_BYTES, bytesMax / 4)));
         try {
-            return Optional.of(BatchDecoder.decode(source, room, sink, common));
+            return Optional.of(
+                    BatchDecoder.decode(source, room, sink, new BatchDecoder.Unpacking(common, partlyRead, false)));
         } catch (DecompressedTooLargeException e) {
             if (common == bytesMax) {
                 throw e;
@@ -61,7 +63,8 @@ final class BatchUnpacker {
             return Optional.empty();
         }
         try {
-            return Optional.of(BatchDecoder.decode(source, room, sink, bytesMax));
+            return Optional.of(
+                    BatchDecoder.decode(source, room, sink, new BatchDecoder.Unpacking(bytesMax, partlyRead, true)));
         } catch (OutOfMemoryError e) {
             return Optional.empty(); // A small heap may lack room for the batch at the moment.
         } finally {

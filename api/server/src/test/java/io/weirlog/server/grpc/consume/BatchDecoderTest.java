@@ -1,11 +1,13 @@
 package io.weirlog.server.grpc.consume;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;
+import io.weirlog.record.DecompressedTooLargeException;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.partition.AbortedBatches;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -63,6 +66,32 @@ class BatchDecoderTest {
         append(Compression.NONE, 0, false, 0);
         append(Compression.ZSTD, 0, false, 2 << 20);
         assertEquals(written, read(columns, Integer.MAX_VALUE));
+    }
+
+    @Test
+    void aLargeBatchIsDecompressedOnceForAllItsResponses() throws Exception {
+        var builder = new RecordBatchBuilder(Compression.GZIP, 128);
+        for (int i = 0; i < 3; i++) {
+            var value = ByteString.copyFrom(new byte[100_000]);
+            RecordCodec.append(builder, Record.newBuilder().setValue(value).build(), 0);
+        }
+        var batch = builder.build();
+        var partlyRead = new PartlyReadBatches(1 << 20);
+        assertEquals(1, decodeOne(batch, 0, new BatchDecoder.Unpacking(1 << 20, partlyRead, true)));
+        var withoutMemory = new BatchDecoder.Unpacking(1, partlyRead, false);
+        assertEquals(2, decodeOne(batch, 1, withoutMemory));
+        assertEquals(1, decodeOne(batch, 0, withoutMemory));
+        assertEquals(3, decodeOne(batch, 2, withoutMemory));
+        assertThrows(DecompressedTooLargeException.class, () -> decodeOne(batch, 0, withoutMemory));
+    }
+
+    /// Returns the offset after the record.
+    private static long decodeOne(ByteBuffer batch, long offset, BatchDecoder.Unpacking unpacking) throws Exception {
+        try (var sink = new RecordMessages()) {
+            var source = new BatchDecoder.Source(batch.duplicate(), ABORTED, offset, 3);
+            return BatchDecoder.decode(source, new BatchDecoder.Room(1, 1 << 20, true), sink, unpacking)
+                    .nextOffset();
+        }
     }
 
     private void append(Compression codec, int epoch, boolean aborted, int zeroBytes) {
