@@ -45,6 +45,7 @@ export class Worker {
   readonly #ledger: WorkLedger;
   readonly #life = lifetime();
   readonly #stopTimeoutMs: number;
+  readonly #maxHoldMs: number;
   #stream?: Stream<'QueueService/Work'>;
   #stopTimer?: NodeJS.Timeout;
   #flushing?: NodeJS.Immediate;
@@ -55,16 +56,16 @@ export class Worker {
     private readonly cluster: Cluster,
     private readonly queue: string,
     private readonly handler: JobHandler,
-    { concurrency = 1, signal, stopTimeoutMs = 30_000, maxHoldMs, ...rest }: WorkOptions,
+    { concurrency = 1, signal, stopTimeoutMs = 30_000, maxHoldMs = HOUR_MS, ...rest }: WorkOptions,
   ) {
     noOthers(rest);
     demand(typeof handler === 'function', 'work takes the name of a queue, and a function');
     demand(!types.isGeneratorFunction(handler), 'a generator cannot be a handler: its jobs would be done without running');
-    whole('maxHoldMs', maxHoldMs, 1, 12 * HOUR_MS);
+    this.#maxHoldMs = whole('maxHoldMs', maxHoldMs, 1, 12 * HOUR_MS);
     this.#ledger = new WorkLedger(whole('concurrency', concurrency, 1, 10_000));
     this.#stopTimeoutMs = whole('stopTimeoutMs', stopTimeoutMs);
     const forget = onAbort(signal, () => this.#stop());
-    this.ended = this.#run(maxHoldMs).finally(() => {
+    this.ended = this.#run().finally(() => {
       forget();
       clearTimeout(this.#stopTimer);
     });
@@ -87,10 +88,10 @@ export class Worker {
     this.#flushSoon();
   }
 
-  async #run(maxHoldMs?: number): Promise<void> {
+  async #run(): Promise<void> {
     const { signal } = this.#life;
     while (!signal.aborted) {
-      const error = await this.#serve(maxHoldMs).catch(asFailure);
+      const error = await this.#serve().catch(asFailure);
       if (signal.aborted) break;
       // A wrong address must fail, but an outage must not end a worker.
       if (!this.#connected || !isTransient(error)) throw error;
@@ -107,10 +108,10 @@ export class Worker {
   }
 
   /** Returns the cause of the stream's end. */
-  async #serve(maxHoldMs?: number) {
+  async #serve() {
     const { signal } = this.#life;
     const { resumeToken } = this.#ledger;
-    const initial = { queue: this.queue, clientId: this.cluster.clientId, maxHold: fromMillis(maxHoldMs), resumeToken };
+    const initial = { queue: this.queue, clientId: this.cluster.clientId, maxHold: fromMillis(this.#maxHoldMs), resumeToken };
     const [stream, first] =
       await this.cluster.retry((broker, limits) => broker.open('QueueService/Work', { initial }, limits), { signal });
     this.#connected = true;
@@ -147,13 +148,20 @@ export class Worker {
   async #handle(job: Job): Promise<void> {
     const { counters, tracing } = this.cluster;
     counters.recordsReceived++;
+    const overdue = setTimeout(() => this.#warnOfHang(job), this.#maxHoldMs).unref();
     try {
       await (tracing ? tracing.handle(job, this.queue, () => this.handler(job)) : this.handler(job));
       this.#ledger.finished(job, settlement(job, 'done'));
     } catch (thrown) {
       this.#ledger.finished(job, this.#failed(job, thrown));
     }
+    clearTimeout(overdue);
     this.#flushSoon();
+  }
+
+  #warnOfHang(job: Job): void {
+    const cause = failure('TIMED_OUT', `its handler still occupies a place of the worker of queue ${this.queue}`);
+    this.cluster.warn(`job ${job.topic}-${job.partition}@${job.offset} has exceeded maxHoldMs and may run again`, cause);
   }
 
   #failed(job: Job, cause: unknown): Settlement {

@@ -59,3 +59,15 @@ brokerTest('a worker reports a handler that hangs and a missing queue', {}, asyn
   await client.queues.delete(topic);
   await assert.rejects(client.work(topic, hang), { reason: 'UNKNOWN_QUEUE' });
 });
+
+brokerTest('a worker warns of a handler that outlasts its hold', {}, async ({ t, client, topic, fill }) => {
+  await client.queues.create(topic);
+  await fill(['quick', 'stuck']);
+  const stop = new AbortController();
+  const messages = [];
+  const onWarning = ({ message }) => stop.abort(messages.push(message));
+  await connect(t, process.env.WEIRLOG_TEST_ADDRESS, { onWarning })
+    .work(topic, ({ text }) => text === 'stuck' && once(stop.signal, 'abort'), { signal: stop.signal, maxHoldMs: 50 });
+  assert.equal(messages.length, 1);
+  assert.match(messages[0], /@1 has exceeded maxHoldMs/);
+});

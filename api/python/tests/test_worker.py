@@ -207,6 +207,18 @@ class WorkStreamTest(FakeBrokerTest):
         self.assertEqual([b"", b"a"], self.broker.resume_tokens)
         self.assertEqual([(b"a", pb.JOB_OUTCOME_EXTEND), (b"a", pb.JOB_OUTCOME_DONE)], self.settled())
 
+    def test_a_handler_that_outlasts_its_hold_is_reported(self):
+        client, end = self.client(), threading.Event()
+        self.addCleanup(end.set)
+        client.put("q", "a")
+        with patch("weirlog._worker._HOLD_SECONDS", 0.01), self.assertLogs("weirlog", "WARNING") as logs:
+            worker = self.threads.submit(client.work, "q", lambda _: end.wait())
+            until(lambda: logs.output)
+        self.assertIn("its handler still occupies the worker", logs.output[0])
+        client.stop()
+        end.set()
+        worker.result(DEADLINE)
+
     def test_a_stopped_worker_repeats_a_result_that_was_not_confirmed(self):
         def fail_once(call):
             del self.broker.before["Settle"]

@@ -24,8 +24,14 @@ from ._work_ledger import WorkLedger
 
 _JOBS_PER_STREAM_MAX = 10_000
 _LOSSES_PER_WARNING = 10
+# The brokers stop extending a lease after this time.
+_HOLD_SECONDS = 3600.0
 # The next stream may have a new token. Its opening reports a lasting refusal.
 _OF_LOGIN = {"NOT_LOGGED_IN", "LOGIN_REFUSED"}
+
+
+def _warn_of_hang(job: Job) -> None:
+    log.warning("%s has run for an hour and may run again: its handler still occupies the worker", name_of(job))
 
 
 class Worker:
@@ -177,11 +183,13 @@ class Worker:
                 # A worker without threads or an event loop stops, or it would use up the attempts of every job.
                 self._fail(cause)
             else:
-                handler.add_done_callback(from_any_thread(lambda done: self._on_handled(job, done)))
+                overdue = asyncio.get_running_loop().call_later(_HOLD_SECONDS, _warn_of_hang, job)
+                handler.add_done_callback(from_any_thread(lambda done: self._on_handled(job, done, overdue)))
                 return
         self._ledger.finished(job, settlement(job, "release"))
 
-    def _on_handled(self, job: Job, handler: Future[Handled]) -> None:
+    def _on_handled(self, job: Job, handler: Future[Handled], overdue: asyncio.TimerHandle) -> None:
+        overdue.cancel()
         self._handlers.discard(handler)
         if handler.cancelled():
             result = settlement(job, "release")

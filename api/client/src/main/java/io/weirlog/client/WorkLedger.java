@@ -8,17 +8,18 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /// The jobs of one worker, from their arrival until a broker confirms their settlement. Pure, and not thread-safe.
 ///
 /// | A job is | Next | When its stream ends |
 /// |---|---|---|
 /// | leased, but not received | prefetched | the next stream gives it back, by the resume token |
-/// | prefetched | running | it is released: its lease may run out before another broker answers |
+/// | prefetched | running, or released after a long wait | it is released: its lease may run out before another broker
+/// answers |
 /// | running | unsent | the next stream takes its lease over |
 /// | unsent | unconfirmed | the next stream sends its result |
 /// | unconfirmed | forgotten | the next stream sends its result again |
@@ -39,12 +40,24 @@ final class WorkLedger {
 
     private record Entry(JobReceipt receipt, JobResult result, Kind kind) {}
 
+    /// A job that is prefetched or running. The broker counts its hold from about `arrivedNanos`.
+    private static final class Held {
+        final Job job;
+        final long arrivedNanos;
+        boolean reported;
+
+        Held(Job job, long arrivedNanos) {
+            this.job = job;
+            this.arrivedNanos = arrivedNanos;
+        }
+    }
+
     private record Sent(long id, List<Entry> entries) {}
 
     private final int window;
     private final long prefetchedBytesMax;
-    private final Deque<Job> prefetched = new ArrayDeque<>();
-    private final Set<JobReceipt> running = new LinkedHashSet<>();
+    private final Deque<Held> prefetched = new ArrayDeque<>();
+    private final Map<JobReceipt, Held> running = new LinkedHashMap<>();
     private final Deque<Entry> unsent = new ArrayDeque<>();
     private final Deque<Sent> unconfirmed = new ArrayDeque<>();
 
@@ -56,6 +69,9 @@ final class WorkLedger {
     private long lastCancelId;
     private long settled;
     private boolean stopping;
+    /// Whether prefetched jobs have waited too long, and no handler has returned since.
+    private boolean congested;
+
     private boolean streamHasRanges;
     private ByteString resumeToken = ByteString.EMPTY;
     /// Whether a stream with credit has ended, and neither a job nor a heartbeat has arrived since.
@@ -83,11 +99,13 @@ final class WorkLedger {
         return resumeToken;
     }
 
-    void arrived(List<Job> jobs) {
+    void arrived(List<Job> jobs, long nowNanos) {
         credit = Math.max(0, credit - jobs.size());
-        prefetched.addAll(jobs);
-        jobs.forEach(job -> prefetchedBytes += job.sizeBytes());
-        if (stopping) {
+        for (var job : jobs) {
+            prefetched.add(new Held(job, nowNanos));
+            prefetchedBytes += job.sizeBytes();
+        }
+        if (stopping || congested) {
             releasePrefetched();
         }
     }
@@ -98,18 +116,45 @@ final class WorkLedger {
     }
 
     Optional<Job> begin() {
-        var job = prefetched.poll();
-        if (job == null) {
+        var held = prefetched.poll();
+        if (held == null) {
             return Optional.empty();
         }
-        prefetchedBytes -= job.sizeBytes();
-        running.add(job.sharedReceipt());
-        return Optional.of(job);
+        prefetchedBytes -= held.job.sizeBytes();
+        running.put(held.job.sharedReceipt(), held);
+        return Optional.of(held.job);
+    }
+
+    /// Releases the prefetched jobs if all handlers are busy and a job has waited since before `limitNanos`. No more
+    /// are taken until a handler returns, so that other workers get them. Returns whether an update is due.
+    boolean releaseWaiting(int handlers, long limitNanos) {
+        if (prefetched.isEmpty() || running.size() < handlers || prefetched.getFirst().arrivedNanos - limitNanos > 0) {
+            return false;
+        }
+        congested = true;
+        releasePrefetched();
+        return true;
+    }
+
+    /// Returns the running jobs that arrived before `limitNanos`, each only once.
+    List<Job> newlyOverdue(long limitNanos) {
+        var overdue = new ArrayList<Job>();
+        for (var held : running.values()) {
+            if (held.arrivedNanos - limitNanos > 0) {
+                break;
+            }
+            if (!held.reported) {
+                held.reported = true;
+                overdue.add(held.job);
+            }
+        }
+        return overdue;
     }
 
     /// Queues a job's result. Even a result that a transaction has settled is sent, to stop the lease's extension.
     void finished(JobReceipt receipt, JobResult result) {
         running.remove(receipt);
+        congested = false;
         unsent.add(new Entry(receipt, result, result.records().isEmpty() ? Kind.RESULT : Kind.REPEATED));
     }
 
@@ -150,7 +195,7 @@ final class WorkLedger {
         var entries = new ArrayList<Entry>();
         while (!unsent.isEmpty() && entries.size() < UPDATE_RECEIPTS_MAX) {
             var entry = unsent.remove();
-            if (entry.kind != Kind.TAKEOVER || running.contains(entry.receipt)) {
+            if (entry.kind != Kind.TAKEOVER || running.containsKey(entry.receipt)) {
                 entries.add(entry);
             }
         }
@@ -216,7 +261,7 @@ final class WorkLedger {
         }
         unconfirmed.clear();
         unsent.removeIf(entry -> entry.kind == Kind.TAKEOVER);
-        running.forEach(receipt -> unsent.add(new Entry(receipt, JobResult.EXTEND, Kind.TAKEOVER)));
+        running.keySet().forEach(receipt -> unsent.add(new Entry(receipt, JobResult.EXTEND, Kind.TAKEOVER)));
         releasePrefetched();
     }
 
@@ -227,13 +272,13 @@ final class WorkLedger {
     }
 
     private void releasePrefetched() {
-        prefetched.forEach(job -> unsent.add(new Entry(job.sharedReceipt(), JobResult.release(), Kind.RELEASE)));
+        prefetched.forEach(held -> unsent.add(new Entry(held.job.sharedReceipt(), JobResult.release(), Kind.RELEASE)));
         prefetched.clear();
         prefetchedBytes = 0;
     }
 
     boolean wantsJobs() {
-        return !stopping && prefetchedBytes < prefetchedBytesMax;
+        return !stopping && !congested && prefetchedBytes < prefetchedBytesMax;
     }
 
     /// Returns whether a credit cancellation is unconfirmed. Jobs that still arrive would count against new credit.

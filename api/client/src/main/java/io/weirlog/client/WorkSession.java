@@ -39,6 +39,8 @@ final class WorkSession {
     private static final int SILENT_HEARTBEATS_MAX = 3;
     private static final int LOSSES_PER_WARNING = 10;
     private static final long PREFETCHED_BYTES_MAX = 32 << 20;
+    /// A job's hold counts from its delivery, so waiting for a handler may use up only this part of it.
+    private static final int HOLD_PER_WAIT = 10;
 
     private final Connections connections;
     private final WorkerOptions options;
@@ -176,6 +178,7 @@ final class WorkSession {
                 if (changed.awaitNanos(lingers ? ledger.lingerNanos() : CHECK_NANOS) <= 0) {
                     flush();
                 }
+                watchHolds();
                 if (System.nanoTime() - call.heardNanos > call.silenceNanosMax) {
                     call.lose("is silent");
                 }
@@ -185,6 +188,22 @@ final class WorkSession {
             active = null;
             ledger.streamEnded();
             call.requests().cancel("the worker leaves", null);
+        }
+    }
+
+    private void watchHolds() {
+        var nowNanos = System.nanoTime();
+        var holdNanos = TimeUnit.NANOSECONDS.convert(options.maxHold());
+        if (ledger.releaseWaiting(options.concurrency(), nowNanos - holdNanos / HOLD_PER_WAIT)) {
+            flush();
+        }
+        for (var job : ledger.newlyOverdue(nowNanos - holdNanos)) {
+            LOG.warn(
+                    "job {}@{} has exceeded maxHold and may run again: its handler still occupies a thread of the"
+                            + " worker of queue {}",
+                    job.record().partitionRef(),
+                    job.record().offset(),
+                    options.queue());
         }
     }
 
@@ -284,7 +303,7 @@ final class WorkSession {
         }
 
         private void arrived(List<Job> jobs) {
-            ledger.arrived(jobs);
+            ledger.arrived(jobs, System.nanoTime());
             for (var i = Math.min(jobs.size(), options.concurrency()); i > 0; i--) {
                 jobArrived.signal();
             }

@@ -38,12 +38,13 @@ public final class WorkerOptions {
 
     /// How many further jobs are leased in advance; default 0. Short jobs then need not wait for the broker. No other
     /// worker can take these jobs, and each loses an attempt if the process dies. Prefetching pauses at 32 MiB.
+    /// The worker releases them once one has waited for a tenth of [#maxHold].
     public int prefetch() {
         return prefetch;
     }
 
     /// How long after its delivery the lease of a job is still extended; default 1 hour, at most 12. Then the job
-    /// counts as hanging and goes to another worker.
+    /// counts as hanging and goes to another worker, and this worker logs a warning.
     public Duration maxHold() {
         return maxHold;
     }

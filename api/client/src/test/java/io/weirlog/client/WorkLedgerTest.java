@@ -1,6 +1,7 @@
 package io.weirlog.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -40,7 +41,7 @@ class WorkLedgerTest {
     void aRefusedResultIsLateUnlessItWasSentBefore() {
         for (var breaks : List.of(false, true)) {
             var ledger = new WorkLedger(1, Long.MAX_VALUE);
-            ledger.arrived(List.of(job(ByteString.copyFromUtf8("a"))));
+            ledger.arrived(List.of(job(ByteString.copyFromUtf8("a"))), 0);
             var receipt = ledger.begin().orElseThrow().sharedReceipt();
             ledger.finished(receipt, JobResult.done());
             var update = ledger.nextUpdate().orElseThrow();
@@ -80,7 +81,7 @@ class WorkLedgerTest {
     void largeJobsPauseThePrefetching() {
         var ledger = new WorkLedger(100, 1_000);
         assertEquals(100, ledger.nextUpdate().orElseThrow().getCredit());
-        ledger.arrived(List.of(job(ByteString.copyFrom(new byte[1_000]))));
+        ledger.arrived(List.of(job(ByteString.copyFrom(new byte[1_000]))), 0);
         var cancel = ledger.nextUpdate().orElseThrow();
         assertTrue(cancel.getCancelCredit());
         ledger.confirmed(
@@ -94,15 +95,40 @@ class WorkLedgerTest {
     void creditWaitsUntilHalfOfTheWindowIsFree() {
         var ledger = new WorkLedger(6, Long.MAX_VALUE);
         assertEquals(6, ledger.nextUpdate().orElseThrow().getCredit());
-        ledger.arrived(IntStream.range(0, 6)
-                .mapToObj(number -> job(ByteString.copyFromUtf8("lease " + number)))
-                .toList());
+        ledger.arrived(
+                IntStream.range(0, 6)
+                        .mapToObj(number -> job(ByteString.copyFromUtf8("lease " + number)))
+                        .toList(),
+                0);
         for (int credit : List.of(0, 0, 3)) {
             ledger.finished(ledger.begin().orElseThrow().sharedReceipt(), JobResult.done());
             var update = ledger.nextUpdate().orElseThrow();
             assertEquals(1, update.getDoneCount());
             assertEquals(credit, update.getCredit());
         }
+    }
+
+    @Test
+    void jobsThatWaitTooLongAreReleasedAndNoneAreTakenUntilAHandlerReturns() {
+        var ledger = new WorkLedger(4, Long.MAX_VALUE);
+        assertEquals(4, ledger.nextUpdate().orElseThrow().getCredit());
+        ledger.arrived(List.of(job(ByteString.copyFromUtf8("a")), job(ByteString.copyFromUtf8("b"))), 10);
+        assertFalse(ledger.releaseWaiting(1, 10), "a handler is about to begin");
+        var running = ledger.begin().orElseThrow();
+        assertFalse(ledger.releaseWaiting(1, 9));
+        assertTrue(ledger.releaseWaiting(1, 10));
+        var update = ledger.nextUpdate().orElseThrow();
+        assertEquals(JobOutcome.JOB_OUTCOME_RELEASE, update.getSettlements(0).getOutcome());
+        assertTrue(update.getCancelCredit());
+        ledger.confirmed(
+                WorkSettled.newBuilder().setUpdateId(update.getUpdateId()).build());
+        assertEquals(Optional.empty(), ledger.nextUpdate());
+
+        assertEquals(List.of(), ledger.newlyOverdue(9));
+        assertEquals(List.of(running), ledger.newlyOverdue(10));
+        assertEquals(List.of(), ledger.newlyOverdue(11));
+        ledger.finished(running.sharedReceipt(), JobResult.done());
+        assertEquals(4, ledger.nextUpdate().orElseThrow().getCredit());
     }
 
     @Test
@@ -169,6 +195,10 @@ class WorkLedgerTest {
                 if (begun.size() >= stopAt) {
                     ledger.stop();
                 }
+                // Each job counts as overdue here, so releases meet every other event.
+                if (random.nextInt(20) == 0) {
+                    ledger.releaseWaiting(1, 0);
+                }
                 step();
                 assertTrue(credit + extended.size() <= window, seed);
                 assertTrue(ledger.unsent() > 0 || !requests.isEmpty() || extended.containsAll(running), seed);
@@ -233,9 +263,11 @@ class WorkLedgerTest {
 
         private void receive(WorkResponse response) {
             if (response.hasJobs()) {
-                ledger.arrived(response.getJobs().getJobsList().stream()
-                        .map(job -> new Job("queue", job))
-                        .toList());
+                ledger.arrived(
+                        response.getJobs().getJobsList().stream()
+                                .map(job -> new Job("queue", job))
+                                .toList(),
+                        0);
             } else {
                 assertEquals(0, ledger.confirmed(response.getSettled()), seed);
             }
