@@ -44,8 +44,9 @@ export class Stream<M extends Method> {
     return this.#error;
   }
 
-  get wasMoved(): boolean {
-    return this.entry.wasMoved;
+  /** The client has left a shunned broker, or the stream has ended with its login, as each does some time. */
+  get endedRoutinely(): boolean {
+    return this.entry.wasMoved || this.#error?.reason === 'LOGIN_EXPIRED';
   }
 
   send(request: Request<M>): void {

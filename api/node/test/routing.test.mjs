@@ -174,6 +174,7 @@ const LOSSES = {
   'a silent coordinator': (cluster) => cluster.tellMember({ revoking: { assignments: [1] } }),
 };
 const RELEASES = {
+  'the end of the login': (cluster) => cluster.disconnect('LOGIN_EXPIRED'),
   'a stop of the broker': (cluster) => cluster.tellMember({ draining: {} }),
   'a rebalance': (cluster) => cluster.tellMember({ revoking: { assignments: [1], deadline: { seconds: 60 } } }),
 };

@@ -80,8 +80,8 @@ class ScriptedCluster {
     [...this.streams].find(({ initial }) => initial.group).call.write(message);
   }
 
-  disconnect() {
-    for (const { call } of this.streams) call.emit('error', { code: grpc.status.UNAVAILABLE });
+  disconnect(reason) {
+    for (const { call } of this.streams) call.emit('error', reason ? refusal(reason) : { code: grpc.status.UNAVAILABLE });
     this.streams.clear();
   }
 

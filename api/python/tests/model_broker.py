@@ -10,6 +10,7 @@ from typing import Any
 
 import grpc
 
+from fake_broker import refuse
 from weirlog._proto import cluster_pb2, common_pb2, groups_pb2
 from weirlog._proto import consumer_pb2 as pb
 
@@ -128,6 +129,8 @@ class ModelBroker:
         self.down = False
         # Whether a member gets its partitions.
         self.assigns = True
+        # Whether streams end because their login has expired.
+        self.expires = False
         self.initials: list[pb.ConsumeInitial] = []
         self._outboxes: list[queue.SimpleQueue[pb.ConsumeResponse | None]] = []
         self._server = grpc.server(ThreadPoolExecutor(8), handlers=[self])
@@ -166,7 +169,7 @@ class ModelBroker:
             offsets=[{"offset": len(one.epochs)} if one.has_leader else leaderless for one in logs]
         )
 
-    def _consume(self, requests: Iterator[bytes], _context: Any) -> Iterator[bytes]:
+    def _consume(self, requests: Iterator[bytes], context: Any) -> Iterator[bytes]:
         outbox: queue.SimpleQueue[pb.ConsumeResponse | None] = queue.SimpleQueue()
         self._outboxes.append(outbox)
         stream = ModelStream(self.logs, outbox.put)
@@ -186,3 +189,5 @@ class ModelBroker:
         threading.Thread(target=serve, daemon=True).start()
         while response := outbox.get():
             yield response.SerializeToString()
+        if self.expires:
+            refuse(context, "UNAUTHENTICATED", "LOGIN_EXPIRED")

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.support.LoginOption;
+import io.weirlog.client.GroupOptions;
+import io.weirlog.client.NewTopic;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
@@ -24,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -294,6 +297,41 @@ class LoginTest {
                 .bootstrap(node.clientAddress())
                 .login("ann", "Bleistift-ü".toCharArray())
                 .build();
+    }
+
+    @Test
+    @Tag("slow")
+    void aManualCommitOutlivesTheEndOfALogin() throws Exception {
+        var builder = WeirlogClient.builder().bootstrap(node.clientAddress());
+        var current = new AtomicReference<String>("");
+        try (var admin = builder.token(Files.readString(adminToken).strip()).build();
+                var client = builder.token(current::get).build()) {
+            admin.admin().createTopic(NewTopic.named("shifts").withPartitions(1));
+            admin.producer().send("shifts", "night").join();
+            done("acl add nurse --read shifts --group ward", "--token-file", adminToken.toString());
+            var access = admin.admin().access();
+            var first = access.createToken("nurse", Duration.ofHours(1), "");
+            current.set(first.text());
+            var options = GroupOptions.builder("ward").topic("shifts").manualCommits();
+            try (var member = client.groupConsumer(options.build())) {
+                await(
+                        "the record comes",
+                        () -> !member.poll(Duration.ofSeconds(1)).isEmpty());
+                current.set(access.createToken("nurse", Duration.ofHours(1), "").text());
+                access.revokeToken(first.listing().id());
+                await(
+                        "the stream ends",
+                        () -> admin.groups().describe("ward").members().isEmpty());
+                member.commit();
+                await(
+                        "it comes again",
+                        () -> !member.poll(Duration.ofSeconds(1)).isEmpty());
+                member.commit();
+            }
+            assertEquals(
+                    1,
+                    admin.groups().committed("ward").values().iterator().next().nextOffset());
+        }
     }
 
     @Test

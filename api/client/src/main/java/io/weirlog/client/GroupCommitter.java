@@ -30,7 +30,7 @@ final class GroupCommitter {
     private final Duration timeout;
     private long autoCommitNanos = System.nanoTime();
     private boolean abandoned;
-    /// Whether a thread other than the polling one is closing the consumer.
+    /// Whether an interrupted thread, or one other than the polling one, is closing the consumer.
     private boolean orphaned;
     /// Whether a commit has failed since positions were last collected for a commit.
     private volatile boolean failed;

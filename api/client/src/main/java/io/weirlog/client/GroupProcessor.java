@@ -108,9 +108,12 @@ public final class GroupProcessor implements AutoCloseable {
 
     void close(Duration timeout) {
         stop();
-        if (Thread.currentThread().equals(thread)) {
-            return;
+        if (!Thread.currentThread().equals(thread)) {
+            Closing.within(timeout, this::awaitEnd);
         }
+    }
+
+    private void awaitEnd(Duration timeout) {
         try {
             ended.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {

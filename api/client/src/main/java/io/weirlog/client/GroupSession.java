@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +41,8 @@ final class GroupSession extends ReadingSession {
     /// The member id with which the next stream rejoins; empty to join as a new member.
     private String formerMemberId = "";
     private volatile boolean closing;
+    /// Whether the last stream ended with its login, and the member has neither committed nor lost anything since.
+    private volatile boolean loginEnded;
 
     GroupSession(GroupOptions options, Connections connections) {
         super(new ReadOptions(options), connections);
@@ -55,16 +58,25 @@ final class GroupSession extends ReadingSession {
     @Override
     public ConsumeStream.Inbox inbox() {
         var asked = commits.begin();
+        var isOpen = new AtomicBoolean(true);
         return new ConsumeStream.Inbox(
                 this::arrived,
                 message -> dealtWithAtOnce(asked, message),
-                () -> commits.end(asked, GroupCommits.notOwned("the connection to the group's broker was lost")),
+                problem -> {
+                    if (isOpen.getAndSet(false)) {
+                        loginEnded = problem.getReason() == ErrorReason.ERROR_REASON_LOGIN_EXPIRED;
+                    }
+                    commits.end(asked, GroupCommits.notOwned("the connection to the group's broker was lost"));
+                },
                 true);
     }
 
     /// Handles a message on the network thread, so that commits complete without a poll and unused messages do not pile
     /// up.
     private boolean dealtWithAtOnce(CommitQueue asked, ConsumeResponse message) {
+        if (message.hasCommitted() || message.hasRevoking()) {
+            loginEnded = false;
+        }
         if (message.hasCommitted()) {
             commits.answered(asked, message.getCommitted());
             return true;
@@ -74,6 +86,10 @@ final class GroupSession extends ReadingSession {
             return message.getSources().getPartitionsCount() == 0;
         }
         return message.hasHeartbeat() || message.hasLag() || message.hasPreferred();
+    }
+
+    boolean hasLostOnlyItsLogin() {
+        return loginEnded;
     }
 
     GroupAssignments assignments() {

@@ -46,13 +46,13 @@ final class StreamConsumer extends ReadingConsumer {
     public void close() {
         end();
         session.interrupt();
-        use.afterwards(
-                () -> {
-                    reader.drop();
-                    // A concurrent poll may have opened another stream.
-                    session.interrupt();
-                },
-                CLOSE_TIMEOUT);
+        Closing.within(CLOSE_TIMEOUT, wait -> use.afterwards(this::release, wait));
         onClosed.accept(this);
+    }
+
+    private void release() {
+        reader.drop();
+        // A concurrent poll may have opened another stream.
+        session.interrupt();
     }
 }

@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import io.weirlog.common.Futures;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.OffsetCommit;
@@ -55,6 +56,9 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
         return use.alone(() -> {
             if (polling) {
                 throw new IllegalStateException("a callback or record handler of a poll must not poll");
+            }
+            if (Thread.currentThread().isInterrupted()) {
+                throw GroupCommitter.interrupted(); // The interrupt may have cut the last poll's handling short.
             }
             polling = true;
             poller = Thread.currentThread();
@@ -248,7 +252,27 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
 
     /// Fails the commit of a fenced member. It has no partitions left, so its empty commit would otherwise succeed.
     private CompletableFuture<Void> unlessFenced(Supplier<CompletableFuture<Void>> commit) {
-        return failure instanceof MemberFencedException fenced ? CompletableFuture.failedFuture(fenced) : commit.get();
+        return failure instanceof MemberFencedException fenced
+                ? CompletableFuture.failedFuture(fenced)
+                : despiteEndedLogin(commit);
+    }
+
+    /// Every login ends some time, and its stream with it. That must not end a program that commits by hand.
+    private CompletableFuture<Void> despiteEndedLogin(Supplier<CompletableFuture<Void>> commit) {
+        var hadEnded = session.hasLostOnlyItsLogin();
+        var begun = commit.get();
+        if (begun.isDone() && !hadEnded && !session.hasLostOnlyItsLogin()) {
+            return begun; // A further stage would wrap its exception.
+        }
+        return begun.exceptionallyCompose(thrown -> {
+            if ((hadEnded || session.hasLostOnlyItsLogin())
+                    && Futures.cause(thrown) instanceof WeirlogException known
+                    && known.reason() == ErrorReason.ERROR_REASON_PARTITION_NOT_OWNED) {
+                LOG.warn("the login ended before a commit of group {}: its records come again", options.groupId());
+                return CompletableFuture.completedFuture(null);
+            }
+            return CompletableFuture.failedFuture(thrown);
+        });
     }
 
     @Override
@@ -267,18 +291,22 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
     }
 
     void close(Duration timeout) {
-        var deadline = Deadline.after(Collections.min(List.of(timeout, CLOSE_TIMEOUT)));
         end();
         session.stopWaiting();
-        use.afterwards(() -> leave(deadline), deadline.remaining());
+        var interrupted = Thread.currentThread().isInterrupted();
+        Closing.within(Collections.min(List.of(timeout, CLOSE_TIMEOUT)), wait -> {
+            var deadline = Deadline.after(wait);
+            use.afterwards(() -> leave(deadline, interrupted), wait);
+        });
         session.interrupt();
         onClosed.accept(this);
     }
 
-    private void leave(Deadline deadline) {
+    /// @param interrupted whether an interrupt may have cut the handling of the last poll's records short
+    private void leave(Deadline deadline, boolean interrupted) {
         reader.drop();
         polling = true;
-        if (Thread.currentThread().equals(poller)) {
+        if (Thread.currentThread().equals(poller) && !interrupted) {
             lastPoll.settle(PolledRecords.Moment.CLOSE);
             committer.confirm();
         } else {

@@ -261,6 +261,10 @@ final class StreamProducer implements Producer {
 
     @Override
     public void close(Duration timeout) {
+        Closing.within(timeout, this::flushAndStop);
+    }
+
+    private void flushAndStop(Duration timeout) {
         if (!closing.compareAndSet(false, true)) {
             awaitClosed(timeout);
             return;

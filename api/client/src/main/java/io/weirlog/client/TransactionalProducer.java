@@ -126,7 +126,7 @@ public final class TransactionalProducer implements AutoCloseable {
 
     void close(Duration timeout) {
         use.end();
-        use.afterwards(() -> {}, timeout);
+        Closing.within(timeout, wait -> use.afterwards(() -> {}, wait));
         records.close(Duration.ZERO);
         onClosed.accept(this);
     }

@@ -207,6 +207,12 @@ public final class WeirlogClient implements AutoCloseable {
     /// Closes the workers, processors, producers and consumers, as their own `close()` does, and the connections.
     @Override
     public void close() {
+        if (Thread.currentThread().isInterrupted()) {
+            // A slow handler must not use up the producers' time.
+            closeHandlers(Deadline.after(Closing.GRACE));
+            close(Closing.GRACE);
+            return;
+        }
         closeHandlers(Deadline.after(HANDLERS_TIMEOUT));
         List.copyOf(transactionalProducers).forEach(TransactionalProducer::close);
         List.copyOf(producers).forEach(Producer::close);

@@ -143,7 +143,13 @@ public final class Worker implements AutoCloseable {
     /// call from the handler does not wait.
     public void close(Duration timeout) {
         stop();
-        if (!handlers.contains(Thread.currentThread()) && !awaitEnd(Checks.notNegative("timeout", timeout))) {
+        if (!handlers.contains(Thread.currentThread())) {
+            Closing.within(Checks.notNegative("timeout", timeout), this::endHandlers);
+        }
+    }
+
+    private void endHandlers(Duration timeout) {
+        if (!awaitEnd(timeout)) {
             handlers.forEach(Thread::interrupt);
             if (!awaitEnd(SETTLE_TIMEOUT)) {
                 session.abandon();

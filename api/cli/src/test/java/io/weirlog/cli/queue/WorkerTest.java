@@ -4,11 +4,21 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import io.weirlog.client.ConsumerRecord;
+import io.weirlog.client.GroupOptions;
+import io.weirlog.client.GroupPosition;
 import io.weirlog.client.JobResult;
+import io.weirlog.client.NewTopic;
+import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.QueueSettings;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.client.WeirlogException;
 import io.weirlog.client.WorkerOptions;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.FreePorts;
@@ -18,6 +28,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,9 +37,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 @Tag("slow")
 class WorkerTest extends QueueNode {
@@ -99,6 +112,87 @@ class WorkerTest extends QueueNode {
             result.complete(JobResult.doneWith(List.of(ProducerRecord.of("results", "first"))));
         }
         assertEquals("second", done("consume results --isolation read_committed --timeout 500ms"));
+    }
+
+    @Test
+    void aHandlerThatHangsIsReportedAndItsPrefetchedJobsGoBack() throws Exception {
+        done("queue create behind --lease 1h");
+        put("behind", "stuck", "b", "c");
+        var warning = new CompletableFuture<String>();
+        var appender = new AppenderBase<ILoggingEvent>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                warning.complete(event.getFormattedMessage());
+            }
+        };
+        appender.start();
+        var log = (Logger) LoggerFactory.getLogger("io.weirlog.client.WorkSession");
+        log.addAppender(appender);
+        var begun = new CountDownLatch(1);
+        var result = new CompletableFuture<JobResult>();
+        var options = WorkerOptions.builder("behind").prefetch(2).maxHold(Duration.ofSeconds(1));
+        try (var _ = client.worker(options.build(), _ -> {
+            begun.countDown();
+            return result.get();
+        })) {
+            begun.await();
+            var others = queues.take("behind", 1, Duration.ofSeconds(10));
+            assertEquals(
+                    List.of("b1"),
+                    others.stream().map(job -> job.text() + job.attempt()).toList());
+            assertContains("job behind-0@0 has exceeded maxHold", warning.get(10, TimeUnit.SECONDS));
+            result.complete(JobResult.done());
+            awaitJobs("behind", jobs -> jobs.done() == 2);
+        } finally {
+            log.detachAppender(appender);
+        }
+    }
+
+    @Test
+    void anInterruptedThreadStillSettlesAndFlushesWhenItCloses() throws Exception {
+        create("cancelled", "job");
+        create("receipts");
+        var begun = new CountDownLatch(1);
+        var own = WeirlogClient.connect(node.clientAddress());
+        var sent = own.producer(
+                        ProducerOptions.builder().linger(Duration.ofMinutes(1)).build())
+                .send("receipts", "lingers");
+        var worker = own.worker("cancelled", _ -> {
+            begun.countDown();
+            // The handler outlasts the beginning of the close.
+            queues.take("cancelled", 1, Duration.ofMillis(200));
+            return JobResult.done();
+        });
+        begun.await();
+        Thread.currentThread().interrupt();
+        own.close();
+        assertTrue(Thread.interrupted());
+        assertEquals(0, sent.join().offset().orElseThrow());
+        assertEquals(1, worker.settled());
+    }
+
+    @Test
+    void anInterruptedMemberCommitsAllButItsLastPoll() {
+        client.admin().createTopic(NewTopic.named("paid").withPartitions(1));
+        put("paid", "a", "b", "c", "d");
+        var options = GroupOptions.builder("payers").topic("paid").maxPollRecords(1);
+        try (var member = client.groupConsumer(
+                options.autoCommitInterval(Duration.ofHours(1)).build())) {
+            var read = new ArrayList<ConsumerRecord>();
+            while (read.size() < 3) {
+                member.poll(WAIT).forEach(read::add);
+            }
+            // The interrupt may have cut the handling of the third record short.
+            Thread.currentThread().interrupt();
+            assertThrows(WeirlogException.class, () -> member.poll(WAIT));
+        } finally {
+            assertTrue(Thread.interrupted());
+        }
+        assertEquals(
+                List.of(2L),
+                client.groups().committed("payers").values().stream()
+                        .map(GroupPosition::nextOffset)
+                        .toList());
     }
 
     @Test
