@@ -3,8 +3,10 @@ package io.weirlog.cli;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import ch.qos.logback.classic.Level;
 import io.weirlog.client.ConsumerRecord;
 import io.weirlog.client.GroupConsumer;
 import io.weirlog.client.GroupOptions;
@@ -14,6 +16,7 @@ import io.weirlog.client.RebalanceListener;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.server.fixture.LogLines;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.LossyProxy;
@@ -22,12 +25,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,6 +42,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -269,6 +275,117 @@ class UnfinishedLoopsTest {
             leave(Loop.BREAK, consumer.poll(WAIT), 23);
         }
         assertEquals(31, committed());
+    }
+
+    /// These results are released, so no guess may change. Each loop ends at the fourth record of a poll of 50.
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # loop,     checked first, next poll, commit at close
+            FOR,        false,          4,  3
+            FOR,        true,          50,  3
+            FOR_EACH,   false,          3,  3
+            FOR_EACH,   true,           3,  3
+            INDEX,      false,         50,  3
+            INDEX,      true,          50,  3
+            STREAM,     false,          0,  0
+            STREAM,     true,           0,  0
+            TAKE_WHILE, false,          4,  3
+            TAKE_WHILE, true,          50, 50
+            NESTED,     false,          4,  3
+            """)
+    void aGuessThatSkipsRecordsWarnsAndTheOptionRepeatsThem(Loop loop, boolean checked, long next, long atClose) {
+        var unhandled = loop == Loop.STREAM ? 0 : 3;
+        assertEquals(List.of(next, next > unhandled ? 1L : 0), afterLeaving(loop, checked, false, false));
+        assertEquals(List.of(atClose, atClose > unhandled ? 1L : 0), afterLeaving(loop, checked, false, true));
+        assertEquals(List.of((long) unhandled, 0L), afterLeaving(loop, checked, true, false));
+        assertEquals(List.of((long) unhandled, 0L), afterLeaving(loop, checked, true, true));
+    }
+
+    /// Returns the offset at which a new group continues after the loop, and the number of warnings about a guess.
+    private List<Long> afterLeaving(Loop loop, boolean checked, boolean always, boolean closes) {
+        var group = topic + "-" + always + "-" + closes;
+        var options = GroupOptions.builder(group).topic(topic).maxPollRecords(50);
+        try (var log = LogLines.collect("io.weirlog.client.LastPoll", Level.WARN);
+                var consumer = consumer(options.alwaysRepeat(always))) {
+            var records = consumer.poll(WAIT);
+            if (checked) {
+                records.forEach(_ -> {});
+            }
+            leave(loop, records, 3);
+            var next = closes
+                    ? commitAtClose(consumer, group)
+                    : consumer.poll(WAIT).getFirst().offset();
+            return List.of(next, (long) log.containing("group " + group + " ").size());
+        }
+    }
+
+    private long commitAtClose(GroupConsumer consumer, String group) {
+        consumer.close();
+        return node.client().groups().committed(group).values().stream()
+                .mapToLong(GroupPosition::nextOffset)
+                .sum();
+    }
+
+    @Test
+    void theOptionSeesEveryLoopThatEndedEarlyAndNoOther() {
+        try (var consumer = consumer(options().maxPollRecords(10).alwaysRepeat(true))) {
+            var records = consumer.poll(WAIT);
+            leave(Loop.TAKE_WHILE, records, 9);
+            records.forEach(_ -> {});
+            records = consumer.poll(WAIT);
+            assertEquals(9, records.getFirst().offset());
+            leave(Loop.INDEX, records, 9);
+            records = consumer.poll(WAIT);
+            assertEquals(9, records.get(0).offset());
+            records.forEach(_ -> {});
+            assertEquals(9, records.get(0).offset());
+            assertEquals(12, search(List.copyOf(records), 12));
+            for (var record : consumer.poll(WAIT)) {
+                if (record.offset() == 20) {
+                    consumer.commit();
+                    break;
+                }
+            }
+        }
+        assertEquals(21, committed());
+        assertThrows(
+                IllegalArgumentException.class, options().alwaysRepeat(true).repeatUnfinished(false)::build);
+    }
+
+    @Test
+    void aCommitsCallbackCannotWaitForALaterCommit() {
+        try (var consumer = consumer(options().manualCommits().maxPollRecords(1))) {
+            var caller = Thread.currentThread();
+            var failure = new CompletableFuture<Throwable>();
+            await(() -> {
+                consumer.poll(WAIT);
+                // A stage that nobody completes stands for a later commit. An early answer runs the callback here.
+                var commit = consumer.commitAsync();
+                commit.thenRun(() -> {
+                            if (!Thread.currentThread().equals(caller)) {
+                                commit.newIncompleteFuture()
+                                        .orTimeout(5, TimeUnit.SECONDS)
+                                        .join();
+                            }
+                        })
+                        .exceptionally(thrown -> {
+                            failure.complete(thrown.getCause());
+                            return null;
+                        })
+                        .join();
+                return failure.isDone();
+            });
+            assertInstanceOf(IllegalStateException.class, failure.join());
+        }
+    }
+
+    @Test
+    void aTimeoutMayBeEndless() {
+        var producer = node.client().producer();
+        var sent = producer.send(topic, "v");
+        producer.flush(ChronoUnit.FOREVER.getDuration());
+        producer.close(ChronoUnit.FOREVER.getDuration());
+        assertEquals(100, sent.join().offset().orElseThrow());
     }
 
     private static long search(List<ConsumerRecord> records, long offsetMin) {

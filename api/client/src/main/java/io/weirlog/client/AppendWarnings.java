@@ -3,12 +3,10 @@ package io.weirlog.client;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Logs the brokers' warnings about appended records: in each minute, the first one of each of a few topics.
 final class AppendWarnings {
-    private static final Logger LOG = LoggerFactory.getLogger(AppendWarnings.class);
+    private static final DeferredLog LOG = new DeferredLog(AppendWarnings.class);
     private static final long PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
     private static final int TOPICS_MAX = 10;
 

@@ -9,8 +9,6 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Acts on the cluster's verdicts, so that a silent broker costs no more than a killed one.
 ///
@@ -22,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /// [Watches] open only once a call has lasted a second, so short calls cause no traffic. The thread ends when the
 /// client is idle, and the next call starts another.
 final class BrokerWatcher {
-    private static final Logger LOG = LoggerFactory.getLogger(BrokerWatcher.class);
+    private static final DeferredLog LOG = new DeferredLog(BrokerWatcher.class);
     private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
     /// Watching ends after this time without a slow call.
     private static final long LINGER_MILLIS = 60_000;

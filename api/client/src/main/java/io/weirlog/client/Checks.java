@@ -1,6 +1,7 @@
 package io.weirlog.client;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /// Validates option values when they are set.
 final class Checks {
@@ -21,6 +22,14 @@ final class Checks {
             throw new IllegalArgumentException(name + " must not be negative, it is " + value);
         }
         return value.compareTo(DURATION_MAX) > 0 ? DURATION_MAX : value;
+    }
+
+    /// Rejects a missing function at once, because another thread would only find it later, and for each record.
+    static <T> T given(String name, @Nullable T value) {
+        if (value == null) {
+            throw new IllegalArgumentException(name + " must not be null");
+        }
+        return value;
     }
 
     static long atLeast(String name, long value, long min) {

@@ -2,15 +2,13 @@ package io.weirlog.client;
 
 import io.weirlog.v1.DescribeClusterResponse;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Remembers which cluster the client has met. [ClusterGuard] keeps calls away from others. Thread-safe.
 ///
 /// The bootstrap addresses define the cluster, so a client follows a new cluster that replaces the old one there,
 /// unless it is pinned. A cluster has a configured id, and from feature level 4 on also a random identity.
 final class ClusterIdentity {
-    private static final Logger LOG = LoggerFactory.getLogger(ClusterIdentity.class);
+    private static final DeferredLog LOG = new DeferredLog(ClusterIdentity.class);
 
     private final boolean pinned;
     private final AvoidedAddresses foreign = new AvoidedAddresses();

@@ -23,13 +23,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Keeps one HTTP/2 connection to each broker in use, and chooses the brokers that [BrokerWatcher] has no verdict
 /// against. Thread-safe.
 final class Connections implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
+    private static final DeferredLog LOG = new DeferredLog(Connections.class);
     /// The write buffer holds a few batches, because a smaller one would split each batch into several writes.
     private static final WriteBufferWaterMark WRITE_BUFFER = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
     private static final Duration KEEP_ALIVE_TIME = Duration.ofSeconds(30);
@@ -110,9 +108,7 @@ final class Connections implements AutoCloseable {
     }
 
     Connection connection(Address address) {
-        if (isClosed()) {
-            throw new IllegalStateException("the client is closed");
-        }
+        checkOpen();
         return channels.computeIfAbsent(address, this::open);
     }
 
@@ -340,6 +336,12 @@ final class Connections implements AutoCloseable {
         return isWorthTrying(address) && !shunned.contains(address);
     }
 
+    void checkOpen() {
+        if (isClosed()) {
+            throw new IllegalStateException("the client is closed");
+        }
+    }
+
     boolean isClosed() {
         return closed.getCount() == 0;
     }
@@ -363,6 +365,7 @@ final class Connections implements AutoCloseable {
             for (var channel : channels.values()) {
                 channel.awaitTermination(Math.max(0, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
             }
+            DeferredLog.drain();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

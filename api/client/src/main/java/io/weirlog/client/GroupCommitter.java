@@ -15,13 +15,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Commits a group consumer's offsets on request, periodically, and before partitions are revoked. Only one thread may
 /// use it at a time.
 final class GroupCommitter {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupCommitter.class);
+    private static final DeferredLog LOG = new DeferredLog(GroupCommitter.class);
 
     private final GroupOptions options;
     private final GroupSession session;

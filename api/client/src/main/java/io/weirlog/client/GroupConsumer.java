@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 /// loop over the returned list was left early, the records that it did not reach are delivered again. So is the record
 /// in hand, except that a poll confirms that of a `for` loop. The consumer cannot see loops over copies or on other
 /// threads: use [WeirlogClient#process] for those. [GroupOptions.Builder#repeatUnfinished] switches the repetition off.
+/// The consumer warns once if it confirms a record at which a loop ended, unless [GroupOptions#alwaysRepeat] is set.
 /// Closing on another thread, such as a shutdown hook, leaves the whole last poll to the partition's next owner.
 ///
 /// The membership lasts as long as the stream to the broker, even without polls. However, a poll must release a revoked
@@ -45,7 +46,7 @@ public interface GroupConsumer extends Consumer {
     void commit(Map<PartitionRef, GroupPosition> offsets);
 
     /// Works like [#commit()], but does not wait. The futures of this consumer's asynchronous commits complete in order
-    /// on one thread. Their callbacks may call the client, but must not wait for another of these futures.
+    /// on one thread. Their callbacks may call the client, but a wait for another of these futures throws.
     CompletableFuture<Void> commitAsync();
 
     /// As [#commit(Map)], without waiting.

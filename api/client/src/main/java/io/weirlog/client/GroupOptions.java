@@ -23,6 +23,7 @@ public final class GroupOptions {
     private final String rack;
     private final Optional<Duration> autoCommitInterval;
     private final boolean repeatUnfinished;
+    private final boolean alwaysRepeat;
     private final Duration sessionTimeout;
     private final Duration rebalanceTimeout;
     private final int maxPollRecords;
@@ -42,6 +43,7 @@ public final class GroupOptions {
         rack = builder.rack;
         autoCommitInterval = builder.autoCommitInterval;
         repeatUnfinished = builder.repeatUnfinished;
+        alwaysRepeat = builder.alwaysRepeat;
         sessionTimeout = builder.sessionTimeout;
         rebalanceTimeout = builder.rebalanceTimeout;
         maxPollRecords = builder.maxPollRecords;
@@ -113,6 +115,11 @@ public final class GroupOptions {
         return repeatUnfinished;
     }
 
+    /// Returns whether every loop or stream that ends early counts as unfinished; default false.
+    public boolean alwaysRepeat() {
+        return alwaysRepeat;
+    }
+
     /// How long the group waits for a member whose broker is gone; default 10 s.
     public Duration sessionTimeout() {
         return sessionTimeout;
@@ -158,6 +165,7 @@ public final class GroupOptions {
         private String rack = "";
         private Optional<Duration> autoCommitInterval = Optional.of(Duration.ofSeconds(5));
         private boolean repeatUnfinished = true;
+        private boolean alwaysRepeat;
         private Duration sessionTimeout = Duration.ofSeconds(10);
         private Duration rebalanceTimeout = Duration.ofSeconds(60);
         private int maxPollRecords = 500;
@@ -257,6 +265,14 @@ public final class GroupOptions {
             return this;
         }
 
+        /// With true, the consumer never guesses that a loop or stream which ended early had done its work. The
+        /// record at which it ended comes again with all later ones, even after a search such as `anyMatch`. So
+        /// search a copy of the list.
+        public Builder alwaysRepeat(boolean always) {
+            this.alwaysRepeat = always;
+            return this;
+        }
+
         public Builder sessionTimeout(Duration timeout) {
             this.sessionTimeout = Checks.positive("sessionTimeout", timeout);
             return this;
@@ -283,11 +299,11 @@ public final class GroupOptions {
         }
 
         public Builder listener(RebalanceListener listener) {
-            this.listener = listener;
+            this.listener = Checks.given("listener", listener);
             return this;
         }
 
-        /// @throws IllegalArgumentException if the group has no name, or there is nothing to read
+        /// @throws IllegalArgumentException if the group has no name, there is nothing to read, or options conflict
         public GroupOptions build() {
             if (groupId.isBlank()) {
                 throw new IllegalArgumentException("a group needs a name, not \"" + groupId + "\"");
@@ -295,6 +311,9 @@ public final class GroupOptions {
             if (topics.isEmpty() && topicPattern.isEmpty()) {
                 throw new IllegalArgumentException(
                         "a group consumer needs a topic or a pattern, and that of " + groupId + " has neither");
+            }
+            if (alwaysRepeat && !repeatUnfinished) {
+                throw new IllegalArgumentException("give either alwaysRepeat(true) or repeatUnfinished(false)");
             }
             return new GroupOptions(this);
         }

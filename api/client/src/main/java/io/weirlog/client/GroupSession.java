@@ -18,13 +18,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// A group member's session. It replaces a broken stream with one that resumes the same membership. Only [#interrupt]
 /// and [#stopWaiting] may be called from outside the consumer's thread.
 final class GroupSession extends ReadingSession {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupSession.class);
+    private static final DeferredLog LOG = new DeferredLog(GroupSession.class);
     /// The start offset if the options have none. It is beyond every log, so the broker reports an error for a
     /// partition without a committed offset.
     static final long NOWHERE = Long.MAX_VALUE;

@@ -3,12 +3,10 @@ package io.weirlog.client;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Calls a producer's interceptors in order. Their failures are logged and ignored.
 final class Interceptors {
-    private static final Logger LOG = LoggerFactory.getLogger(Interceptors.class);
+    private static final DeferredLog LOG = new DeferredLog(Interceptors.class);
 
     private final List<ProducerInterceptor> all;
 

@@ -12,6 +12,7 @@ import org.slf4j.LoggerFactory;
 final class LastPoll {
     private static final Logger LOG = LoggerFactory.getLogger(LastPoll.class);
 
+    private final GroupOptions options;
     private final GroupAssignments assignments;
     private final PartitionReader reader;
     /// The offsets below which the program has decided by itself, with a commit or a seek.
@@ -19,18 +20,24 @@ final class LastPoll {
 
     private @Nullable PolledRecords records;
     private boolean warned;
+    private boolean warnedOfGuess;
 
-    LastPoll(GroupAssignments assignments, PartitionReader reader) {
+    LastPoll(GroupOptions options, GroupAssignments assignments, PartitionReader reader) {
+        this.options = options;
         this.assignments = assignments;
         this.reader = reader;
     }
 
     void returned(PolledRecords polled) {
         records = polled;
+        polled.follow(true);
         decided.clear();
     }
 
     void forget() {
+        if (records != null) {
+            records.follow(false);
+        }
         records = null;
     }
 
@@ -63,9 +70,9 @@ final class LastPoll {
             if (moment == PolledRecords.Moment.POLL && !warned) {
                 warned = true;
                 LOG.warn(
-                        "a loop or stream ended early, so {} come again: to skip records, loop over a copy or set"
-                                + " repeatUnfinished(false)",
-                        unhandled);
+                        "a loop or stream ended early, so {} come again: to skip records, loop over a copy{}",
+                        unhandled,
+                        options.alwaysRepeat() ? "" : " or set repeatUnfinished(false)");
             }
         }
         rewind(unhandled);
@@ -82,7 +89,27 @@ final class LastPoll {
         if (records == null) {
             return Map.of();
         }
-        var offsets = new HashMap<>(records.unhandled(moment));
+        var unfinished = undecided(records.unfinished(moment));
+        if (options.alwaysRepeat()) {
+            return unfinished;
+        }
+        var guessed = undecided(records.unhandled(moment));
+        unfinished.forEach((partition, offset) -> {
+            if (!warnedOfGuess && offset < guessed.getOrDefault(partition, Long.MAX_VALUE)) {
+                warnedOfGuess = true;
+                LOG.warn(
+                        "a loop or stream of group {} ended early at {}@{}, but that record counts as handled, and later"
+                                + " ones may too: to get them again, set alwaysRepeat(true); to search, use a copy",
+                        options.groupId(),
+                        partition,
+                        offset);
+            }
+        });
+        return guessed;
+    }
+
+    private Map<PartitionRef, Long> undecided(Map<PartitionRef, Long> left) {
+        var offsets = new HashMap<>(left);
         offsets.replaceAll((partition, offset) -> Math.max(offset, decided.getOrDefault(partition, 0L)));
         offsets.entrySet()
                 .removeIf(entry -> beyond(entry.getKey(), entry.getValue()).isEmpty());

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// Of several loops the latest counts, except one inside another. A copy, a sublist or a list iterator counts as a
 /// finished loop. A stream that follows a finished loop takes records back only if it throws.
 ///
-/// No rule can tell what every program meant, so others use [GroupOptions.Builder#repeatUnfinished].
+/// These guesses are released, and must not change. No rule can tell what every program meant, so [#unfinished]
+/// makes no guess, and the options of a group choose between the two.
 @SuppressWarnings("serial") // Records are not serializable.
 final class PolledRecords extends ArrayList<ConsumerRecord> {
     private final Thread poller = Thread.currentThread();
@@ -27,6 +28,9 @@ final class PolledRecords extends ArrayList<ConsumerRecord> {
     private @Nullable Loop latest;
     private boolean anyFinished;
     private volatile boolean walkedElsewhere;
+
+    /// The loops that have taken a record, as long as a group follows this poll.
+    private @Nullable List<Loop> loops;
 
     /// The number of records that [#get] has returned in order.
     private int indexed;
@@ -63,6 +67,30 @@ final class PolledRecords extends ArrayList<ConsumerRecord> {
         return firstOffsets(moment != Moment.CLOSE && !loop.failed ? loop.taken : loop.handled);
     }
 
+    /// Like [#unhandled], but every loop that has ended early counts, with the record at which it ended.
+    Map<PartitionRef, Long> unfinished(Moment moment) {
+        var from = size();
+        for (var loop : loops == null ? List.<Loop>of() : loops) {
+            if (!loop.finished) {
+                from = Math.min(from, loop.failed ? loop.handled : stoppedAt(loop.taken, moment));
+            }
+        }
+        // Next to a whole loop, `get(0)` only looks at a record.
+        if (indexed < size() && indexed > (anyFinished || walkedElsewhere ? 1 : 0)) {
+            from = Math.min(from, stoppedAt(indexed, moment));
+        }
+        return firstOffsets(from);
+    }
+
+    private static int stoppedAt(int taken, Moment moment) {
+        return moment == Moment.COMMIT ? taken : Math.max(0, taken - 1);
+    }
+
+    /// Starts or stops collecting the loops for [#unfinished]. A list that the program keeps must not grow.
+    void follow(boolean follow) {
+        loops = follow ? new ArrayList<>() : null;
+    }
+
     /// Returns the lowest offset of each partition from this index on. The program may have sorted the list.
     Map<PartitionRef, Long> firstOffsets(int from) {
         var offsets = new HashMap<PartitionRef, Long>();
@@ -75,6 +103,7 @@ final class PolledRecords extends ArrayList<ConsumerRecord> {
     /// Counts all records as handled, however their loops ended.
     void markHandled() {
         latest = null;
+        loops = null;
         indexed = 0;
     }
 
@@ -187,6 +216,7 @@ final class PolledRecords extends ArrayList<ConsumerRecord> {
         /// Whether this iterator drives a loop. A bare `iterator().next()` only looks at a record.
         private boolean looping;
 
+        private boolean listed;
         private boolean feedsStream;
         /// Whether all records were handled when this loop began.
         private boolean followsFinished;
@@ -249,6 +279,9 @@ final class PolledRecords extends ArrayList<ConsumerRecord> {
         @Override
         public ConsumerRecord next() {
             var record = records.next();
+            if (looping && !listed && isWatched() && loops != null) {
+                listed = loops.add(this);
+            }
             if (looping && isWatched() && lead()) {
                 endSpan(null);
                 span = tracing.process(record, group);

@@ -21,15 +21,13 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Records of one partition that are sent together, with their callbacks.
 ///
 /// A batch is filled under its lane's lock, encoded by the thread that shut it, and then owned by the sender. Its array
 /// is reused once the batch is complete and gRPC has read every attempt.
 final class ProducerBatch {
-    private static final Logger LOG = LoggerFactory.getLogger(ProducerBatch.class);
+    private static final DeferredLog LOG = new DeferredLog(ProducerBatch.class);
 
     private final PartitionRef partition;
     private final ByteString topicId;

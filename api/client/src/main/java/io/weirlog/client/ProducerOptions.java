@@ -204,7 +204,7 @@ public final class ProducerOptions {
         }
 
         public Builder partitioner(Partitioner partitioner) {
-            this.partitioner = partitioner;
+            this.partitioner = Checks.given("partitioner", partitioner);
             return this;
         }
 

@@ -17,13 +17,11 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// A consumer's stream. It is opened again when it breaks or falls silent. Only [#interrupt] and [#send] may be called
 /// by another thread than the consumer's.
 final class ReconnectingStream {
-    private static final Logger LOG = LoggerFactory.getLogger(ReconnectingStream.class);
+    private static final DeferredLog LOG = new DeferredLog(ReconnectingStream.class);
     /// How often an idle stream checks whether the broker's heartbeats have stopped.
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     /// The minimum silence timeout, unless the request timeout is shorter.

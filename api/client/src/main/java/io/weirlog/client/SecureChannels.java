@@ -17,12 +17,10 @@ import io.weirlog.tls.TlsContext;
 import io.weirlog.tls.TlsFileException;
 import io.weirlog.tls.TlsKeys;
 import javax.net.ssl.SSLException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Makes channels that speak TLS. Thread-safe.
 final class SecureChannels {
-    private static final Logger LOG = LoggerFactory.getLogger(SecureChannels.class);
+    private static final DeferredLog LOG = new DeferredLog(SecureChannels.class);
 
     private final TlsKeys keys;
     private final TlsContext context;

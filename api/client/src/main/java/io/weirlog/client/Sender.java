@@ -19,15 +19,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The producer's background thread. It takes ready batches from the accumulator and owns all sent batches.
 ///
 /// Each turn handles responses, fails expired batches, sends ready ones, and sleeps until more work is due.
 /// [BatchRetries] decides what happens to a batch after a failed attempt.
 final class Sender implements Runnable, ProduceStream.Listener {
-    private static final Logger LOG = LoggerFactory.getLogger(Sender.class);
+    private static final DeferredLog LOG = new DeferredLog(Sender.class);
     private static final long CHECK_NANOS = Duration.ofMillis(50).toNanos();
     private static final long IDLE_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long TRIM_NANOS = Duration.ofSeconds(1).toNanos();

@@ -5,8 +5,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// A future that the sender thread completes; its dependent stages have the same type. Waiting for one on that thread
-/// would deadlock the producer, so the wait throws instead.
+/// A future that a [SenderThread] completes; its dependent stages have the same type. Waiting for one on that thread
+/// would deadlock, so the wait throws instead.
 class SenderFuture<T> extends CompletableFuture<T> {
     private final SenderThread thread;
 
@@ -40,7 +40,7 @@ class SenderFuture<T> extends CompletableFuture<T> {
     private void checkThread() {
         if (!isDone() && thread.isCurrent()) {
             throw new IllegalStateException(
-                    "this callback runs on the producer's thread, so waiting here would deadlock:"
+                    "this callback runs on the thread that completes this future, so waiting here would deadlock:"
                             + " compose the futures, or use thenApplyAsync and the like");
         }
     }

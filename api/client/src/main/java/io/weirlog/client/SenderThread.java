@@ -2,8 +2,8 @@ package io.weirlog.client;
 
 import org.jspecify.annotations.Nullable;
 
-/// Identifies a producer's sender thread. Every send future holds this handle, and applications may keep futures
-/// indefinitely, so it drops its reference to the thread when the producer ends.
+/// Identifies a producer's sender thread, or a [CompletionThread]. Every future holds this handle, and applications may
+/// keep futures indefinitely, so it drops its reference to the thread when that ends.
 final class SenderThread {
     private volatile @Nullable Thread thread;
 

@@ -45,7 +45,7 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
         this.session = session;
         this.assignments = session.assignments();
         this.resets = new GroupResets(options, session, reader);
-        this.lastPoll = new LastPoll(assignments, reader);
+        this.lastPoll = new LastPoll(options, assignments, reader);
         this.committer = new GroupCommitter(
                 options, session, lastPoll, session.connections.config().requestTimeout());
         this.onClosed = onClosed;

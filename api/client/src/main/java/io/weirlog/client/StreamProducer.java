@@ -235,7 +235,7 @@ final class StreamProducer implements Producer {
         try {
             var pending =
                     accumulator.incomplete().stream().map(ProducerBatch::done).toArray(CompletableFuture<?>[]::new);
-            CompletableFuture.allOf(pending).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            CompletableFuture.allOf(pending).get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             throw WeirlogException.of(notFlushed(timeout));
         } catch (InterruptedException e) {
@@ -292,7 +292,7 @@ final class StreamProducer implements Producer {
     private void awaitClosed(Duration timeout) {
         try {
             if (!sender.isSenderThread()) {
-                var unused = closed.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+                var unused = closed.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -90,6 +90,7 @@ public final class TransactionalProducer implements AutoCloseable {
     /// @throws WeirlogException as [#run] and [GroupConsumer#poll]
     public <E extends Exception> int transform(
             GroupConsumer consumer, Duration timeout, RecordsTransformer<E> transformer) throws E {
+        Checks.given("transformer", transformer);
         if (!(consumer instanceof StreamGroupConsumer reading)) {
             throw new IllegalArgumentException(
                     "the consumer must come from WeirlogClient.groupConsumer, it is " + consumer);

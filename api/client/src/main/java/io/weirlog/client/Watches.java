@@ -23,14 +23,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Keeps `WatchBrokers` streams at two different brokers, so that one can report the other's silence. A watch uses a
 /// connection that the client has anyway, or else a *spare* one. Its failure affects nothing else. Only the thread of
 /// [BrokerWatcher] uses this class.
 final class Watches {
-    private static final Logger LOG = LoggerFactory.getLogger(Watches.class);
+    private static final DeferredLog LOG = new DeferredLog(Watches.class);
     private static final int WANTED = 2;
     /// A watch that is silent for this time may be at a frozen broker, so the next one opens beside it.
     private static final long NEXT_AFTER_MILLIS = 500;

@@ -127,7 +127,8 @@ public final class WeirlogClient implements AutoCloseable {
 
     /// Starts a worker that calls `handler` for the jobs of a queue, on threads of its own, until it is closed.
     public Worker worker(WorkerOptions options, JobHandler handler) {
-        var worker = new Worker(options, handler, connections, queues);
+        connections.checkOpen();
+        var worker = new Worker(options, Checks.given("handler", handler), connections, queues);
         workers.add(worker);
         worker.start(workers::remove);
         return worker;
@@ -139,6 +140,7 @@ public final class WeirlogClient implements AutoCloseable {
     }
 
     public Producer producer(ProducerOptions options) {
+        connections.checkOpen();
         var producer = new StreamProducer(options, metadata, connections, producers::remove);
         producers.add(producer);
         return producer;
@@ -154,6 +156,7 @@ public final class WeirlogClient implements AutoCloseable {
     /// Creates a producer that atomically writes records and group offsets. Its first transaction fences any earlier
     /// producer with the same transactional id.
     public TransactionalProducer transactions(TransactionOptions options) {
+        connections.checkOpen();
         var records = new StreamProducer(
                 options.records().inTransactions(options.transactionalId(), options.timeout()),
                 metadata,
@@ -165,6 +168,7 @@ public final class WeirlogClient implements AutoCloseable {
     }
 
     public Consumer consumer(ConsumerOptions options) {
+        connections.checkOpen();
         var consumer = new StreamConsumer(options, new ConsumeSession(options, connections), admin, consumers::remove);
         consumers.add(consumer);
         return consumer;
@@ -179,6 +183,7 @@ public final class WeirlogClient implements AutoCloseable {
 
     /// Creates a group consumer, which joins its group at the first poll.
     public GroupConsumer groupConsumer(GroupOptions options) {
+        connections.checkOpen();
         var consumer =
                 new StreamGroupConsumer(options, new GroupSession(options, connections), admin, consumers::remove);
         consumers.add(consumer);
@@ -187,6 +192,8 @@ public final class WeirlogClient implements AutoCloseable {
 
     /// Starts a group consumer that passes its records to `handler` on a dedicated thread until it is closed.
     public GroupProcessor process(GroupOptions options, RecordsHandler handler) {
+        connections.checkOpen();
+        Checks.given("handler", handler);
         var consumer =
                 new StreamGroupConsumer(options, new GroupSession(options, connections), admin, consumers::remove);
         var processor = new GroupProcessor(options.groupId(), consumer, handler, processors::remove);

@@ -22,15 +22,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Connects a [WorkLedger] to the cluster, with one `Work` stream after another.
 ///
 /// One lock guards all state: handlers, the network thread and the thread in [#run] share the ledger. A handler sends
 /// its result itself when that is due, which saves a thread hop for each job.
 final class WorkSession {
-    private static final Logger LOG = LoggerFactory.getLogger(WorkSession.class);
+    private static final DeferredLog LOG = new DeferredLog(WorkSession.class);
 
     private static final MethodDescriptor<WorkRequest, Framed<WorkResponse>> WORK =
             DataPlane.work(new ReceiveBuffers());

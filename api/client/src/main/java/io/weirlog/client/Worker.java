@@ -139,8 +139,9 @@ public final class Worker implements AutoCloseable {
         close(CLOSE_TIMEOUT);
     }
 
-    /// Stops, and waits until the running jobs are settled. Handlers that still run after `timeout` are interrupted. A
-    /// call from the handler does not wait.
+    /// Stops, and waits until the running jobs are settled. Handlers that still run after `timeout` are interrupted.
+    /// If one then throws, its job has used an attempt, and is dead if that was its last. To prevent that, return
+    /// [JobResult#release]. A call from the handler does not wait.
     public void close(Duration timeout) {
         stop();
         if (!handlers.contains(Thread.currentThread())) {
