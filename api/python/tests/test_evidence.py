@@ -7,7 +7,8 @@ import random
 import sys
 import unittest
 from collections.abc import AsyncIterator, Callable, Iterable
-from itertools import islice
+from concurrent.futures import Future
+from itertools import islice, takewhile
 from types import FrameType
 from typing import Any
 from unittest.mock import Mock, patch
@@ -15,6 +16,7 @@ from unittest.mock import Mock, patch
 import weirlog
 from model_broker import TOPIC, Log, ModelBroker
 from support import DEADLINE, LoggingTest, until
+from weirlog._delivery import Unreported
 
 
 def offsets(records: Iterable[weirlog.Record]) -> list[int]:
@@ -208,6 +210,63 @@ class LoopTest(ModelTest):
                 for leave in (breaks, breaks_in_a_block, declines, returns, returns):
                     leave(consumer)
             self.assertEqual(expected, self.handled)
+
+    def test_a_guess_warns_once_and_the_option_repeats_its_record(self) -> None:
+        """The results without the option are released, and must not change."""
+
+        def returns_true(consumer: weirlog.Consumer) -> bool:
+            for record in consumer:
+                if record.offset % 3 == 2:
+                    return True
+                self.handled.append(record.offset)
+            return False
+
+        def returns_result(consumer: weirlog.Consumer) -> int | None:
+            for record in consumer:
+                if record.offset % 3 == 2:
+                    return record.offset
+            return None
+
+        def takes_while(consumer: weirlog.Consumer) -> None:
+            for _ in takewhile(lambda record: record.offset % 3 < 2, consumer):
+                pass
+
+        def breaks(consumer: weirlog.Consumer) -> None:
+            for record in consumer:
+                if record.offset % 3 == 2:
+                    break
+
+        leaves: list[Callable[[weirlog.Consumer], object]] = [returns_true, returns_result, takes_while, breaks]
+        for leave in leaves:
+            for always, expected in (False, [3, 6]), (True, [2, 5]):
+                with self.subTest(leave.__name__, always=always), self.assertLogs("weirlog", "WARNING") as logged:
+                    self.setUp()
+                    following = []
+                    with self.member(always_repeat=always) as consumer:
+                        for _ in range(2):
+                            leave(consumer)
+                            following.append(next(consumer if leave is breaks else iter(consumer)).offset)
+                            consumer.commit()
+                    self.assertEqual(expected, following)
+                    self.assertEqual([not always], ["always_repeat=True" in line for line in logged.output])
+
+    def test_options_and_waits_that_cannot_work_are_refused(self) -> None:
+        self.assertRaises(ValueError, self.member, always_repeat=True, repeat_unfinished=False)
+        self.assertRaises(ValueError, self.client.consumer, TOPIC, always_repeat=True)
+        self.assertRaises(ValueError, self.client.consumer, TOPIC, idle_timeout=float("nan"))
+        self.assertRaises(TypeError, self.client.consumer, TOPIC, idle_timeout="1")
+        self.assertRaises(ValueError, self.member().poll, float("nan"))
+
+    def test_a_callback_that_cannot_run_is_refused(self) -> None:
+        async def awaits(_: object) -> None:
+            await asyncio.sleep(0)
+
+        def yields(_: object) -> Iterable[None]:
+            yield
+
+        delivery = weirlog.Delivery(Unreported(self.client._session.runtime), Future(), 0)
+        for callback in (awaits, yields, None):
+            self.assertRaises(TypeError, delivery.add_done_callback, callback)
 
     def test_the_first_repetition_names_the_option(self) -> None:
         with self.assertLogs("weirlog", "WARNING") as logged, self.member() as consumer:

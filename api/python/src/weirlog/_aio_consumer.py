@@ -32,14 +32,14 @@ class Consumer(BaseConsumer):
         return cast(Self, _Iterator(self, Loop(self._loops, inspect.currentframe()))) if self._follows_loops else self
 
     async def __anext__(self) -> Record:
-        self._loops.current = None
+        self._loops.leave()
         return await self._next()
 
     async def poll(self, timeout: float | None = None, *, max_records: int = 500) -> list[Record]:
         """Waits for the next records. Returns none after `timeout`, with `until_end` at the end, or after `stop`."""
         check_positive(max_records=max_records)
         self._core.check_usable()
-        self._loops.current = None
+        self._loops.leave()
         return await self._wait(max_records, timeout, None)
 
     async def commit(self) -> None:
@@ -89,7 +89,7 @@ class Consumer(BaseConsumer):
         if self._taken >= _RECORDS_PER_TURN:
             self._taken = 0
             await asyncio.sleep(0)
-        started = self._begin_wait()
+        started = self._begin_wait(timeout)
         while True:
             while isinstance(taken := self._core.take(limit), Change):
                 await self._announce(taken)

@@ -12,7 +12,7 @@ from ._cursor import Assignment
 from ._loops import Loop, Loops
 from ._reading import Change
 from ._records import Position
-from ._subscription import Listener
+from ._subscription import Listener, check_seconds
 
 
 class ConsumerOptions(TypedDict, total=False):
@@ -24,6 +24,7 @@ class ConsumerOptions(TypedDict, total=False):
     idle_timeout: float | None
     auto_commit: bool
     repeat_unfinished: bool
+    always_repeat: bool
     instance_id: str | None
     session_timeout: float | None
     rebalance_timeout: float | None
@@ -69,7 +70,8 @@ class BaseConsumer:
             raise ValueError(f"the consumer does not read the topic {topic!r}")
         return (topic,) if partition is None else (topic, partition)
 
-    def _begin_wait(self) -> float:
+    def _begin_wait(self, timeout: float | None) -> float:
+        check_seconds(timeout=timeout)
         if self._in_listener:
             raise RuntimeError("a listener must not ask for records")
         return monotonic()

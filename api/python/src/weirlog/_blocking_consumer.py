@@ -25,14 +25,15 @@ class Consumer(BaseConsumer):
         return cast(Self, _Iterator(self, Loop(self._loops, inspect.currentframe()))) if self._follows_loops else self
 
     def __next__(self) -> Record:
-        self._loops.current = None
+        if self._loops.current:
+            self._loops.leave()
         return self._core.take_following() or self._next()
 
     def poll(self, timeout: float | None = None, *, max_records: int = 500) -> list[Record]:
         """Waits for the next records. Returns none after `timeout`, with `until_end` at the end, or after `stop`."""
         check_positive(max_records=max_records)
         self._core.check_usable()
-        self._loops.current = None
+        self._loops.leave()
         return self._wait(max_records, timeout, None)
 
     def commit(self) -> None:
@@ -63,7 +64,7 @@ class Consumer(BaseConsumer):
         raise StopIteration
 
     def _wait(self, limit: int, timeout: float | None, idle_timeout: float | None) -> list[Record]:
-        started = self._begin_wait()
+        started = self._begin_wait(timeout)
         while True:
             while isinstance(taken := self._core.take(limit), Change):
                 self._announce(taken)

@@ -74,6 +74,11 @@ class ConsumerCore:
         with self._lock:
             return self.reading.prefetch.repeat_last()
 
+    def unconfirmed(self) -> Record | None:
+        check_fork()
+        with self._lock:
+            return self.reading.prefetch.unconfirmed
+
     def complete(self, change: Change) -> None:
         with self._lock:
             if not (self._leaving and change.kind == "on_revoked"):  # The stream's end releases the partitions.

@@ -1,6 +1,7 @@
 """The results of a producer's records."""
 
 import asyncio
+import inspect
 from collections.abc import Callable, Generator
 from concurrent.futures import Future
 from time import monotonic
@@ -16,6 +17,7 @@ from ._serialize import entry_of
 from ._tracing import Tracing
 
 _UNREPORTED_MAX = 1_000
+_SUSPENDS = inspect.CO_COROUTINE | inspect.CO_GENERATOR | inspect.CO_ASYNC_GENERATOR
 
 
 class Unreported:
@@ -65,6 +67,9 @@ class Delivery:
 
     def add_done_callback(self, callback: Callable[["Delivery"], object]) -> None:
         """The callback runs on the client's thread, or at once if the delivery is done. It must not block."""
+        code = getattr(callback, "__code__", None)
+        if not callable(callback) or (inspect.iscode(code) and code.co_flags & _SUSPENDS):
+            raise TypeError(f"a callback must be a function without `async` and `yield`, not {callback!r}")
 
         def call(ended: Future[Results]) -> None:
             if ended is not self._future:

@@ -6,7 +6,8 @@ After a `break` or an exception another instruction releases it, or a traceback 
 unfinished. A function that returns a computed value or True from its loop has done its work, like `next`. Other
 constants often report a failure. This relies on CPython's reference counts.
 
-No rule can tell what every program meant, so others use the option `repeat_unfinished`.
+These guesses are released, and must not change. No rule can tell what every program meant: `takewhile` drops a record
+and looks like `islice`. So the first guess that goes on after a record warns, and `always_repeat` makes no guess.
 """
 
 import contextlib
@@ -75,15 +76,38 @@ class Loops:
         self.current: Loop | None = None
         self._repeated: Record | None = None
         self._repetitions = 0
+        self._warned_of_guess = False
 
-    def repeat_last(self) -> None:
-        if self.core.subscription.repeats_records and (record := self.core.repeat_last()):
+    def leave(self) -> None:
+        """Precedes a `poll` or `next`, which by default confirms the record of a loop however that has ended."""
+        ended, self.current = self.current, None
+        if ended and ended.is_over():
+            self.settle(finished=True)
+
+    def settle(self, *, finished: bool) -> None:
+        """Decides about the last record of a loop that is over, unless the program has confirmed it."""
+        subscription = self.core.subscription
+        if not subscription.repeats_records:
+            return
+        if subscription.always_repeat or not finished:
+            self._repeat_last()
+        elif not self._warned_of_guess and (record := self.core.unconfirmed()):
+            self._warned_of_guess = True
+            log.warning(
+                "a loop ended at %s-%d, offset %d, and that record counts as handled: "
+                "to get it again, set always_repeat=True; to confirm it, call commit()",
+                *record[:3],
+            )
+
+    def _repeat_last(self) -> None:
+        if record := self.core.repeat_last():
             self._repetitions = self._repetitions + 1 if record == self._repeated else 1
             if self._repeated is None or self._repetitions == _REPETITIONS_UNTIL_WARNING:
                 log.warning(
                     "a loop was left at %s-%d, offset %d, so that record comes again: "
-                    "to go on after it, call commit() or set repeat_unfinished=False",
+                    "to go on after it, call commit()%s",
                     *record[:3],
+                    "" if self.core.subscription.always_repeat else " or set repeat_unfinished=False",
                 )
             self._repeated = record
 
@@ -102,8 +126,8 @@ class Loop:
         self.iterator: weakref.ref[object] | None = None
 
     def become_current(self, frame: FrameType | None) -> None:
-        if self._previous and self._previous is self.loops.current and self._previous._was_left():
-            self.loops.repeat_last()
+        if self._previous and self._previous is self.loops.current and self._previous.is_over():
+            self.loops.settle(finished=self._previous._finished)
         self.loops.current, self._previous, self._asked = self, None, _caller(frame)
 
     def trace(self, record: Record) -> None:
@@ -120,8 +144,8 @@ class Loop:
             self._finished = place == self._asked or (place.code is self._asked.code and place.returns_result())
         self.span.close()
 
-    def _was_left(self) -> bool:
+    def is_over(self) -> bool:
         if not (self.iterator and self.iterator() and self._created and self._asked):
-            return not self._finished
+            return True
         # A `for` statement holds the only reference. Until it releases that, any new loop is part of its body.
         return not (self._created.code is self._asked.code and self._created.is_statement("GET_ITER", "GET_AITER"))

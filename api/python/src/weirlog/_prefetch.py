@@ -89,6 +89,11 @@ class Prefetch:
             cursor = self.in_hand.pop()
             cursor.done = cursor.given
 
+    @property
+    def unconfirmed(self) -> Record | None:
+        """The record that `repeat_last` would repeat."""
+        return self._last.records[self._last.taken - 1] if self._last else None
+
     def repeat_last(self) -> Record | None:
         """Undoes an unconfirmed `take(1)`, and returns its record."""
         if not (chunk := self._last):

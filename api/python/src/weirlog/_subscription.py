@@ -1,6 +1,8 @@
 """What a consumer reads, and how its streams open."""
 
 import asyncio
+import inspect
+import math
 from collections.abc import Callable, Container, Iterable, Sequence
 from dataclasses import KW_ONLY, dataclass
 from functools import partial
@@ -21,6 +23,13 @@ Listener = Callable[[list[Assignment]], object]
 Opened = tuple[Stream[pb.ConsumeResponse], pb.ConsumeInitialized]
 
 
+def check_seconds(**waits: float | None) -> None:
+    """A negative wait is one that has passed. With NaN, the wait would never end."""
+    for name, seconds in waits.items():
+        if seconds is not None and math.isnan(seconds):
+            raise ValueError(f"{name} must be a number of seconds, not {seconds}")
+
+
 @dataclass(frozen=True)
 class Subscription:
     topics: str | Sequence[str]
@@ -32,6 +41,7 @@ class Subscription:
     idle_timeout: float | None = None
     auto_commit: bool = True
     repeat_unfinished: bool = True
+    always_repeat: bool = False
     instance_id: str | None = None
     session_timeout: float | None = None
     rebalance_timeout: float | None = None
@@ -47,6 +57,12 @@ class Subscription:
 
     def __post_init__(self) -> None:
         check_positive(buffer_bytes=self.buffer_bytes)
+        check_seconds(idle_timeout=self.idle_timeout)
+        for name in ("session_timeout", "rebalance_timeout"):
+            if self.group and getattr(self, name):
+                check_positive(**{name: getattr(self, name)})
+        if self.always_repeat and not self.repeat_unfinished:
+            raise ValueError("give either always_repeat=True or repeat_unfinished=False")
         start_position(self.start)
         if isinstance(self.reset_to, int):
             raise TypeError(f'reset_to is "earliest", "latest", a datetime or "error", not the offset {self.reset_to}')
@@ -60,13 +76,15 @@ class Subscription:
             raise ValueError("topics, group and partitions must not be empty")
         if self.group and self.partitions:
             raise ValueError("a group assigns the partitions: give either `group` or `partitions`")
-        for name in ("instance_id", "pattern", "reset_to", "on_assigned", "on_revoked", "on_lost"):
+        for name in ("instance_id", "pattern", "reset_to", "always_repeat", "on_assigned", "on_revoked", "on_lost"):
             if getattr(self, name) and not self.group:
                 raise ValueError(f"{name} needs a `group`")
         if not (isinstance(self.pattern, str | None) and isinstance(self.rack, str | None)):
             raise TypeError("pattern and rack must be strings")
         if not all(map(callable, self.listeners)):
             raise TypeError("on_assigned, on_revoked and on_lost must be functions")
+        if any(inspect.isgeneratorfunction(one) or inspect.isasyncgenfunction(one) for one in self.listeners):
+            raise TypeError("a listener must not contain `yield`, because calling it would not run its body")
         if self.compression not in (None, "gzip"):
             raise ValueError(f'a consumer\'s compression is "gzip" or None, not {self.compression!r}')
         if self.until_end and self.idle_timeout is not None:
@@ -79,7 +97,7 @@ class Subscription:
     @property
     def repeats_records(self) -> bool:
         """Whether a new loop begins with the record at which the last one was left."""
-        return self.commits_automatically and self.repeat_unfinished
+        return self.always_repeat or (self.commits_automatically and self.repeat_unfinished)
 
     @property
     def reset_position(self) -> Position | None:
