@@ -68,6 +68,7 @@ export class Cluster {
     demand((user === undefined) === (password === undefined), 'give user and password together');
     demand(user === undefined || token === undefined, 'give either a token or a user');
     demand(typeof traceBaggage === 'boolean', 'traceBaggage must be true or false');
+    demand(!onWarning || typeof onWarning === 'function', 'onWarning must be a function');
     validateTls(tls);
     this.clientId = clientId;
     this.timeoutMs = whole('timeoutMs', timeoutMs, 1);
@@ -171,7 +172,7 @@ export class Cluster {
 
   warn(context: string, thrown: unknown): void {
     const error = asFailure(thrown);
-    const { onWarning = ({ message }) => console.warn(`weirlog: ${message}`) } = this.#options;
+    const onWarning = this.#options.onWarning || (({ message }) => console.warn(`weirlog: ${message}`));
     // The listener runs outside the caller, whose state its exceptions must not break.
     queueMicrotask(() => onWarning(failure(error.reason, `${context}: ${error.message}`, error)));
   }

@@ -84,7 +84,7 @@ export class Connection {
   }
 
   /** Opens a stream, and returns it with the answer to its first request. The limits apply only to that. */
-  async open<M extends Method>(method: M, first: Request<M>, limits: Limits): Promise<[Stream<M>, Response<M>]> {
+  async open<M extends Method>(method: M, first: Request<M>, limits: Limits): Promise<[Stream<M, Connection>, Response<M>]> {
     const [call, ended] = this.#begin(limits);
     const forget = onAbort(limits.signal, () => call.end(asFailure(limits.signal.reason)));
     const own = { deadline: limits.deadline, signal: call.signal };
@@ -241,9 +241,9 @@ export class Connection {
     });
   }
 
-  #stream<M extends Method>(method: M, headers: grpc.Metadata, call = new Call()): Stream<M> {
+  #stream<M extends Method>(method: M, headers: grpc.Metadata, call = new Call()): Stream<M, Connection> {
     const duplex = this.#noting(this.#client.makeBidiStreamRequest(...codec(method), headers), call);
-    return new Stream<M>(this, call, duplex, (end) => this.#explain(end, method));
+    return new Stream<M, Connection>(this, call, duplex, (end) => this.#explain(end, method));
   }
 
   /** Notes which broker answers. */

@@ -1,3 +1,4 @@
+import type { Connection } from './connection';
 import type { Assigned, Batch, ConsumeResponse } from './contract';
 import { assignmentOf, Inbox } from './inbox';
 import type { Reading } from './reading';
@@ -7,7 +8,7 @@ import type { Stream } from './stream';
 /** Only bytes limit a stream. A broker decodes a batch twice if the record credit ends within it. */
 const RECORD_CREDIT = 2 ** 31;
 
-export type ConsumeCall = Stream<'ConsumerService/Consume'>;
+export type ConsumeCall = Stream<'ConsumerService/Consume', Connection>;
 
 /** A partition's next message, or none if its last batch still has records. */
 export interface Arrival {

@@ -1,3 +1,4 @@
+import { types } from 'node:util';
 import { demand, noOthers, whole } from './options';
 import { type Position, type TopicPartition, toStart } from './records';
 import { isolation } from './wire';
@@ -24,6 +25,8 @@ export interface ConsumerOptions {
   autoCommit?: boolean;
   /** A list comes again if a loop over it is left after the `signal`. Otherwise asking for more confirms it. Default: true. */
   repeatUnfinished?: boolean;
+  /** Whenever a `for … of` or `forEach` over a list ends early, its record and the later ones come again. Default: false. */
+  alwaysRepeat?: boolean;
   /** The member keeps its partitions if it restarts under this id within the session timeout. */
   instanceId?: string;
   /** How long partitions wait for a member whose broker is gone. Default: 10 s. */
@@ -58,7 +61,7 @@ export function toSettings(names: string | readonly string[], options: ConsumerO
   const {
     group, from = 'earliest', partitions, committedOnly, untilEnd, signal, autoCommit = true, instanceId, sessionTimeoutMs,
     rebalanceTimeoutMs, bufferBytes = 8 << 20, pattern, rack, compression = 'none', onAssigned, onRevoked, onLost,
-    repeatUnfinished = true, resetTo, ...rest
+    repeatUnfinished = true, alwaysRepeat = false, resetTo, ...rest
   } = options;
   const topics = [...new Set([names].flat())];
   noOthers(rest);
@@ -69,16 +72,19 @@ export function toSettings(names: string | readonly string[], options: ConsumerO
   demand(pattern === undefined || (group && typeof pattern === 'string'), 'pattern must be a string, and needs a group');
   demand(rack === undefined || typeof rack === 'string', 'rack must be a string');
   demand(typeof repeatUnfinished === 'boolean', 'repeatUnfinished must be true or false');
+  demand(typeof alwaysRepeat === 'boolean', 'alwaysRepeat must be true or false');
+  demand(!alwaysRepeat || (group && repeatUnfinished), 'alwaysRepeat needs a group, and excludes repeatUnfinished: false');
   demand(compression === 'none' || compression === 'gzip', "compression must be 'none' or 'gzip'");
   for (const [name, listener] of Object.entries({ onAssigned, onRevoked, onLost })) {
     demand(listener === undefined || (group && typeof listener === 'function'), `${name} must be a function, and needs a group`);
+    demand(!types.isGeneratorFunction(listener), `${name} must not be a generator, whose body would never run`);
   }
   toStart(from);
   demand(resetTo === undefined || (group && typeof resetTo !== 'number'), 'resetTo must not be an offset, and needs a group');
   if (resetTo !== undefined && resetTo !== 'error') toStart(resetTo);
   return {
     topics, group, from, committedOnly, untilEnd, signal, autoCommit, instanceId, pattern, rack, compression,
-    onAssigned, onRevoked, onLost, repeatUnfinished, resetTo,
+    onAssigned, onRevoked, onLost, repeatUnfinished, alwaysRepeat, resetTo,
     partitions: partitions?.map((partition) => whole('a partition', partition)),
     sessionTimeoutMs: whole('sessionTimeoutMs', sessionTimeoutMs),
     rebalanceTimeoutMs: whole('rebalanceTimeoutMs', rebalanceTimeoutMs),

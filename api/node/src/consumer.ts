@@ -2,6 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Cluster } from './cluster';
 import { type ConsumerOptions, toSettings } from './consumer-options';
 import { closed } from './errors';
+import { ListLoops } from './list-loops';
 import { demand, whole } from './options';
 import { type ConsumedRecord, type Position, type TopicPartition, toStart } from './records';
 import { Subscription } from './subscription';
@@ -19,13 +20,12 @@ const isPlace = (place: TopicPartition) => typeof place?.topic === 'string' && N
 export class Consumer implements AsyncIterable<ConsumedRecord> {
   readonly #cluster: Cluster;
   readonly #subscription: Subscription;
+  readonly #loops: ListLoops;
   readonly #onClose: () => void;
   #stopped = false;
   #polling = false;
   /** The program has records that do not count as processed yet. */
   #inHand = false;
-  /** The program has left its loop over the last list because of the signal. */
-  #abandoned = false;
   #turnEnd = 0;
   #endSpan?: () => void;
   #closing?: Promise<void>;
@@ -34,6 +34,7 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
   constructor(cluster: Cluster, topics: string | readonly string[], options: ConsumerOptions, onClose: () => void) {
     this.#cluster = cluster;
     this.#subscription = new Subscription(cluster, toSettings(topics, options));
+    this.#loops = new ListLoops(this.#subscription.settings);
     const forget = onAbort(options.signal, () => {
       this.#stopped = true;
       this.#subscription.changed.notify();
@@ -92,7 +93,7 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
       for (;;) {
         const records = await this.#poll(whole('maxRecords', maxRecords, 1), Infinity);
         if (records.length === 0) return;
-        yield this.#watched(this.#traced(records));
+        yield this.#loops.watch(this.#traced(records));
       }
     } finally {
       await this.close();
@@ -102,7 +103,7 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
   /** Returns the next records, or none after `waitMs`. Unlike a loop, it leaves the consumer open after an error. */
   async poll({ maxRecords = 500, waitMs = 1000 } = {}): Promise<ConsumedRecord[]> {
     this.#checkOpen();
-    return this.#watched(this.#traced(await this.#poll(whole('maxRecords', maxRecords, 1), whole('waitMs', waitMs))));
+    return this.#loops.watch(this.#traced(await this.#poll(whole('maxRecords', maxRecords, 1), whole('waitMs', waitMs))));
   }
 
   /**
@@ -114,6 +115,7 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
     const { membership } = this.#subscription;
     if (!membership?.inListener) this.#checkOpen();
     demand(membership, 'only a consumer with a group can commit');
+    this.#loops.committed();
     this.#confirm();
     await membership.commit().catch((error) => {
       this.#cluster.counters.failures++;
@@ -126,6 +128,7 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
     this.#checkOpen();
     toStart(to);
     await this.#subscription.seek({ topic, partition }, to);
+    this.#loops.forget({ topic, partition });
   }
 
   /**
@@ -158,6 +161,7 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
     // A write on closing may or may not contain the results of the record that has ended the loop.
     if (!membership?.inListener || this.#inHand) this.#checkOpen();
     demand(membership && !settings.autoCommit, 'write needs a consumer with a group and autoCommit: false');
+    this.#loops.committed();
     this.#confirm();
     return membership.offsets();
   }
@@ -176,18 +180,9 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
   #confirm(): void {
     if (this.#closing) return;
     this.#inHand = false;
+    const unfinished = this.#loops.settle();
+    if (unfinished) this.#subscription.repeatFrom(unfinished);
     this.#subscription.confirm();
-  }
-
-  /** A `break` at the signal leaves only the inner loop. The outer one then asks for more, which must confirm nothing. */
-  #watched(records: ConsumedRecord[]): ConsumedRecord[] {
-    const { group, signal, repeatUnfinished } = this.#subscription.settings;
-    if (!group || !signal || !repeatUnfinished || records.length === 0) return records;
-    const leave = () => {
-      this.#abandoned = signal.aborted;
-      return { done: true };
-    };
-    return Object.defineProperty(records, Symbol.iterator, { value: () => Object.assign(records.values(), { return: leave }) });
   }
 
   #traced(records: ConsumedRecord[]): ConsumedRecord[] {
@@ -197,7 +192,8 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
 
   #askedForMore(): void {
     this.#finishSpan();
-    if (!this.#abandoned) this.#confirm();
+    if (!this.#loops.abandoned) this.#confirm();
+    this.#loops.forget();
   }
 
   #finishSpan(): void {

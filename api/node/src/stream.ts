@@ -1,6 +1,5 @@
 import type { ClientDuplexStream, StatusObject } from '@grpc/grpc-js';
 import type { Call } from './call';
-import type { Connection } from './connection';
 import { asFailure, failure, type WeirlogError } from './errors';
 import { Condition, onAbort, within } from './waiting';
 import type { Method, Request, Response } from './wire';
@@ -10,7 +9,7 @@ const SILENT_SECONDS_MAX = 15;
 const FINISH_MS = 5000;
 
 /** A bidirectional call that ends with a typed error, also if its broker falls silent. */
-export class Stream<M extends Method> {
+export class Stream<M extends Method, C extends { readonly address: string }> {
   /** Resolves with the cause of the end. */
   readonly ended: Promise<WeirlogError>;
   #error?: WeirlogError;
@@ -26,7 +25,7 @@ export class Stream<M extends Method> {
   }, 1000).unref();
 
   constructor(
-    readonly connection: Connection,
+    readonly connection: C,
     private readonly entry: Call,
     call: ClientDuplexStream<Request<M>, Response<M>>,
     explain: (end: StatusObject) => WeirlogError,

@@ -7,7 +7,7 @@ import { Membership } from './membership';
 import { locate } from './partitions';
 import { backoffMs, fromProblem, isTransient } from './problems';
 import { keyOf, Reading } from './reading';
-import type { Position, TopicPartition } from './records';
+import type { ConsumedRecord, Position, TopicPartition } from './records';
 import { Routes } from './routes';
 import { Condition, lifetime, onAbort, pause } from './waiting';
 
@@ -90,6 +90,16 @@ export class Subscription {
     while (this.#opening) await this.#opening;
     const reading = this.assignment.get(place);
     if (!reading) throw failure('PARTITION_NOT_OWNED', `${keyOf(place)} is not in this consumer's assignment`);
+    this.#moveTo(reading, offset);
+  }
+
+  /** Returns to a record that the program has not finished, unless its partition is gone. */
+  repeatFrom(record: ConsumedRecord): void {
+    const reading = this.assignment.get(record);
+    if (reading) this.#moveTo(reading, record.offset);
+  }
+
+  #moveTo(reading: Reading, offset: number): void {
     reading.seek(offset);
     this.#moved.push(reading);
     this.#routes?.restart(reading);

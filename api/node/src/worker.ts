@@ -1,7 +1,8 @@
 import { inspect, types } from 'node:util';
 import type { Cluster } from './cluster';
+import type { Connection } from './connection';
 import type { Settlement, WorkResponse } from './contract';
-import { asFailure, closed, failure } from './errors';
+import { asFailure, closed, failure, type WeirlogError } from './errors';
 import { demand, noOthers, whole } from './options';
 import { backoffMs, fromProblem, isTransient } from './problems';
 import { type Job, settlement, toJob } from './queues';
@@ -46,11 +47,13 @@ export class Worker {
   readonly #life = lifetime();
   readonly #stopTimeoutMs: number;
   readonly #maxHoldMs: number;
-  #stream?: Stream<'QueueService/Work'>;
+  #stream?: Stream<'QueueService/Work', Connection>;
   #stopTimer?: NodeJS.Timeout;
   #flushing?: NodeJS.Immediate;
   #connected = false;
   #losses = 0;
+  #hasSucceeded = false;
+  #unfit?: WeirlogError;
 
   constructor(
     private readonly cluster: Cluster,
@@ -102,6 +105,7 @@ export class Worker {
       this.#flushSoon();
       await pause(backoffMs(this.#losses, error), signal);
     }
+    if (this.#unfit) throw this.#unfit;
     if (!this.#ledger.isDrained) {
       throw failure('TIMED_OUT', 'the worker stopped with unsettled jobs: they run again when their leases end');
     }
@@ -150,7 +154,9 @@ export class Worker {
     counters.recordsReceived++;
     const overdue = setTimeout(() => this.#warnOfHang(job), this.#maxHoldMs).unref();
     try {
-      await (tracing ? tracing.handle(job, this.queue, () => this.handler(job)) : this.handler(job));
+      const result = await (tracing ? tracing.handle(job, this.queue, () => this.handler(job)) : this.handler(job));
+      if (types.isGeneratorObject(result)) throw this.#notRun();
+      this.#hasSucceeded = true;
       this.#ledger.finished(job, settlement(job, 'done'));
     } catch (thrown) {
       this.#ledger.finished(job, this.#failed(job, thrown));
@@ -162,6 +168,16 @@ export class Worker {
   #warnOfHang(job: Job): void {
     const cause = failure('TIMED_OUT', `its handler still occupies a place of the worker of queue ${this.queue}`);
     this.cluster.warn(`job ${job.topic}-${job.partition}@${job.offset} has exceeded maxHoldMs and may run again`, cause);
+  }
+
+  /** A handler that has never done a job ends the worker, or it would use up the attempts of all jobs. */
+  #notRun(): WeirlogError {
+    const error = failure('INVALID_REQUEST', 'the handler has returned a generator, whose body has not run');
+    if (!this.#hasSucceeded) {
+      this.#unfit = error;
+      this.#stop();
+    }
+    return error;
   }
 
   #failed(job: Job, cause: unknown): Settlement {

@@ -65,6 +65,32 @@ for (const [name, breaks, options, expected] of [
   });
 }
 
+const LEAVING = {
+  break(records, at) {
+    for (const { offset } of records) if (offset === at) break;
+  },
+  forEach: (records, at) => assert.throws(() => records.forEach(({ offset }) => assert.notEqual(offset, at))),
+};
+// The results without the option are released, and must not change.
+for (const [name, leave] of Object.entries(LEAVING)) {
+  for (const [alwaysRepeat, expected] of [[false, [10, 20, 5]], [true, [3, name === 'break' ? 13 : 12, 5]]]) {
+    brokerTest(`a list that was left: ${name}, alwaysRepeat ${alwaysRepeat}`, {}, async ({ client, topic, fill }) => {
+      await fill(numbers(40));
+      const consumer = client.consumer(topic, { group: topic, alwaysRepeat });
+      const poll = () => consumer.poll({ maxRecords: 10, waitMs: 20_000 });
+      leave(await poll(), 3);
+      const second = await poll();
+      leave(second, 12);
+      await consumer.commit();
+      const commit = await committed(client, topic);
+      const third = await poll();
+      await consumer.seek({ topic, partition: 0 }, 5);
+      leave(third, third[0].offset);
+      assert.deepEqual([second[0].offset, commit, (await poll())[0].offset], expected);
+    });
+  }
+}
+
 brokerTest('write refuses the results of records that come again', {}, async ({ t, client, topic, fill, read }) => {
   await fill(['a']);
   const { address, stop } = await proxy(t);
