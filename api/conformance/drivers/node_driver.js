@@ -3,12 +3,14 @@
 'use strict';
 const readline = require('node:readline');
 const { Client, WeirlogError } = require('../../node');
+const { guards, Planned } = require('./node_guards');
 
 const clients = [];
 const producers = new Map();
 const consumers = new Map();
 const taken = new Map();
 const client = () => clients.at(-1);
+let latestAddresses;
 
 const toBytes = (text) => (typeof text === 'string' ? Buffer.from(text, 'latin1') : null);
 const toText = (bytes) => bytes?.toString('latin1') ?? null;
@@ -36,14 +38,16 @@ async function append({ topic, partition, records, sequence, expected_offset: ex
 }
 
 const commands = {
+  ...guards(client, () => latestAddresses),
   async reset() {
     await Promise.all(clients.splice(0).map((one) => one.close()));
     consumers.clear();
     taken.clear();
-    return { features: ['queues', 'queue-controls'] };
+    return { features: ['queues', 'queue-controls', 'guards'] };
   },
   connect({ addresses }) {
     clients.push(new Client(addresses));
+    latestAddresses = addresses;
     producers.clear();
   },
   create_topic: ({ topic, partitions }) => client().topics.create(topic, { partitions }),
@@ -99,8 +103,8 @@ async function main() {
     try {
       answer = commands[name] ? await commands[name](command) : { unsupported: 'there is no such command' };
     } catch (error) {
-      if (!(error instanceof WeirlogError)) throw error;
-      answer = { error: { reason: error.reason, message: error.message, outcome: error.outcome } };
+      if (!(error instanceof WeirlogError || error instanceof Planned)) throw error;
+      answer = { error: { reason: error.reason ?? 'PLANNED', message: error.message, outcome: error.outcome } };
     }
     console.log(JSON.stringify({ id, ...answer }));
   }

@@ -1,22 +1,27 @@
 #!/usr/bin/python3
 """A driver for the conformance kit: its commands for the library in api/python.
 
-    python_driver.py [--wrong NAME,...]    commands on standard input, answers on standard output
+    python_driver.py [--aio | --wrong NAME,...]    commands on standard input, answers on standard output
 
+--aio uses the asyncio interface.
 --wrong makes a bad client of it, so that the kit can be tried: drop-headers, new-sequence, keep-revoked, commit-early,
 never-commit, swallow-errors, sure-outcome, text-only.
 """
 
 import json
 import sys
+import threading
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict
 from datetime import UTC, datetime
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "python/src"))
+from python_guards import Awaited, Guards, PlannedError
+
 import weirlog
 
+AIO = sys.argv[1:] == ["--aio"]
 WRONG = set(sys.argv[2].split(",")) if sys.argv[1:2] == ["--wrong"] else set()
 
 
@@ -47,7 +52,7 @@ def from_record(record):
     return record._asdict() | {"key": to_text(record.key), "value": to_text(record.value), "headers": headers}
 
 
-class Commands:
+class Commands(Guards):
     def __init__(self):
         self.clients, self.producers, self.consumers, self.members, self.jobs = [], {}, {}, {}, {}
 
@@ -55,11 +60,12 @@ class Commands:
         while self.clients:
             self.clients.pop().close()
         self.__init__()
-        return {"features": [] if WRONG else ["queues", "queue-controls"]}
+        return {"features": [] if WRONG else ["queues", "queue-controls", "guards"]}
 
     def connect(self, addresses, direct=False):
         """Producers go to leaders by themselves, so `direct` changes nothing."""
-        self.client, self.producers = weirlog.Client(addresses), {}
+        self.client = Awaited(weirlog.aio.Client(addresses)) if AIO else weirlog.Client(addresses)
+        self.producers = {}
         self.clients.append(self.client)
 
     def create_topic(self, topic, partitions):
@@ -159,6 +165,7 @@ class Commands:
 
 def main():
     commands = Commands()
+    threading.Thread(target=Awaited.loop.run_forever, daemon=True).start()
     for line in sys.stdin:
         command = json.loads(line)
         number, run = command.pop("id"), getattr(commands, command.pop("do"), None)
@@ -169,6 +176,9 @@ def main():
             answer = {"error": {"reason": error.reason, "message": error.message, "outcome": outcome}}
             if "swallow-errors" in WRONG:
                 answer = {"records": []}
+        except (TypeError, ValueError, RuntimeError, PlannedError) as error:
+            reason = "PLANNED" if isinstance(error, PlannedError) else "INVALID_REQUEST"
+            answer = {"error": {"reason": reason, "message": str(error)}}
         print(json.dumps({"id": number, **answer}), flush=True)
 
 

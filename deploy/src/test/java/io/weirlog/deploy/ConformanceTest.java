@@ -20,12 +20,28 @@ class ConformanceTest {
     private static final long DEADLINE_SECONDS = 300;
     private static final Path DRIVERS = Repository.ROOT.resolve("api/conformance/drivers");
 
-    /// The Java client makes batches by itself, and numbers what is in them.
-    private static final Set<String> NOT_IN_JAVA = Set.of("idempotent-retry", "reused-sequence", "compare-and-append");
+    /// The Java client makes batches by itself, and numbers what is in them. Java has no generators.
+    private static final Set<String> NOT_IN_JAVA =
+            Set.of("idempotent-retry", "reused-sequence", "compare-and-append", "generator-handlers");
 
-    /// The driver in C++ does not announce queues, like those written for released versions.
-    private static final Set<String> NOT_IN_CPP =
-            Set.of("queue-outcomes", "queue-stale-receipt", "queue-delay", "queue-controls");
+    /// The driver in C++ announces neither queues nor guards, like those written for released versions.
+    private static final Set<String> NOT_IN_CPP = Set.of(
+            "queue-outcomes",
+            "queue-stale-receipt",
+            "queue-delay",
+            "queue-controls",
+            "missing-handlers",
+            "generator-handlers",
+            "failing-handler",
+            "busy-handler",
+            "invalid-durations",
+            "faulty-callbacks",
+            "faulty-listeners",
+            "logging-to-a-topic",
+            "failed-transaction",
+            "use-after-close",
+            "loop-guessed",
+            "loop-repeated");
     /// Whether these fail depends on what is under way when a node goes.
     private static final Set<String> CHANCE = Set.of("leader-killed", "broker-stopped");
 
@@ -37,6 +53,7 @@ class ConformanceTest {
         var python = "/usr/bin/python3 " + DRIVERS.resolve("python_driver.py");
         var run = Run.weirlogBuilder("conformance", "run", "-o", "json");
         driver(run, "python", python);
+        driver(run, "asyncio", python + " --aio");
         driver(run, "node", "node " + DRIVERS.resolve("node_driver.js"));
         driver(run, "cpp", Repository.EXAMPLES.resolve("cpp/target/cpp_driver").toString());
         driver(run, "java", Repository.ROOT.resolve("weirlog") + " conformance driver");
@@ -58,7 +75,7 @@ class ConformanceTest {
 
     private static void check(JsonObject outcomes) {
         System.out.println(outcomes);
-        for (var good : Set.of("python", "node", "cpp", "java")) {
+        for (var good : Set.of("python", "asyncio", "node", "cpp", "java")) {
             assertEquals(Set.of(), with(outcomes, good, "FAILED"), good);
             var unsupported = Map.of("java", NOT_IN_JAVA, "cpp", NOT_IN_CPP).getOrDefault(good, Set.of());
             assertEquals(unsupported, with(outcomes, good, "unsupported"), good);

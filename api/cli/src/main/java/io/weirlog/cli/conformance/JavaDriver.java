@@ -69,18 +69,28 @@ public final class JavaDriver {
                 throw e;
             }
             answer.add("error", error(refused));
+        } catch (JavaDriverGuards.Planned e) {
+            answer.add("error", error("PLANNED", e));
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            var closed = String.valueOf(e.getMessage()).endsWith(" is closed");
+            answer.add("error", error(closed ? "CLOSED" : "INVALID_REQUEST", e));
         }
         return answer;
     }
 
-    private static JsonObject error(WeirlogException refused) {
+    private static JsonObject error(String reason, RuntimeException cause) {
         var error = new JsonObject();
-        error.addProperty(
-                "reason",
+        error.addProperty("reason", reason);
+        error.addProperty("message", cause.getMessage());
+        return error;
+    }
+
+    private static JsonObject error(WeirlogException refused) {
+        var error = error(
                 refused.reason() == ErrorReason.ERROR_REASON_UNSPECIFIED
                         ? refused.code().name()
-                        : Problems.name(refused.reason()));
-        error.addProperty("message", refused.getMessage());
+                        : Problems.name(refused.reason()),
+                refused);
         refused.outcome()
                 .ifPresent(
                         outcome -> error.addProperty("outcome", outcome.name().substring(OUTCOME_PREFIX.length())));
@@ -91,7 +101,7 @@ public final class JavaDriver {
         switch (command.get("do").getAsString()) {
             case "reset" -> {
                 reset();
-                answer.add("features", Json.strings(List.of("queues", "queue-controls")));
+                answer.add("features", Json.strings(List.of("queues", "queue-controls", "guards")));
             }
             case "connect" -> connect(command.getAsJsonArray("addresses"));
             case "create_topic" -> {
@@ -122,8 +132,20 @@ public final class JavaDriver {
             case "put" -> queues.put(client().queues(), command);
             case "take" -> answer.add("jobs", queues.take(client().queues(), command));
             case "settle" -> queues.settle(client().queues(), command);
+            case "close_client" -> client().close();
+            case "open" -> guards(command).open();
+            case "transact" -> guards(command).transact();
+            case "work" -> answer.add("attempts", guards(command).work());
+            case "callback" -> answer.addProperty("refused", guards(command).callback());
+            case "log_through" -> guards(command).logThrough();
+            case "listen" -> guards(command).listen();
+            case "leave_loops" -> guards(command).leaveLoops(answer);
             default -> throw new UnsupportedByDriver("there is no such command");
         }
+    }
+
+    private JavaDriverGuards guards(JsonObject command) {
+        return new JavaDriverGuards(client(), command);
     }
 
     private void reset() {

@@ -57,6 +57,7 @@ final class JavaDriverMember extends JavaDriverConsumer {
     @Override
     void next(JsonObject command, JsonObject answer) {
         try {
+            var _ = consumer.assignment(); // A closed consumer must fail, even if changes are left to report.
             if (!hasBuffered() && changes.isEmpty()) {
                 poll(wait(command));
             }
