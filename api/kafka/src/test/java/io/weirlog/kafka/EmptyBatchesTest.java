@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.StartAt;
+import io.weirlog.record.BatchFormat;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Batches without records stop no reader. An import can write them in any order, so it stands for all their writers.
@@ -171,6 +173,8 @@ class EmptyBatchesTest {
                     1,
                     PlainReader.batches(client, 12, request.setMaxWaitMs(60_000))
                             .size());
+            var inSession = request.duplicate().setSessionEpoch(0).setMaxWaitMs(60_000);
+            assertEquals(1, PlainReader.batches(client, 11, inSession).size());
 
             var waiting = client.send(ApiKeys.FETCH, 11, request.setMaxWaitMs(50_000));
             KafkaClients.write(node, "idle", 1, 9, 10);
@@ -180,6 +184,26 @@ class EmptyBatchesTest {
                     List.of("9"),
                     Samples.values(
                             FetchResponse.recordsOrFail(answer.partitions().getFirst())));
+        }
+    }
+
+    /// The second topic's record ends the wait. Java's consumer asks for a session, with epoch 0.
+    @ParameterizedTest
+    @CsvSource({"10, -1, 0", "11, -1, 1", "10, 0, 1"})
+    void onlyAClientThatMayRewindMissesAnEmptyEndWithALongWait(int version, int sessionEpoch, int batches)
+            throws IOException {
+        var topic = "patient-" + version + "-" + sessionEpoch;
+        store(topic, List.of(new Stored(0, 5)));
+        store(topic + "-busy", List.of(new Stored(0, 1, 0)));
+        var request = Samples.fetch(topic, 0).setMinBytes(1).setMaxWaitMs(60_000);
+        request.setSessionEpoch(sessionEpoch)
+                .setTopics(List.of(
+                        request.topics().getFirst(),
+                        Samples.fetch(topic + "-busy", 0).topics().getFirst()));
+        try (var client = Wire.to(node)) {
+            var answer = ((FetchResponse) client.ask(ApiKeys.FETCH, version, request)).data();
+            var first = answer.responses().getFirst().partitions().getFirst();
+            assertEquals(batches * BatchFormat.HEADER_BYTES, FetchResponse.recordsSize(first));
         }
     }
 

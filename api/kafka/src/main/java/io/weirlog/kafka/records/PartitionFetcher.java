@@ -40,6 +40,7 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
 
 /// Reads single partitions for one Fetch request.
@@ -60,6 +61,8 @@ final class PartitionFetcher {
 
     /// Clients that move only with a record use earlier versions.
     private static final int EMPTY_BATCHES_SINCE = 12;
+    /// Clients that rewind at an early answer without records use this version at most.
+    private static final int REWINDS_UNTIL = 10;
 
     private final Sources sources;
     private final FetchRequestData request;
@@ -113,11 +116,20 @@ final class PartitionFetcher {
         }
     }
 
-    /// An older client may rewind at an answer without records that comes before its own deadline. It has rounded that
+    /// Whether the client may be one that moves only with a record. No such client asks for a session.
+    private boolean isPlainClient() {
+        return version < EMPTY_BATCHES_SINCE && request.sessionEpoch() == FetchMetadata.FINAL_EPOCH;
+    }
+
+    private boolean mayRewind() {
+        return isPlainClient() && version <= REWINDS_UNTIL;
+    }
+
+    /// A client may rewind at an answer without records that comes before its own deadline. It has rounded that
     /// deadline down to milliseconds, and its clock may be slower.
     long waitMillis() {
         long asked = request.minBytes() > 0 ? request.maxWaitMs() : 0;
-        return asked > 0 && version < EMPTY_BATCHES_SINCE ? asked + 1 + asked / 1000 : asked;
+        return asked > 0 && mayRewind() ? asked + 1 + asked / 1000 : asked;
     }
 
     RequestedTopic topic(FetchTopic wanted) {
@@ -253,9 +265,10 @@ final class PartitionFetcher {
                 ? Optional.of(new FetchedPartition.More(
                         id, RecordSearch.readableEnd(data, isolation), isolation, data.download()))
                 : Optional.<FetchedPartition.More>empty();
-        // An older client gets a batch without records when its wait is over, and never if it asks for too long a wait.
-        var isIdle = !batches.hasRecords() && version < EMPTY_BATCHES_SINCE;
-        var isWithheld = isIdle && (waitMillis() > DelayedFetch.WAIT_MILLIS_MAX || !room.has(batches.sizeBytes()));
+        // A plain client gets a batch without records when its wait is over. A wait that is cut short ends too early.
+        var isIdle = !batches.hasRecords() && isPlainClient();
+        var isTooEarly = mayRewind() && waitMillis() > DelayedFetch.WAIT_MILLIS_MAX;
+        var isWithheld = isIdle && (isTooEarly || !room.has(batches.sizeBytes()));
         if (batches.parts().isEmpty() || isWithheld) {
             batches.close();
             return FetchedPartition.of(answer, more);
