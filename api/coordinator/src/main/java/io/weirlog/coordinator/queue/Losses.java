@@ -68,6 +68,12 @@ final class Losses {
         }
     }
 
+    /// Notes the deleted jobs that are still open because a worker held them. The seek ends their leases, so no later
+    /// offer can note them.
+    void sought(WorkQueue queue, Source source, Changes changes) {
+        source.firstOpen().ifPresent(open -> deleted(queue, source, open.start(), source.logStart(), changes));
+    }
+
     /// Notes that the queue no longer reads the partition. It must precede the removal of the cursor.
     void left(WorkQueue queue, Source source, Changes changes) {
         var jobs = with(queue, source, new LostJobs.Range(firstUnfinished(source), Long.MAX_VALUE));

@@ -51,6 +51,8 @@ final class Source {
     private String topic = "";
     private int priority;
     private long turn;
+    /// The start of the log in the latest offer, or 0 before the first.
+    private long logStart;
     /// The number of consecutive takes that retries filled before any new job was leased.
     private long crowdedTakes;
 
@@ -199,6 +201,14 @@ final class Source {
         var before = slots.lowerEntry(from);
         long first = before != null && before.getValue().end() > from ? before.getKey() : from;
         return new ArrayList<>(slots.subMap(first, to).values());
+    }
+
+    long logStart() {
+        return logStart;
+    }
+
+    void logStartsAt(long offset) {
+        logStart = offset;
     }
 
     List<OpenSlot> slots() {

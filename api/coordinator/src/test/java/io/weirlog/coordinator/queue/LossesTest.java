@@ -10,6 +10,7 @@ import io.weirlog.coordinator.queue.message.LostJobs;
 import io.weirlog.coordinator.queue.message.LostJobs.Range;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.Start;
 import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +67,18 @@ class LossesTest {
         bench.pass(5_000);
         bench.reload();
         assertEquals(List.of(new Range(4, 9)), lostMail(), "their lease has ended");
+    }
+
+    @Test
+    void aSeekThatEndsTheLeaseOfDeletedJobsRemembersThem() {
+        bench.mail.deleteBefore(9);
+        bench.pass(5_000);
+        bench.reload();
+        bench.pass(5_000);
+        bench.ask(new QueueRequest.Seek(QUEUE, bench.id(), Map.of(bench.mail.id, Start.EARLIEST), Optional.empty()));
+        bench.pass(5_000);
+        bench.reload();
+        assertEquals(List.of(new Range(4, 9)), lostMail());
     }
 
     private List<Range> lostMail() {
