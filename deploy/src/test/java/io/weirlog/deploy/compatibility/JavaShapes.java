@@ -2,13 +2,18 @@ package io.weirlog.deploy.compatibility;
 
 import java.io.IOException;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -32,6 +37,38 @@ final class JavaShapes {
 
     /// @param lib a folder with the client's jars and their dependencies
     static List<String> of(Path lib) throws IOException, ClassNotFoundException {
+        return describe(lib, types -> types);
+    }
+
+    /// Lists the generated enums that the library's public methods lead to, also by way of messages.
+    static List<String> generatedEnums(Path lib) throws IOException, ClassNotFoundException {
+        return describe(lib, types -> {
+            var reached = new HashSet<Class<?>>();
+            // These methods name the types of a library that is not shipped.
+            types.stream()
+                    .filter(type -> !type.getName().contains(".OpenTelemetry"))
+                    .forEach(type -> reach(type, reached));
+            return reached.stream()
+                    .filter(type -> type.isEnum() && type.getName().startsWith("io.weirlog.v1."))
+                    .toList();
+        });
+    }
+
+    private static void reach(Type type, Set<Class<?>> reached) {
+        if (type instanceof ParameterizedType generic) {
+            reach(generic.getRawType(), reached);
+            Stream.of(generic.getActualTypeArguments()).forEach(argument -> reach(argument, reached));
+        } else if (type instanceof Class<?> one && one.getName().matches(FOR_PROGRAMS) && reached.add(one)) {
+            for (var method : one.getMethods()) {
+                reach(method.getGenericReturnType(), reached);
+                Stream.of(method.getGenericParameterTypes()).forEach(parameter -> reach(parameter, reached));
+            }
+        }
+    }
+
+    /// @param choice gets the hand-written public classes, and returns the classes to describe
+    private static List<String> describe(Path lib, UnaryOperator<List<Class<?>>> choice)
+            throws IOException, ClassNotFoundException {
         var urls = new ArrayList<URL>();
         var names = new ArrayList<String>();
         try (var jars = Files.newDirectoryStream(lib, "*.jar")) {
@@ -44,17 +81,22 @@ final class JavaShapes {
         }
         var shapes = new ArrayList<String>();
         try (var loader = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            var types = new ArrayList<Class<?>>();
             for (var name : names) {
-                var type = loader.loadClass(name);
-                if (isPublic(type) && type.isRecord()) {
+                types.add(loader.loadClass(name));
+            }
+            types.removeIf(type -> !isPublic(type));
+            for (var type : choice.apply(types)) {
+                var name = type.getName();
+                if (type.isRecord()) {
                     shapes.add(Stream.of(type.getRecordComponents())
                             .map(part -> part.getGenericType().getTypeName() + " " + part.getName())
                             .collect(Collectors.joining(", ", name + " (", ")")));
-                } else if (isPublic(type) && type.isEnum()) {
+                } else if (type.isEnum()) {
                     shapes.add(Stream.of(type.getEnumConstants())
                             .map(constant -> ((Enum<?>) constant).name())
                             .collect(Collectors.joining(", ", name + IS, "")));
-                } else if (isPublic(type) && type.isSealed()) {
+                } else if (type.isSealed()) {
                     shapes.add(Stream.of(type.getPermittedSubclasses())
                             .map(Class::getName)
                             .sorted()
@@ -68,7 +110,7 @@ final class JavaShapes {
                 .toList();
     }
 
-    /// Leaves out the generated classes, which have no records or sealed types, and whose enums are open (ADR 114).
+    /// Leaves out the generated classes, which have no records or sealed types.
     private static List<String> classes(Path jar) throws IOException {
         try (var zip = new ZipFile(jar.toFile())) {
             return zip.stream()

@@ -11,6 +11,7 @@ import io.weirlog.deploy.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -55,6 +56,24 @@ class PublicShapesTest {
         var sentences = List.of(EnumComments.OPEN, EnumComments.CLOSED);
         silent.removeIf(name -> sentences.stream().anyMatch(one -> EnumComments.says(Repository.ROOT, name, one)));
         assertEquals(Set.of(), silent, "the comment of a new enum has one of " + sentences);
+    }
+
+    /// Releases up to 0.5.0 added constants to these enums, so the rule begins with that release (ADR 114).
+    @Test
+    void generatedEnumsThatTheJavaLibraryExposes() throws Exception {
+        var today = JavaShapes.generatedEnums(Repository.ROOT.resolve("deploy/target/weirlog/lib"));
+        for (var release : EnumSet.range(Released.V0_5_0, Released.LATEST)) {
+            var frozen = frozen(
+                    release,
+                    "generated",
+                    () -> withoutOpenEnums(
+                            release.files(),
+                            JavaShapes.generatedEnums(release.home().resolve("lib"))));
+            assertEquals(List.of(), changed(frozen, today), release.version());
+        }
+        assertEquals(
+                List.of("v1.ErrorReason is A"),
+                withoutOpenEnums(Repository.ROOT, List.of("v1.ErrorReason is A", "v1.JobState is A")));
     }
 
     private static List<String> withoutOpenEnums(Path root, List<String> shapes) {
