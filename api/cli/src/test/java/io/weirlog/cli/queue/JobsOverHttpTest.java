@@ -92,6 +92,12 @@ class JobsOverHttpTest extends QueueNode {
                 () -> service.describeQueue(request).getSummary().getIdleWorkers() == count);
     }
 
+    /// Returns once a take has waited for so long that the end of its connection is no half-close.
+    private void awaitLongTake(String queue) throws Exception {
+        awaitTakes(queue, 1);
+        post(200, queue + "/take", "{'wait': '300ms'}");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"closed", "reset", "pipelined"})
     void aTakeEndsWithItsCaller(String queue) throws Exception {
@@ -101,7 +107,7 @@ class JobsOverHttpTest extends QueueNode {
                 ? posted(take, "{'wait': '30s'}", "QueueService/ListQueues", "{}")
                 : posted(take, "{'wait': '30s'}")) {
             caller.setSoLinger(queue.equals("reset"), 0);
-            awaitTakes(queue, 1);
+            awaitLongTake(queue);
         }
         awaitTakes(queue, 0);
         put(queue, "job");
@@ -114,7 +120,7 @@ class JobsOverHttpTest extends QueueNode {
         queues.pause("late");
         put("late", "job");
         try (var caller = posted("queues/late/take", "{'wait': '30s'}")) {
-            awaitTakes("late", 1);
+            awaitLongTake("late");
             caller.shutdownOutput();
             queues.resume("late");
             assertContains("\"jobs\":[]", new String(caller.getInputStream().readAllBytes(), US_ASCII));
@@ -128,16 +134,24 @@ class JobsOverHttpTest extends QueueNode {
         var first = taken("left", "{}").get("receipt");
         var second = taken("left", "{}").get("receipt");
         posted("queues/left/settle", "{'done': [" + first + "]}").close();
-        assertContains("\"jobs\":[]", halfClosed("queues/left/take", "{'wait': '30s', 'done': [" + second + "]}"));
+        try (var _ = posted("queues/left/take", "{'wait': '30s', 'done': [" + second + "]}")) {
+            awaitLongTake("left");
+        }
+        awaitTakes("left", 0);
         posted("queues/left/put", "{'records': [{'value': 'third'}]}").close();
         awaitJobs("left", jobs -> jobs.done() == 2 && jobs.ready() == 1);
     }
 
     @Test
-    void aCallerThatHalfClosesGetsWhatIsThereWithoutAWait() throws Exception {
-        create("half", "job");
-        assertContains("\"records\":[]", halfClosed("topics/half/search", "{'from': 'latest', 'wait': '30s'}"));
-        await(() -> halfClosed("queues/half/take", "{}").contains("\"attempt\":1"));
+    void aCallerThatHalfClosesWithItsRequestStillWaits() throws Exception {
+        create("half");
+        try (var caller = posted("queues/half/take", "{'wait': '30s'}")) {
+            caller.shutdownOutput();
+            awaitLongTake("half");
+            put("half", "job");
+            assertContains("\"attempt\":1", new String(caller.getInputStream().readAllBytes(), US_ASCII));
+        }
+        assertContains("\"records\":[]", halfClosed("topics/half/search", "{'from': 'latest', 'wait': '100ms'}"));
     }
 
     /// Runs a check on a node whose memory is full of an unread answer. The queue `large` has large jobs, and the topic

@@ -9,8 +9,7 @@ import java.util.function.Supplier;
 /// Ends the waits of a request when its client has left. The rest of the request still runs, so a change finishes.
 /// Thread-safe.
 ///
-/// A client that has only half-closed its connection looks like one that has hung up. So its waits end too, and it
-/// gets the answer of a wait that has found nothing.
+/// A client that counts as gone may still read, so it gets the answer of a wait that has found nothing.
 final class HttpCaller {
     private static final Context.Key<HttpCaller> KEY = Context.keyWithDefault("http-caller", new HttpCaller());
 

@@ -48,13 +48,15 @@ import org.slf4j.LoggerFactory;
 /// discarded, up to `DISCARDED_BYTES_MAX`, unless the client waits for permission (`Expect: 100-continue`).
 ///
 /// When the client's input ends, the requests that have arrived are served without their waits ([HttpCaller]), and the
-/// connection closes.
+/// connection closes. Only a POST whose client half-closes at once, as `nc` does, keeps its wait.
 final class HttpConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
     private static final long DISCARDED_BYTES_MAX = 16L << 20;
     /// Reading goes on during a request until this many parts of later requests wait.
     private static final int PARTS_AHEAD_MAX = 8;
+    /// TCP shows a half-close and a hang-up alike. But the former follows its request at once, and a timeout does not.
+    private static final long HALF_CLOSE_MILLIS_MAX = 200;
 
     private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
                     "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ENGLISH)
@@ -75,12 +77,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private boolean entering;
 
     private boolean served;
+    private long servedMillis;
     /// The gRPC context of the current request. Cancelling it cancels the request's calls.
     private Context.CancellableContext work = Context.ROOT.withCancellation();
     /// Decoded parts that wait for processing. A client may pipeline its next request before it gets a response.
     private final ArrayDeque<Object> next = new ArrayDeque<>();
 
     private boolean taking;
+    private boolean inputEnded;
     private boolean removed;
 
     private record Decided(HttpCall head, HttpService.Entry entry) {}
@@ -139,7 +143,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (!(event instanceof ChannelInputShutdownEvent)) {
             return;
         }
-        caller.leave();
+        inputEnded = true;
+        if (served && (onlyAsks() || nowMillis() - servedMillis > HALF_CLOSE_MILLIS_MAX)) {
+            caller.leave();
+        }
         // After TLS's alert the socket is still open, so the client may be reading.
         if (served && onlyAsks() && next.isEmpty() && ((DuplexChannel) context.channel()).isInputShutdown()) {
             var _ = context.close();
@@ -184,7 +191,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         taking = false;
         // Keep reading during a request, because only a read detects that the client has disconnected.
         context.channel().config().setAutoRead(!entering && next.size() < PARTS_AHEAD_MAX);
-        if (caller.hasLeft() && !served && !entering) {
+        if (inputEnded && !served && !entering) {
             var _ = context.close();
         }
     }
@@ -295,13 +302,17 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         served = true;
-        connections.becomes(context.channel(), HttpConnections.State.SERVED, nowMillis());
+        servedMillis = nowMillis();
+        connections.becomes(context.channel(), HttpConnections.State.SERVED, servedMillis);
         if (outcome.entry instanceof HttpService.Refusal(var refusal)) {
             send(context, refusal, whole);
             return;
         }
         var call = outcome.head.withBody(isTooLarge() ? Optional.empty() : Optional.of(body.toByteString()));
         body = ByteString.newOutput(); // An idle connection holds no permit, so it must hold no body.
+        if (inputEnded && onlyAsks()) {
+            caller.leave();
+        }
         work = caller.newRequestContext().withCancellation();
         var user = room().flatMap(HttpService.Room::user);
         executor.execute(work.wrap(() -> {
