@@ -68,7 +68,7 @@ public final class ElectLeadersHandler extends BrokerHandler<ElectLeadersRequest
                         .add(new PartitionResult()
                                 .setPartitionId(partition.getPartition())
                                 .setErrorCode(error.error().code())
-                                .setErrorMessage(error.message()));
+                                .setErrorMessage(error.isSuccess() ? null : error.message()));
             }
         }
         return Reply.now(new ElectLeadersResponseData().setReplicaElectionResults(List.copyOf(results.values())));
