@@ -29,10 +29,32 @@ final class DeferredLog {
 
     private final Logger logger;
 
+    /// A program may exit without closing its client, so a shutdown hook waits for this thread. The hook ends with the
+    /// thread, or it would keep the library's classes loaded.
     private static final class Writer extends Thread {
+        private final Thread atExit = new Thread(DeferredLog::drain, "weirlog-log-exit");
+
         Writer(Runnable task) {
             super(task, "weirlog-log");
             setDaemon(true);
+            changeHooks(() -> Runtime.getRuntime().addShutdownHook(atExit));
+        }
+
+        @Override
+        public void run() {
+            try {
+                super.run();
+            } finally {
+                changeHooks(() -> Runtime.getRuntime().removeShutdownHook(atExit));
+            }
+        }
+
+        private static void changeHooks(Runnable change) {
+            try {
+                change.run();
+            } catch (IllegalStateException | SecurityException e) {
+                // The JVM is exiting, or forbids hooks. Closing the client still waits for the messages.
+            }
         }
     }
 
@@ -74,11 +96,15 @@ final class DeferredLog {
     }
 
     /// Gives the waiting messages a moment, because the program may be about to exit.
-    static void drain() throws InterruptedException {
+    static void drain() {
         if (WRITER.getPoolSize() > 0 && !(Thread.currentThread() instanceof Writer)) {
             var written = new CountDownLatch(1);
             WRITER.execute(written::countDown);
-            var unused = written.await(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
+            try {
+                var unused = written.await(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }
