@@ -5,9 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.classic.Level;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
@@ -16,6 +14,7 @@ import io.weirlog.client.NewTopic;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.fixture.LogLines;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.AdminServiceGrpc;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /// Commands, writers and health say that records will be deleted before it happens.
 @Tag("slow")
@@ -216,31 +214,24 @@ class DeletionWarningsTest {
     @Test
     void writersAndHealthNameExpiredRecords() {
         done("topic create late -p 2 -r 1");
-        var logged = new ListAppender<ILoggingEvent>();
-        var logger = (Logger) LoggerFactory.getLogger("io.weirlog.client.AppendWarnings");
-        logged.start();
-        logger.addAppender(logged);
-        try (var producer = client.producer()) {
-            producer.send("late", "fresh").join();
-            assertFalse(client.admin().health().notices().toString().contains("topic late"));
-            for (int i = 0; i < 4; i++) {
-                producer.send(ProducerRecord.of("late", "k", "v")
-                                .toPartition(i % 2)
-                                .at(1_700_000_000))
-                        .join();
-            }
-        } finally {
-            logger.detachAppender(logged);
-        }
         var problem = "that are already older than its retention.ms, so retention can delete them before anybody reads"
                 + " them. One has the timestamp 1700000000 (1970-01-20T16:13:20Z), which looks like seconds: send"
                 + " milliseconds. To keep these records, run `weirlog topic alter late -c retention.ms=-1`";
-        assertEquals(
-                List.of("topic late receives records " + problem),
-                logged.list.stream()
-                        .map(ILoggingEvent::getFormattedMessage)
-                        .filter(line -> line.contains("topic late"))
-                        .toList());
+        try (var logged = LogLines.collect("io.weirlog.client.AppendWarnings", Level.WARN)) {
+            // Another thread writes the warnings, and closing a client waits for it.
+            try (var writer = WeirlogClient.connect(cluster.node(1).clientAddress());
+                    var producer = writer.producer()) {
+                producer.send("late", "fresh").join();
+                assertFalse(client.admin().health().notices().toString().contains("topic late"));
+                for (int i = 0; i < 4; i++) {
+                    producer.send(ProducerRecord.of("late", "k", "v")
+                                    .toPartition(i % 2)
+                                    .at(1_700_000_000))
+                            .join();
+                }
+            }
+            assertEquals(List.of("topic late receives records " + problem), logged.containing("topic late"));
+        }
         await(() ->
                 client.admin().health().notices().contains("topic late has received records (4 lately) " + problem));
 
