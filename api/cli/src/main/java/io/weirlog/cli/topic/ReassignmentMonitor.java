@@ -12,6 +12,7 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.Units;
+import io.weirlog.v1.ErrorReason;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -55,12 +56,12 @@ final class ReassignmentMonitor {
                 long nowNanos = System.nanoTime();
                 try {
                     var state = look(targets);
-                    answeredNanos = nowNanos;
                     bytesAtFirst = Math.max(bytesAtFirst, state.bytesLeft());
                     if (state.moving() == 0) {
                         check(targets);
                         return;
                     }
+                    answeredNanos = nowNanos;
                     if (bar == null) {
                         bar = Progress.ofBytes(streams, "moving", bytesAtFirst);
                     }
@@ -70,6 +71,10 @@ final class ReassignmentMonitor {
                         tell(targets.size(), state);
                     }
                 } catch (WeirlogException e) {
+                    if (e.reason() == ErrorReason.ERROR_REASON_UNKNOWN_TOPIC
+                            || e.reason() == ErrorReason.ERROR_REASON_NOT_ALLOWED) {
+                        throw e;
+                    }
                     if (nowNanos - answeredNanos >= TimeUnit.SECONDS.toNanos(OUTAGE_SECONDS_MAX)) {
                         throw new CommandFailed("no broker has answered for " + OUTAGE_SECONDS_MAX + " s: "
                                 + ErrorLines.describe(e) + AGAIN);
