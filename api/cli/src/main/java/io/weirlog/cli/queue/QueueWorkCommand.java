@@ -13,6 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -87,6 +89,9 @@ final class QueueWorkCommand extends BaseCommand {
     /// The latest worker. Its first job may begin before the call that starts it has returned.
     private volatile CompletableFuture<Worker> started = new CompletableFuture<>();
 
+    /// A signal waits for this lock. Otherwise the process could end with a job that the last take has leased.
+    private final ReentrantLock restarting = new ReentrantLock();
+
     @Override
     public Integer call() throws CommandFailed, InterruptedException, ExecutionException {
         if (maxJobs < 1) {
@@ -115,9 +120,9 @@ final class QueueWorkCommand extends BaseCommand {
             try (processes;
                     var _ = new ShutdownHook("weirlog-interrupted", () -> interrupted(processes))) {
                 var empty = new EmptyQueue(client.queues(), name);
-                while (!awaitEnd(processes, empty)) {
-                    started = new CompletableFuture<>();
-                    started.complete(client.worker(options, processes));
+                var goesOn = true;
+                while (goesOn && stopWhenIdle(processes, empty)) {
+                    goesOn = restart(processes, empty, () -> client.worker(options, processes));
                 }
             }
             processes.throwFailure();
@@ -131,28 +136,55 @@ final class QueueWorkCommand extends BaseCommand {
         return child;
     }
 
-    /// Waits until the worker has ended. Returns false if it was stopped as idle, but there is more work.
-    private boolean awaitEnd(JobProcesses processes, EmptyQueue empty)
+    /// Waits until the worker has ended. Returns whether it was stopped because it was idle.
+    private boolean stopWhenIdle(JobProcesses processes, EmptyQueue empty)
             throws CommandFailed, InterruptedException, ExecutionException {
         var worker = started.join();
         var ended = worker.ended();
         while (idleTimeout.isPresent() && processes.wantsJobs() && !ended.isDone()) {
-            if (processes.isIdleFor(idleTimeout.get()) && empty.isLikely(processes.begun())) {
+            // A job may begin while the queue is asked. A stopped worker would run no other beside it.
+            if (processes.isIdleFor(idleTimeout.get())
+                    && empty.isLikely(processes.begun())
+                    && processes.isIdleFor(idleTimeout.get())) {
                 worker.stop();
                 ended.get();
-                return !processes.wantsJobs() || (processes.isIdleFor(idleTimeout.get()) && empty.isCertain());
+                return true;
             }
             TimeUnit.MILLISECONDS.sleep(CHECK_MILLIS);
         }
         ended.get();
-        return true;
+        return false;
+    }
+
+    /// Starts another worker if there is more work, and returns whether it did.
+    private boolean restart(JobProcesses processes, EmptyQueue empty, Supplier<Worker> next) {
+        restarting.lock();
+        try {
+            var isOver =
+                    !processes.wantsJobs() || (processes.isIdleFor(idleTimeout.orElseThrow()) && empty.isCertain());
+            // A signal may have come during the take.
+            if (isOver || !processes.wantsJobs()) {
+                return false;
+            }
+            started = new CompletableFuture<>();
+            started.complete(next.get());
+            return true;
+        } finally {
+            restarting.unlock();
+        }
     }
 
     private void interrupted(JobProcesses processes) {
-        var worker = started.join();
-        worker.stop();
+        started.join().stop();
         processes.signalled(grace);
-        worker.close(grace);
+        try {
+            if (restarting.tryLock(TimeUnit.NANOSECONDS.convert(grace), TimeUnit.NANOSECONDS)) {
+                restarting.unlock();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        started.join().close(grace);
         processes.close();
     }
 }

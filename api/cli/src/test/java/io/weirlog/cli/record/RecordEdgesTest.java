@@ -13,6 +13,7 @@ import io.weirlog.cli.support.Progress;
 import io.weirlog.cli.support.ResultStream;
 import io.weirlog.cli.support.Streams;
 import io.weirlog.client.PartitionRef;
+import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.server.fixture.TestNode;
 import java.io.ByteArrayInputStream;
@@ -121,6 +122,18 @@ class RecordEdgesTest {
     void theEndOfAGrowingTopicIsWhereItWas() {
         node.write(topic, 0, 0, 3);
         assertEquals(List.of("0", "1", "2"), linesWhile("consume T -e -n 9", () -> node.write(topic, 0, 3, 4)));
+    }
+
+    @Test
+    void theEndMayFollowTheMarkerOfATransaction() {
+        Runnable transaction = () -> node.client().queues().put(List.of(ProducerRecord.of(topic, "a")));
+        transaction.run();
+        var line = "consume T -e -n 9 --isolation read_committed";
+        // This waits until the marker is written.
+        assertEquals(
+                List.of("a"),
+                run("", "consume T -n 1 --isolation read_committed").lines());
+        assertEquals(List.of("a"), linesWhile(line, transaction));
     }
 
     @Test
