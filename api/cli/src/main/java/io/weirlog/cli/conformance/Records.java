@@ -10,6 +10,7 @@ import com.google.gson.JsonPrimitive;
 import io.weirlog.cli.support.Json;
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.ConsumerRecord;
+import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
@@ -50,6 +51,9 @@ final class Records {
                     records.add(json(record));
                     next = record.offset() + 1;
                 }
+                // A transaction marker takes an offset, but is no record.
+                next = Math.max(
+                        next, consumer.position(new PartitionRef(topic, 0)).orElse(0));
             }
         }
         return records;
