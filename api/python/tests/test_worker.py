@@ -140,6 +140,58 @@ class WorkerTest(BrokerTest):
         program.communicate("\n", DEADLINE)
         self.assertEqual(1, self.client.describe_queue(self.name).done)
 
+    def test_a_worker_runs_more_jobs_at_once_than_a_stream_holds(self):
+        concurrency, total = 10_002, 10_010
+        self.client.create_queue(self.name)
+        self.client.put(self.name, *["a"] * total)
+        begun, end = [], asyncio.Event()
+
+        async def handle(job):
+            begun.append(job.attempt)
+            await end.wait()
+
+        async def main():
+            async with weirlog.aio.Client(ADDRESS) as client:
+                worker = asyncio.create_task(client.work(self.name, handle, concurrency=concurrency))
+                try:
+                    await asyncio.to_thread(until, lambda: len(begun) >= concurrency)
+                    self.assertEqual(concurrency, (await client.describe_queue(self.name)).leased)
+                finally:
+                    end.set()
+                await asyncio.to_thread(until, lambda: len(begun) >= total)
+                client.stop()
+                await worker
+
+        asyncio.run(main(), debug=False)
+        self.assertEqual(([1] * total, total), (begun, self.client.describe_queue(self.name).done))
+
+    def test_a_suspect_waits_for_the_jobs_of_a_full_stream(self):
+        client, name = self.client, self.name
+        client.create_queue(name)
+        client.put(name, "suspect")
+        (lost,) = client.take(name)
+        client.put(name, "slow", "slow")
+        both, end, finished = threading.Barrier(3), threading.Event(), []
+
+        def handle(job):
+            if job.record.text == "slow":
+                both.wait(DEADLINE)
+                end.wait(DEADLINE)
+            finished.append(job.record.text)
+
+        self.enterContext(patch("weirlog._worker._JOBS_PER_STREAM_MAX", 2))
+        self.enterContext(patch("weirlog._worker._PATIENCE_SECONDS_MIN", 0.01))
+        with ThreadPoolExecutor(1) as threads, client:
+            worker = threads.submit(client.work, name, handle, concurrency=5)
+            both.wait(DEADLINE)
+            client.settle(lost, "extend", seconds=0.001)
+            # The suspect arrives, is released, and arrives again.
+            until(lambda: client.metrics().records_received >= 5)
+            end.set()
+            until(lambda: client.describe_queue(name).done == 3)
+        worker.result()
+        self.assertEqual(["slow", "slow", "suspect"], finished)
+
     def test_a_worker_whose_queue_is_deleted_fails(self):
         self.client.create_queue(self.name)
         self.client.put(self.name, "a")

@@ -31,7 +31,7 @@ class WorkLedger:
     def __init__(self, concurrency: int) -> None:
         self.stopping = False
         self.resume_token = b""
-        self._concurrency = concurrency
+        self.concurrency = concurrency
         self._running: dict[int, Job] = {}
         self._unsent: deque[_Entry] = deque()
         self._unconfirmed: dict[int, list[_Entry]] = {}
@@ -49,6 +49,9 @@ class WorkLedger:
     def is_drained(self) -> bool:
         """Whether the worker has stopped, holds no job, and can get no more."""
         return self.is_idle and not (self._credit or self._unsent or self._unconfirmed)
+
+    def count_running(self) -> int:
+        return len(self._running)
 
     def count_unsettled(self) -> int:
         return len(self._running) + len(self._results())
@@ -76,7 +79,7 @@ class WorkLedger:
                 break
             entries.append(self._unsent.popleft())
         # Credit follows the last result, so the stream never holds more jobs than may run.
-        credit = 0 if self.stopping or self._unsent else max(0, self._concurrency - len(self._running) - self._credit)
+        credit = 0 if self.stopping or self._unsent else max(0, self.concurrency - len(self._running) - self._credit)
         cancels = self.stopping and self._credit > 0
         if not (entries or credit or cancels):
             return None

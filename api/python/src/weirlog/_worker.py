@@ -1,33 +1,29 @@
-"""Connects a handler and its ledger to one `Work` stream after another.
+"""Runs a handler for the jobs of a queue.
 
 The broker extends the leases and runs suspects alone. A worker asks only for as many jobs as it can begin at once.
+A stream holds a limited number of jobs. So a full lane only finishes its jobs, and a new one takes the further jobs.
 """
 
 import asyncio
 import math
-import random
 from collections.abc import Callable
 from concurrent.futures import Future
 from time import monotonic
 
 from ._closing import GRACE_SECONDS, CloseLimit
-from ._connection import Connection, Stream
-from ._errors import UnavailableError, WeirlogError, is_outage
-from ._failure import Failure, of_problem
+from ._errors import UnavailableError
 from ._handlers import Handled
 from ._handover import log
 from ._proto import queue_pb2 as pb
-from ._queues import Job, name_of, settlement, to_job
-from ._runtime import check_positive, from_any_thread, wait_for
+from ._queues import Job, name_of, settlement
+from ._runtime import Work, check_positive, from_any_thread, wait_for
 from ._session import Session
-from ._work_ledger import WorkLedger
+from ._work_lane import WorkLane
 
 _JOBS_PER_STREAM_MAX = 10_000
-_LOSSES_PER_WARNING = 10
+_PATIENCE_SECONDS_MIN = 1.0
 # The brokers stop extending a lease after this time.
 _HOLD_SECONDS = 3600.0
-# The next stream may have a new token. Its opening reports a lasting refusal.
-_OF_LOGIN = {"NOT_LOGGED_IN", "LOGIN_REFUSED"}
 
 
 def _warn_of_hang(job: Job) -> None:
@@ -42,19 +38,22 @@ class Worker:
         self._session = session
         self._cluster = session.cluster
         self._queue, self._start = queue, start
-        self._ledger = WorkLedger(min(math.ceil(concurrency), _JOBS_PER_STREAM_MAX))
+        self._concurrency = math.ceil(concurrency)
+        # Only the last lane takes jobs.
+        self._lanes: dict[WorkLane, asyncio.Task[None]] = {}
+        self._tasks: set[asyncio.Task[None]] = set()
         self._handlers: set[Future[Handled]] = set()
-        self._stream: Stream[pb.WorkResponse] | None = None
-        # The number of streams that have ended since the last job or heartbeat.
-        self._losses = 0
-        self._flush_due = self._has_succeeded = False
+        self._stopping = self._flush_due = self._has_succeeded = False
+        # A suspect waits for the handlers of the earlier lanes, at most for `_patience` seconds.
+        self._earlier_over = asyncio.Event()
+        self._patience = _PATIENCE_SECONDS_MIN
         # A stopping worker first waits for its handlers, and then for the brokers.
         self._handlers_over, self._brokers_over = asyncio.Event(), asyncio.Event()
         self._ended = asyncio.Event()
         self._failure: Exception | None = None
 
     def wake(self) -> None:
-        self._ledger.stopping = True
+        self._stopping = True
         self._flush_soon()
 
     def lag(self) -> int:
@@ -71,16 +70,15 @@ class Worker:
 
     async def run(self) -> None:
         self._session.add(self._session.readers, self)
+        self._add_lane()
         self._flush()
-        streams = asyncio.create_task(self._serve())
         try:
             await self._handlers_over.wait()
             # Without results, the worker waits only to release the jobs that are on their way to it.
-            await wait_for(
-                self._brokers_over, self._cluster.timeout if self._ledger.count_unsettled() else GRACE_SECONDS
-            )
+            await wait_for(self._brokers_over, self._cluster.timeout if self._count_unsettled() else GRACE_SECONDS)
         finally:
-            streams.cancel()
+            for task in self._tasks:
+                task.cancel()
             self._end()
         if self._failure:
             raise self._failure
@@ -89,94 +87,60 @@ class Worker:
         """Returns the warning about the jobs that the worker abandons."""
         if self._ended.is_set():
             return None
+        self._stopping = True
         for event in self._ended, self._handlers_over, self._brokers_over:
             event.set()
         self._session.readers.discard(self)
         for handler in self._handlers:
             handler.cancel()
-        if not (count := self._ledger.count_unsettled()):
+        if not (count := self._count_unsettled()):
             return None
         self._cluster.counters.failures += count
         message = f"{count} jobs did not end before the worker closed: they run again when their leases end"
         log.warning("%s", message)
         return message
 
+    def _count_unsettled(self) -> int:
+        return sum(lane.ledger.count_unsettled() for lane in self._lanes)
+
     def _fail(self, cause: Exception) -> None:
         self._failure = self._failure or cause
         self.wake()
 
-    async def _serve(self) -> None:
+    def _spawn(self, work: Work[None]) -> asyncio.Task[None]:
+        self._tasks.add(task := asyncio.create_task(work))
+        task.add_done_callback(self._tasks.discard)
+        return task
+
+    def _add_lane(self) -> None:
+        lane = WorkLane(self._cluster, self._queue, self._on_job, self._flush_soon)
+        self._lanes[lane] = self._spawn(self._serve(lane, connected=bool(self._lanes)))
+
+    async def _serve(self, lane: WorkLane, *, connected: bool) -> None:
         try:
-            await self._stay_connected()
+            await lane.run(connected=connected)
         except Exception as cause:
             self._fail(cause)
             self._brokers_over.set()
 
-    async def _stay_connected(self) -> None:
-        """A wrong address must fail, but an outage must not end a worker."""
-        connected = False
-        while not self._ledger.is_drained:
-            try:
-                stream, first = await self._cluster.retry(self._open)
-                connected = True
-                await self._work(stream, first)
-            except WeirlogError as error:
-                self._cluster.counters.failures += 1
-                if not (connected and is_outage(error)):
-                    raise
-                log.warning("the worker of %s keeps trying: %s", self._queue, error)
-                await asyncio.sleep(1)
+    def _on_job(self, lane: WorkLane, job: Job) -> None:
+        if job.suspect and not self._earlier_over.is_set():
+            self._spawn(self._begin_alone(lane, job))
+        else:
+            self._begin(lane, job)
 
-    async def _open(self, to: Connection, timeout: float) -> tuple[Stream[pb.WorkResponse], pb.WorkResponse]:
-        """The stream opens without credit, so an attempt that fails strands no job."""
-        token = self._ledger.resume_token
-        initial = pb.WorkInitial(queue=self._queue, client_id=self._cluster.client_id, resume_token=token)
-        return await to.open("QueueService/Work", pb.WorkRequest(initial=initial), pb.WorkResponse, timeout)
-
-    async def _work(self, stream: Stream[pb.WorkResponse], response: pb.WorkResponse) -> None:
-        """Returns when the next stream is due."""
-        lease = response.initial.lease.ToMilliseconds() / 1000
-        silence = max(4 * response.initial.heartbeat_interval.seconds, 10)
-        self._stream = stream
-        try:
-            while not response.HasField("draining"):
-                self._on_response(response, lease)
-                response = await stream.receive(silence)
-            failure = Failure("SHUTTING_DOWN", f"{stream.connection.address} is stopping")
-        except Failure as caught:
-            failure = caught
-        finally:
-            self._stream = None
-            stream.cancel()
-            self._ledger.stream_ended()
-            self._flush_soon()
-        if not (failure.transient or failure.reason in _OF_LOGIN):
-            raise failure.error()
-        if failure.of_broker:
-            self._cluster.avoid(stream.connection)
-        self._cluster.counters.retries += 1
-        self._losses += 1
-        if self._losses % _LOSSES_PER_WARNING == 0:
-            log.warning("the worker of %s keeps trying: %s", self._queue, failure.error())
-        backoff = min(0.01 * 2 ** min(self._losses, 7), 1) * random.uniform(0.8, 1.2)
-        await asyncio.sleep(max(backoff, failure.retry_delay or 0))
-
-    def _on_response(self, response: pb.WorkResponse, lease: float) -> None:
-        self._ledger.received(response)
-        if response.HasField("jobs") or response.HasField("heartbeat"):
-            self._losses = 0
-        for leased in response.jobs.jobs:
-            self._begin(to_job(self._queue, leased, lease))
-        if response.HasField("settled"):
-            for name, problem in self._ledger.confirmed(response.settled):
-                self._cluster.counters.failures += 1
-                log.warning("%s was not settled and may run again: %s", name, of_problem(problem).error())
+    async def _begin_alone(self, lane: WorkLane, suspect: Job) -> None:
+        """The broker knows only the suspect's own lane. The first wait is short, as another worker may be idle."""
+        if await wait_for(self._earlier_over, self._patience):
+            self._patience = _PATIENCE_SECONDS_MIN
+            self._begin(lane, suspect)
+        else:
+            self._patience = min(2 * self._patience, _HOLD_SECONDS / 2)
+            lane.ledger.finished(suspect, settlement(suspect, "release"))
         self._flush_soon()
 
-    def _begin(self, job: Job) -> None:
-        self._cluster.counters.records_received += 1
-        self._ledger.arrived(job)
-        if not (self._ledger.stopping or self._session.stopping):
+    def _begin(self, lane: WorkLane, job: Job) -> None:
+        if not (self._stopping or self._session.stopping):
             try:
                 self._handlers.add(handler := self._start(job))
             except RuntimeError as cause:
@@ -184,11 +148,11 @@ class Worker:
                 self._fail(cause)
             else:
                 overdue = asyncio.get_running_loop().call_later(_HOLD_SECONDS, _warn_of_hang, job)
-                handler.add_done_callback(from_any_thread(lambda done: self._on_handled(job, done, overdue)))
+                handler.add_done_callback(from_any_thread(lambda done: self._on_handled(lane, job, done, overdue)))
                 return
-        self._ledger.finished(job, settlement(job, "release"))
+        lane.ledger.finished(job, settlement(job, "release"))
 
-    def _on_handled(self, job: Job, handler: Future[Handled], overdue: asyncio.TimerHandle) -> None:
+    def _on_handled(self, lane: WorkLane, job: Job, handler: Future[Handled], overdue: asyncio.TimerHandle) -> None:
         overdue.cancel()
         self._handlers.discard(handler)
         if handler.cancelled():
@@ -204,7 +168,7 @@ class Worker:
             # A handler that has done other jobs is wrong only for some, and those fail alone.
             if not_run and not self._has_succeeded:
                 self._fail(not_run)
-        self._ledger.finished(job, result)
+        lane.ledger.finished(job, result)
         self._flush_soon()
 
     def _flush_soon(self) -> None:
@@ -215,10 +179,30 @@ class Worker:
 
     def _flush(self) -> None:
         self._flush_due = False
-        self._ledger.stopping |= self._session.stopping
-        while self._stream and not self._ended.is_set() and (update := self._ledger.next_update()):
-            self._stream.send(pb.WorkRequest(update=update))
-        if self._ledger.is_idle:
+        self._stopping |= self._session.stopping
+        if self._ended.is_set() or not self._lanes:
+            return
+        self._share_concurrency()
+        for lane in self._lanes:
+            lane.flush()
+        if all(lane.ledger.is_idle for lane in self._lanes):
             self._handlers_over.set()
-        if self._ledger.is_drained:
+        if all(lane.ledger.is_drained for lane in self._lanes):
             self._brokers_over.set()
+
+    def _share_concurrency(self) -> None:
+        running = [lane.ledger.count_running() for lane in self._lanes]
+        if running[-1] >= _JOBS_PER_STREAM_MAX and sum(running) < self._concurrency and not self._stopping:
+            self._add_lane()
+        *earlier, last = self._lanes
+        for lane in earlier:
+            lane.ledger.stopping = True
+            if lane.ledger.is_drained:
+                self._lanes.pop(lane).cancel()
+        elsewhere = sum(running[: len(earlier)])
+        last.ledger.concurrency = min(self._concurrency - elsewhere, _JOBS_PER_STREAM_MAX)
+        last.ledger.stopping = self._stopping
+        if elsewhere and not self._stopping:
+            self._earlier_over.clear()
+        else:
+            self._earlier_over.set()
