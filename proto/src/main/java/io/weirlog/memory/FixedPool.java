@@ -7,6 +7,7 @@ public enum FixedPool {
     LOGINS,
     RECOMPRESSION,
     DECODING,
+    PARTLY_READ,
     UNPACKING,
     REPEATED_BATCHES,
     FETCH_SESSIONS,
@@ -29,7 +30,7 @@ public enum FixedPool {
     public long bytesMax(long heapBytes) {
         return switch (this) {
             case REPLICATION, DECODING -> heapBytes / 4;
-            case RECOMPRESSION -> heapBytes / 8;
+            case RECOMPRESSION, PARTLY_READ -> heapBytes / 8;
             case REPEATED_BATCHES -> 3 * Math.min(64 * MIB, heapBytes / 8);
             case FETCH_SESSIONS -> heapBytes / 16;
             case SCHEMA_CACHE -> Math.min(256 * MIB, heapBytes / 16);

@@ -65,11 +65,11 @@ public final class RecordReader {
                 batch, checkedCompression(batch).decompress(batch.packedRecords(), decompressedBytesMax));
     }
 
-    /// Returns a new reader that shares this one's decompressed records. This one must not have read any.
+    /// Starts before the first record, and decompresses nothing.
     ///
-    /// @param batch this reader's batch, or an equal one
-    public RecordReader copyFor(RecordBatch batch) {
-        return new RecordReader(batch, records.duplicate());
+    /// @param unpacked the bytes that [#unpacked] returned for this batch, or for an equal one
+    public static RecordReader reopen(RecordBatch batch, ByteBuffer unpacked) {
+        return new RecordReader(batch, unpacked.duplicate());
     }
 
     /// Checks the fields of the header that a reader relies on, and returns the batch's compression.

@@ -89,19 +89,20 @@ final class BatchDecoder {
             throws MalformedBatchException {
         boolean isCompressed = batch.compressionId() != Compression.NONE.id();
         var kept = isCompressed ? unpacking.partlyRead().find(batch) : Optional.<RecordReader>empty();
-        if (kept.isEmpty() && !(isCompressed && unpacking.keeps())) {
-            try (var unpacked = UnpackedBatch.open(batch, unpacking.bytesMax())) {
-                return takeRecords(unpacked.records(), written);
+        if (kept.isPresent()) {
+            boolean isFinished = takeRecords(kept.get(), written);
+            if (isFinished) {
+                unpacking.partlyRead().forget(batch);
             }
+            return isFinished;
         }
-        var unread = kept.isPresent() ? kept.get() : RecordReader.open(batch, unpacking.bytesMax());
-        boolean isFinished = takeRecords(unread.copyFor(batch), written);
-        if (isFinished) {
-            unpacking.partlyRead().forget(batch);
-        } else if (kept.isEmpty()) {
-            unpacking.partlyRead().keep(batch, unread);
+        try (var unpacked = UnpackedBatch.open(batch, unpacking.bytesMax())) {
+            boolean isFinished = takeRecords(unpacked.records(), written);
+            if (!isFinished && isCompressed && unpacking.keeps()) {
+                unpacking.partlyRead().keep(batch, unpacked.records().unpacked());
+            }
+            return isFinished;
         }
-        return isFinished;
     }
 
     /// Returns whether all records had room.

@@ -21,7 +21,7 @@ final class BatchUnpacker {
 
     private final int bytesMax;
     private final Semaphore large;
-    private final PartlyReadBatches partlyRead = new PartlyReadBatches(FixedPool.DECODING.bytesMax() / 2);
+    private final PartlyReadBatches partlyRead = new PartlyReadBatches(FixedPool.PARTLY_READ.bytesMax());
 
     /// @param bytesMax the maximum decompressed size of one batch
     BatchUnpacker(int bytesMax) {

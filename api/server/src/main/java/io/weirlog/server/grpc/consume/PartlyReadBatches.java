@@ -15,28 +15,41 @@ import java.util.Optional;
 final class PartlyReadBatches {
     private static final Duration IDLE_MAX = Duration.ofSeconds(30);
 
-    private final Cache<ByteBuffer, RecordReader> unread;
+    private final long bytesMax;
+    private final Cache<ByteBuffer, ByteBuffer> unread;
 
     PartlyReadBatches(long bytesMax) {
+        this.bytesMax = bytesMax;
         unread = CacheBuilder.newBuilder()
                 .concurrencyLevel(1)
                 .maximumWeight(bytesMax)
-                .weigher((ByteBuffer stored, RecordReader records) ->
-                        stored.capacity() + records.unpacked().capacity())
+                .weigher((ByteBuffer stored, ByteBuffer unpacked) -> stored.capacity() + unpacked.capacity())
                 .expireAfterAccess(IDLE_MAX)
                 .softValues()
                 .build();
     }
 
-    /// Returns a shared reader, which the caller reads only through [RecordReader#copyFor].
+    /// Returns a new reader that starts before the batch's first record.
     Optional<RecordReader> find(RecordBatch batch) {
         // Hashing the batch would slow down every ordinary read.
-        return unread.size() == 0 ? Optional.empty() : Optional.ofNullable(unread.getIfPresent(batch.slice()));
+        var unpacked = unread.size() == 0 ? null : unread.getIfPresent(batch.slice());
+        return Optional.ofNullable(unpacked).map(records -> RecordReader.reopen(batch, records));
     }
 
-    /// @param records a reader with a buffer of its own
-    void keep(RecordBatch batch, RecordReader records) {
-        unread.put(ByteBuffer.allocate(batch.sizeBytes()).put(batch.slice()).flip(), records);
+    /// Keeps a copy, because `unpacked` is only lent, and its array may be twice as large as its content.
+    void keep(RecordBatch batch, ByteBuffer unpacked) {
+        if ((long) batch.sizeBytes() + unpacked.limit() > bytesMax) {
+            return;
+        }
+        try {
+            unread.put(copy(batch.slice()), copy(unpacked));
+        } catch (OutOfMemoryError e) {
+            unread.invalidateAll(); // The response is complete, and the next one can decompress the batch again.
+        }
+    }
+
+    private static ByteBuffer copy(ByteBuffer bytes) {
+        return ByteBuffer.allocate(bytes.limit()).put(0, bytes, 0, bytes.limit());
     }
 
     void forget(RecordBatch batch) {

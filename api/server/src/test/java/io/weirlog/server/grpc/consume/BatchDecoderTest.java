@@ -83,6 +83,18 @@ class BatchDecoderTest {
         assertEquals(1, decodeOne(batch, 0, withoutMemory));
         assertEquals(3, decodeOne(batch, 2, withoutMemory));
         assertThrows(DecompressedTooLargeException.class, () -> decodeOne(batch, 0, withoutMemory));
+
+        assertEquals(1, decodeOne(batch, 0, new BatchDecoder.Unpacking(1 << 20, partlyRead, true)));
+        var ofNextLeader =
+                ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
+        ofNextLeader.putInt(12, 7); // The leader epoch, which the checksum does not cover.
+        assertThrows(DecompressedTooLargeException.class, () -> decodeOne(ofNextLeader, 1, withoutMemory));
+
+        var small = new PartlyReadBatches(300_000);
+        assertEquals(1, decodeOne(batch, 0, new BatchDecoder.Unpacking(1 << 20, small, true)));
+        assertThrows(
+                DecompressedTooLargeException.class,
+                () -> decodeOne(batch, 1, new BatchDecoder.Unpacking(1, small, false)));
     }
 
     /// Returns the offset after the record.
