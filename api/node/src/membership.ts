@@ -14,7 +14,7 @@ import { fromMillis, toMillis } from './wire';
 interface Dropped {
   place: TopicPartition;
   end: number;
-  /** The program had the chance to commit in `onRevoked`, or the stream has ended routinely. */
+  /** The program had the chance to commit in `onRevoked`, or the client itself has left a shunned broker. */
   orderly: boolean;
 }
 
@@ -106,7 +106,7 @@ export class Membership {
 
   /** Gives up partitions whose offsets can no longer be committed. */
   async lose(readings = this.assignment.readings): Promise<void> {
-    this.#drop(readings, { orderly: this.#routes?.call.endedRoutinely === true, moved: false });
+    this.#drop(readings, { orderly: this.#routes?.call.wasMoved === true, moved: false });
     await this.reportLost(readings);
   }
 
@@ -119,7 +119,7 @@ export class Membership {
     const missed = this.#takeDropped().filter(({ place, end }) => (this.assignment.get(place)?.processed ?? 0) < end);
     const call = this.#routes?.call;
     await this.#commits?.send(this.assignment.readings, this.cluster.timeoutMs).catch((error) => {
-      if (!call?.endedRoutinely) throw error;
+      if (!call?.wasMoved) throw error;
       this.cluster.warn(`group ${this.settings.group} may get the records of a commit again`, error);
     });
     if (missed.length === 0) return;

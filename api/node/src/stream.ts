@@ -43,9 +43,8 @@ export class Stream<M extends Method, C extends { readonly address: string }> {
     return this.#error;
   }
 
-  /** The client has left a shunned broker, or the stream has ended with its login, as each does some time. */
-  get endedRoutinely(): boolean {
-    return this.entry.wasMoved || this.#error?.reason === 'LOGIN_EXPIRED';
+  get wasMoved(): boolean {
+    return this.entry.wasMoved;
   }
 
   send(request: Request<M>): void {

@@ -170,11 +170,11 @@ scripted('a member reads elsewhere only while it has a lease and the partition',
 });
 
 const LOSSES = {
+  'the end of the login': (cluster) => cluster.disconnect('LOGIN_EXPIRED'),
   'a broken stream': (cluster) => cluster.disconnect(),
   'a silent coordinator': (cluster) => cluster.tellMember({ revoking: { assignments: [1] } }),
 };
 const RELEASES = {
-  'the end of the login': (cluster) => cluster.disconnect('LOGIN_EXPIRED'),
   'a stop of the broker': (cluster) => cluster.tellMember({ draining: {} }),
   'a rebalance': (cluster) => cluster.tellMember({ revoking: { assignments: [1], deadline: { seconds: 60 } } }),
 };

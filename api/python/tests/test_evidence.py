@@ -415,11 +415,11 @@ class ReconnectionTest(ModelTest):
         self.assertRaises(weirlog.PartitionLostError, consumer.commit)
         consumer.commit()
 
-    def test_a_commit_only_warns_after_the_login_has_expired(self) -> None:
+    def test_a_commit_fails_once_after_the_login_has_expired(self) -> None:
         self.broker.expires = True
         consumer = self.lose_partition()
-        with self.assertLogs("weirlog", "WARNING"):
-            consumer.commit()
+        self.assertRaises(weirlog.PartitionLostError, consumer.commit)
+        consumer.commit()
         self.assertEqual(0, self.log.committed.next_offset)
 
     def test_a_write_is_refused_if_records_lost_their_partition(self) -> None:

@@ -57,7 +57,7 @@ class Cursor:
     # The partition's number in the main stream; None once the partition is lost or released.
     number: int | None = None
     revoking: bool = False
-    # The member has lost the partition only because the client left a shunned broker, or its login ended.
+    # The member has lost the partition only because the client left a shunned broker.
     moved: bool = False
     # The address of the leader or of a near follower; empty for the main stream's broker.
     source: str = ""

@@ -106,7 +106,7 @@ class Reading:
             log.warning("a rebalance took partitions before their records were committed: commit in on_revoked")
         moved = [one for one in self.visible if one.moved and one.has_uncommitted_records]
         if moved or "moved" in self.forfeited:
-            log.warning("the member left a slow broker or renewed its login before a commit: records may come again")
+            log.warning("the member left a slow broker before its records were committed: they may come again")
         for cursor in moved:
             cursor.returned = 0
         self.forfeited.clear()

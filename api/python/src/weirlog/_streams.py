@@ -65,11 +65,11 @@ class Streams:
         task.add_done_callback(self._helpers.discard)
         return task
 
-    def end(self, *, with_login: bool = False) -> None:
+    def end(self) -> None:
         """Ends all streams. A member joins again, and reads from the group's offsets."""
         with self.lock:
             stream, self.main = self.main, None
-            moved = stream is not None and (with_login or stream.entry.was_moved)
+            moved = stream is not None and stream.entry.was_moved
             self.reading.on_stream_end(moved=moved)
         if stream:
             stream.cancel()
@@ -127,8 +127,6 @@ class Streams:
             if failure.of_broker and self.main and not self.closed:
                 log.info("the consumer connects again: %s", failure.message)
                 self._cluster.avoid(stream.connection)
-            if failure.reason == "LOGIN_EXPIRED":
-                self.end(with_login=True)  # Every login ends some time, so a manual commit only warns.
         finally:
             self.end()
 

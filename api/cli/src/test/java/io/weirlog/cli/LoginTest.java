@@ -301,7 +301,7 @@ class LoginTest {
 
     @Test
     @Tag("slow")
-    void aManualCommitOutlivesTheEndOfALogin() throws Exception {
+    void aCommitThatTheEndOfALoginPreventsFailsAndTheMemberGoesOn() throws Exception {
         var builder = WeirlogClient.builder().bootstrap(node.clientAddress());
         var current = new AtomicReference<String>("");
         try (var admin = builder.token(Files.readString(adminToken).strip()).build();
@@ -322,7 +322,8 @@ class LoginTest {
                 await(
                         "the stream ends",
                         () -> admin.groups().describe("ward").members().isEmpty());
-                member.commit();
+                var refused = assertThrows(WeirlogException.class, member::commit);
+                assertEquals(ErrorReason.ERROR_REASON_PARTITION_NOT_OWNED, refused.reason());
                 await(
                         "it comes again",
                         () -> !member.poll(Duration.ofSeconds(1)).isEmpty());

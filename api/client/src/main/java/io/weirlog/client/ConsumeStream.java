@@ -53,13 +53,9 @@ final class ConsumeStream {
     /// @param atOnce runs on a network thread, and returns true if it handled the message, which is then not queued
     /// @param atEnd called on any thread when the stream ends, possibly more than once
     /// @param controlFirst whether control messages overtake queued records
-    record Inbox(
-            Runnable onArrival,
-            Predicate<ConsumeResponse> atOnce,
-            java.util.function.Consumer<Problem> atEnd,
-            boolean controlFirst) {
+    record Inbox(Runnable onArrival, Predicate<ConsumeResponse> atOnce, Runnable atEnd, boolean controlFirst) {
         static Inbox inOrder(Runnable onArrival) {
-            return new Inbox(onArrival, message -> false, problem -> {}, false);
+            return new Inbox(onArrival, message -> false, () -> {}, false);
         }
 
         /// Returns whether a message must stay in order with the records.
@@ -156,7 +152,7 @@ final class ConsumeStream {
     private void ended(Problem problem) {
         // In a group, the stream's end overtakes queued records: they could not be committed and will be read again.
         add(new Ended(problem), !inbox.controlFirst());
-        inbox.atEnd().accept(problem);
+        inbox.atEnd().run();
         inbox.onArrival().run();
     }
 

@@ -29,6 +29,7 @@ public interface GroupConsumer extends Consumer {
     /// Works like [Consumer#poll], and also calls the [RebalanceListener].
     ///
     /// @throws MemberFencedException if another process has the same instance id; every later poll throws it too
+    /// @throws WeirlogException with the code `CANCELLED` if the thread is interrupted
     @Override
     List<ConsumerRecord> poll(Duration timeout);
 

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A group member's session. It replaces a broken stream with one that resumes the same membership. Only [#interrupt]
 /// and [#stopWaiting] may be called from outside the consumer's thread.
@@ -39,8 +38,6 @@ final class GroupSession extends ReadingSession {
     /// The member id with which the next stream rejoins; empty to join as a new member.
     private String formerMemberId = "";
     private volatile boolean closing;
-    /// Whether the last stream ended with its login, and the member has neither committed nor lost anything since.
-    private volatile boolean loginEnded;
 
     GroupSession(GroupOptions options, Connections connections) {
         super(new ReadOptions(options), connections);
@@ -56,25 +53,16 @@ final class GroupSession extends ReadingSession {
     @Override
     public ConsumeStream.Inbox inbox() {
         var asked = commits.begin();
-        var isOpen = new AtomicBoolean(true);
         return new ConsumeStream.Inbox(
                 this::arrived,
                 message -> dealtWithAtOnce(asked, message),
-                problem -> {
-                    if (isOpen.getAndSet(false)) {
-                        loginEnded = problem.getReason() == ErrorReason.ERROR_REASON_LOGIN_EXPIRED;
-                    }
-                    commits.end(asked, GroupCommits.notOwned("the connection to the group's broker was lost"));
-                },
+                () -> commits.end(asked, GroupCommits.notOwned("the connection to the group's broker was lost")),
                 true);
     }
 
     /// Handles a message on the network thread, so that commits complete without a poll and unused messages do not pile
     /// up.
     private boolean dealtWithAtOnce(CommitQueue asked, ConsumeResponse message) {
-        if (message.hasCommitted() || message.hasRevoking()) {
-            loginEnded = false;
-        }
         if (message.hasCommitted()) {
             commits.answered(asked, message.getCommitted());
             return true;
@@ -84,10 +72,6 @@ final class GroupSession extends ReadingSession {
             return message.getSources().getPartitionsCount() == 0;
         }
         return message.hasHeartbeat() || message.hasLag() || message.hasPreferred();
-    }
-
-    boolean hasLostOnlyItsLogin() {
-        return loginEnded;
     }
 
     GroupAssignments assignments() {

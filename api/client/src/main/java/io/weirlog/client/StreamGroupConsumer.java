@@ -1,6 +1,5 @@
 package io.weirlog.client;
 
-import io.weirlog.common.Futures;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.OffsetCommit;
@@ -252,27 +251,7 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
 
     /// Fails the commit of a fenced member. It has no partitions left, so its empty commit would otherwise succeed.
     private CompletableFuture<Void> unlessFenced(Supplier<CompletableFuture<Void>> commit) {
-        return failure instanceof MemberFencedException fenced
-                ? CompletableFuture.failedFuture(fenced)
-                : despiteEndedLogin(commit);
-    }
-
-    /// Every login ends some time, and its stream with it. That must not end a program that commits by hand.
-    private CompletableFuture<Void> despiteEndedLogin(Supplier<CompletableFuture<Void>> commit) {
-        var hadEnded = session.hasLostOnlyItsLogin();
-        var begun = commit.get();
-        if (begun.isDone() && !hadEnded && !session.hasLostOnlyItsLogin()) {
-            return begun; // A further stage would wrap its exception.
-        }
-        return begun.exceptionallyCompose(thrown -> {
-            if ((hadEnded || session.hasLostOnlyItsLogin())
-                    && Futures.cause(thrown) instanceof WeirlogException known
-                    && known.reason() == ErrorReason.ERROR_REASON_PARTITION_NOT_OWNED) {
-                LOG.warn("the login ended before a commit of group {}: its records come again", options.groupId());
-                return CompletableFuture.completedFuture(null);
-            }
-            return CompletableFuture.failedFuture(thrown);
-        });
+        return failure instanceof MemberFencedException fenced ? CompletableFuture.failedFuture(fenced) : commit.get();
     }
 
     @Override

@@ -18,8 +18,7 @@ import java.util.Optional;
 /// | A job is | Next | When its stream ends |
 /// |---|---|---|
 /// | leased, but not received | prefetched | the next stream gives it back, by the resume token |
-/// | prefetched | running, or released after a long wait | it is released: its lease may run out before another broker
-/// answers |
+/// | prefetched | running, or released if late | it is released: its lease may end before another broker answers |
 /// | running | unsent | the next stream takes its lease over |
 /// | unsent | unconfirmed | the next stream sends its result |
 /// | unconfirmed | forgotten | the next stream sends its result again |

@@ -25,7 +25,7 @@ class ReconnectingStreamTest {
 
         @Override
         public ConsumeStream.Inbox inbox() {
-            return new ConsumeStream.Inbox(() -> {}, message -> false, problem -> over = true, false);
+            return new ConsumeStream.Inbox(() -> {}, message -> false, () -> over = true, false);
         }
 
         @Override
