@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.cli.drill.Drill;
 import io.weirlog.cli.drill.DrillBase;
 import io.weirlog.cli.drill.Section;
 import java.io.IOException;
@@ -24,7 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Tests follow the procedures of the runbooks and of the guides to recovery. A section has a procedure if it has
-/// numbered steps or a `sh` block, or mentions a command that no [Drill] runs.
+/// numbered steps or a `sh` block, or mentions a command that no drill runs.
 class EachProcedureTest {
     private static final Path RUNBOOKS = Section.DOCS.resolve("runbooks");
     private static final List<String> GUIDES =
