@@ -46,7 +46,7 @@ export class Worker {
   readonly #ledger: WorkLedger;
   readonly #life = lifetime();
   readonly #stopTimeoutMs: number;
-  readonly #maxHoldMs: number;
+  readonly #maxHoldMs: number | undefined;
   #stream?: Stream<'QueueService/Work', Connection>;
   #stopTimer?: NodeJS.Timeout;
   #flushing?: NodeJS.Immediate;
@@ -59,7 +59,7 @@ export class Worker {
     private readonly cluster: Cluster,
     private readonly queue: string,
     private readonly handler: JobHandler,
-    { concurrency = 1, signal, stopTimeoutMs = 30_000, maxHoldMs = HOUR_MS, ...rest }: WorkOptions,
+    { concurrency = 1, signal, stopTimeoutMs = 30_000, maxHoldMs, ...rest }: WorkOptions,
   ) {
     noOthers(rest);
     demand(typeof handler === 'function', 'work takes the name of a queue, and a function');
@@ -152,7 +152,7 @@ export class Worker {
   async #handle(job: Job): Promise<void> {
     const { counters, tracing } = this.cluster;
     counters.recordsReceived++;
-    const overdue = setTimeout(() => this.#warnOfHang(job), this.#maxHoldMs).unref();
+    const overdue = setTimeout(() => this.#warnOfHang(job), this.#maxHoldMs ?? HOUR_MS).unref();
     try {
       const result = await (tracing ? tracing.handle(job, this.queue, () => this.handler(job)) : this.handler(job));
       if (types.isGeneratorObject(result)) throw this.#notRun();
