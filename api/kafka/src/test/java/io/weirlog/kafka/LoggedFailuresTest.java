@@ -125,7 +125,7 @@ class LoggedFailuresTest {
             }
         }
         assertEquals(9, log.containing("PartitionReads.judge(").size());
-        assertEquals(1, log.containing("PartitionFetcher.copy(").size());
+        assertEquals(1, log.containing("SentBatches.copy(").size());
     }
 
     /// A large slice is read while it is sent, when the answer can no longer carry an error.
