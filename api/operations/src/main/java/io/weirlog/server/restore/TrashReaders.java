@@ -269,14 +269,19 @@ final class TrashReaders implements ReaderRestore.Target {
                     rights.title(queue) + " can kick its letters in " + name() + " only once that is its dead topic");
             return Optional.empty();
         }
-        if ((!trashed.isDeleted() && reader.getPositionsList().stream().allMatch(this::isAtEnd)) || !mayMove(queue)) {
+        long skipped =
+                starts.stream().mapToLong(RestoredOffsets.QueueStart::skipped).sum();
+        boolean hasNoJobs = !trashed.isDeleted()
+                && skipped == 0
+                && reader.getPositionsList().stream().allMatch(this::isAtEnd);
+        if (hasNoJobs || !mayMove(queue)) {
             return Optional.empty();
         }
         note(
                 queue,
                 "skips up to %s jobs in topic %s that were deleted earlier. `weirlog queue seek` runs them, and also"
                         + " the finished jobs after them",
-                starts.stream().mapToLong(RestoredOffsets.QueueStart::skipped).sum());
+                skipped);
         note(
                 queue,
                 "repeats up to %s finished jobs in topic %s, which follow unfinished ones",

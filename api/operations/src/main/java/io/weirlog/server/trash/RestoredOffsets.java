@@ -53,7 +53,7 @@ public record RestoredOffsets(long start, long end, List<TrashedPartition.Gap> g
 
     /// A queue has one position, and runs all jobs from there on. In a deleted topic it goes back to jobs that were
     /// deleted earlier only if it repeats no finished job on its way. A second topic exists only for such jobs, so
-    /// there it begins at the oldest.
+    /// there it begins at the oldest, unless that would repeat the jobs of an earlier copy.
     ///
     /// @param now the queue's position in the source, if it still has one
     /// @param taken the queue has got these jobs from an earlier copy
@@ -68,7 +68,7 @@ public record RestoredOffsets(long start, long end, List<TrashedPartition.Gap> g
                 .toList();
         long offset = ranges.stream()
                 .map(Range::from)
-                .filter(from -> !isDeleted || finishedFrom(from, ranges) == 0)
+                .filter(from -> (!isDeleted && from >= taken.end()) || finishedFrom(from, ranges) == 0)
                 .findFirst()
                 .orElse(end);
         long skipped = 0;

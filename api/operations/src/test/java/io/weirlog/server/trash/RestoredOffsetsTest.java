@@ -15,9 +15,9 @@ class RestoredOffsetsTest {
     private static final RestoredOffsets COPY = new RestoredOffsets(0, 10, List.of());
 
     @Test
-    void aSecondCopyRunsTheJobsThatTheFirstLacksAtEitherEnd() {
+    void aSecondCopyRepeatsNoJobOfTheFirstAndCountsThoseThatItSkips() {
         assertFalse(COPY.isWithin(new Span(4, 10)));
-        assertEquals(new QueueStart(0, 0, 0, 6, 0), start(lost(0, 10), new Span(4, 10), false));
+        assertEquals(new QueueStart(10, 10, 4, 0, 0), start(lost(0, 10), new Span(4, 10), false));
 
         assertFalse(COPY.isWithin(new Span(0, 4)));
         assertEquals(new QueueStart(4, 0, 0, 0, 0), start(lost(0, 10), new Span(0, 4), false));
