@@ -5,6 +5,7 @@ import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
 import io.weirlog.server.grpc.consume.ReadPort;
+import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /// Reads logs for the oracle.
@@ -83,12 +84,17 @@ final class LogContent {
                             new Entry(
                                     batch.leaderEpoch(),
                                     records.timestampMillis(),
-                                    key == null ? 0 : key.getInt(key.position()),
+                                    key == null ? 0 : number(key),
                                     !records.hasValue()));
                 }
             }
         } catch (MalformedBatchException e) {
             throw new ClusterOracle.Violation("a log has a batch that cannot be read: " + e.getMessage());
         }
+    }
+
+    /// A log that is kept aside may belong to another topic, whose keys are shorter.
+    private static int number(ByteBuffer key) {
+        return key.remaining() < Integer.BYTES ? -1 : key.getInt(key.position());
     }
 }
