@@ -59,6 +59,13 @@ class ServiceDrillsTest extends InstalledDrill {
         operator.varying("(?m)(?<=service) +\\d+").awaitStep("broker list", "node-3");
         on(3, "sudo systemctl kill --kill-who main --signal KILL weirlog");
         await(() -> on(3, JOURNAL).contains(operator.named("status=9/KILL")));
+        awaitHealthy();
+        // A node counts only the starts that it has seen, and the cluster's first one may precede its first metadata.
+        if (!on(3, "sudo weirlog explain broker 3 --connection /etc/weirlog/admin.env || true")
+                .contains("has started")) {
+            on(3, "sudo systemctl restart weirlog");
+            awaitHealthy();
+        }
         operator.awaitStep("explain broker", "has started 3 times");
         assertContains(on(3, "sudo weirlog broker list --connection /etc/weirlog/admin.env"), "node-3:7171");
 
