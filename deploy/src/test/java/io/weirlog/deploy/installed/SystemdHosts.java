@@ -119,7 +119,7 @@ public final class SystemdHosts implements AutoCloseable {
     Optional<ProcessHandle> mainProcess(int id, String service) throws IOException {
         long systemd = Long.parseLong(
                 Files.readString(folder.resolve(name(id) + "/pid")).strip());
-        var group = Path.of("/proc/" + systemd + "/root/sys/fs/cgroup/system.slice", service + ".service");
+        var group = Path.of("/proc/" + systemd, "root", "sys/fs/cgroup/system.slice", service + ".service");
         try {
             return Files.readAllLines(group.resolve("cgroup.procs")).stream()
                     .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())
