@@ -9,12 +9,12 @@ import io.grpc.StatusRuntimeException;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
+import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.wire.Problems;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,7 +44,13 @@ class UnknownTopicTest {
             }
             for (var i = 0; i < TIMES; i++) {
                 var topic = "new-" + i;
-                cluster.node(i % NODES + 1).createTopic(topic, 1, Map.of());
+                // The fixture's methods would wait until all nodes know the topic.
+                cluster.node(i % NODES + 1)
+                        .admin()
+                        .createTopic(CreateTopicRequest.newBuilder()
+                                .setName(topic)
+                                .setPartitions(1)
+                                .build());
                 var other = cluster.node((i + 1) % NODES + 1);
                 // The fetch waits for no records. Without `max_wait` it would give the leader only a second to answer.
                 var fetch = FetchRequest.newBuilder().setMaxWait(ProtoTimes.duration(20_000));

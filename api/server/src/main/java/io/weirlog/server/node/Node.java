@@ -74,7 +74,7 @@ public final class Node implements AutoCloseable {
     private final AtomicReference<Supplier<MetadataImage>> image = new AtomicReference<>(() -> MetadataImage.EMPTY);
     private final NodeHttp http;
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
-    private boolean closed;
+    private volatile boolean closed;
 
     private Node(LiveConfig live, List<ClientPort> ports, ToLongFunction<Path> usableBytes) throws NodeStartException {
         this.config = live.started();
@@ -322,6 +322,18 @@ public final class Node implements AutoCloseable {
 
     public BrokerId nodeId() {
         return config.nodeId();
+    }
+
+    boolean isRunning() {
+        return !closed && !failure.isDone();
+    }
+
+    MetadataImage image() {
+        return image.get().get();
+    }
+
+    Optional<BrokerContext> brokerContext() {
+        return broker.map(NodeBroker::context);
     }
 
     /// Completes with the cause if the node cannot go on; it should then be closed.

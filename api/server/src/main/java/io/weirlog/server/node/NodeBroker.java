@@ -340,6 +340,10 @@ final class NodeBroker implements AutoCloseable {
         return ports.local();
     }
 
+    BrokerContext context() {
+        return services.context;
+    }
+
     SchemaCache schemas() {
         return services.coordinators.schemas.cache();
     }
