@@ -20,23 +20,19 @@
 
   <dependencies>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-client</artifactId></dependency>
-    <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-log-engine</artifactId></dependency>
-    <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-replication</artifactId></dependency>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-metadata-raft</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
 
     <!-- The peer. Nothing that is shipped depends on this module. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId></dependency>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId></dependency>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <!-- LocalTieredStorage, the only store that comes with Kafka. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><version>${kafka.version}</version><classifier>test-fixtures</classifier><scope>runtime</scope></dependency>
 
+    <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-log-engine</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-log-engine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <!-- Only for the order of the build: tests start the nodes that this module lays out. -->
     <dependency>
@@ -52,15 +48,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths combine.children="append">
-            <path><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></path>
-          </annotationProcessorPaths>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -39,14 +39,6 @@ public final class Figures {
         return new Figures(contenders, peer, true);
     }
 
-    /// Returns the figures collected so far, compared with another peer's.
-    public Figures beside(String otherPeer) {
-        var compared = new Figures(contenders, otherPeer, byRounds);
-        compared.rows.putAll(rows);
-        compared.fullRounds.putAll(fullRounds);
-        return compared;
-    }
-
     public void add(String row, String contender, double value) {
         rows.computeIfAbsent(row, _ -> new LinkedHashMap<>())
                 .computeIfAbsent(contender, _ -> new ArrayList<>())

@@ -138,22 +138,6 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
         });
     }
 
-    /// Writes for some time and returns the records per second. It moves on to a new topic after `mebibytes`, without
-    /// waiting for the old one's files: a pause would be free time for the compiler of a cold node.
-    double sustainedRate(Contender contender, int recordBytes, int mebibytes, Duration duration) throws Exception {
-        var beganNanos = System.nanoTime();
-        var written = 0L;
-        do {
-            var topic = "load-" + TOPICS.incrementAndGet();
-            contender.createTopic(topic, partitions, nodes);
-            written += new Workload(contender, topic, recordBytes)
-                    .produce(writing(DEFAULT_LINGER, FULL_BATCH_BYTES), records(mebibytes, recordBytes))
-                    .records();
-            contender.deleteTopic(topic);
-        } while (System.nanoTime() - beganNanos < duration.toNanos());
-        return written * 1e9 / (System.nanoTime() - beganNanos);
-    }
-
     void add(String row, String name, Measured measured) {
         figures.add(row + ", records/s", name, measured.recordsPerSecond());
         figures.add(row + ", MiB/s", name, measured.mebibytesPerSecond());

@@ -1,7 +1,5 @@
 package io.weirlog.bench.load;
 
-import static io.weirlog.bench.load.Contenders.AUTH_OFF;
-import static io.weirlog.bench.load.Contenders.AUTH_ON;
 import static io.weirlog.bench.load.Contenders.FSYNC;
 import static io.weirlog.bench.load.Contenders.KAFKA;
 import static io.weirlog.bench.load.Contenders.KAFKA_PORT;
@@ -26,18 +24,8 @@ import java.util.Optional;
 
 /// Makes contenders from their names, and starts each kind of cluster when the first of them needs it.
 final class Clusters {
-    private static final List<String> NAMES = List.of(
-            FSYNC,
-            PAGE_CACHE,
-            TLS,
-            TLS_FSYNC,
-            AUTH_OFF,
-            AUTH_ON,
-            KAFKA_PORT_FSYNC,
-            KAFKA_PORT,
-            KAFKA,
-            KAFKA_SYNC,
-            KAFKA_TLS);
+    private static final List<String> NAMES =
+            List.of(FSYNC, PAGE_CACHE, TLS, TLS_FSYNC, KAFKA_PORT_FSYNC, KAFKA_PORT, KAFKA, KAFKA_SYNC, KAFKA_TLS);
 
     private final Path parent;
     private final int nodes;
@@ -83,8 +71,6 @@ final class Clusters {
             case RELEASE -> new WeirlogContender(weirlog(released(plain)), topics("fsync"));
             case TLS -> new WeirlogContender(weirlog(encrypted), topics("page-cache"));
             case TLS_FSYNC -> new WeirlogContender(weirlog(encrypted), topics("fsync"));
-            case AUTH_OFF -> WeirlogContender.withRights(newFolder(), nodes, "off", options);
-            case AUTH_ON -> WeirlogContender.withRights(newFolder(), nodes, "on", options);
             case KAFKA_PORT_FSYNC -> KafkaContender.withWeirlog(weirlog(plain), topics("fsync"));
             case KAFKA_PORT -> KafkaContender.withWeirlog(weirlog(plain), topics("page-cache"));
             case KAFKA -> KafkaContender.withKafka(kafka(plain), Map.of());

@@ -75,10 +75,6 @@ interface Contender extends AutoCloseable {
     /// Creates a queue or share group that begins at the start of the topic.
     JobQueue queue(String topic, int partitions) throws Exception;
 
-    /// Opens `count` readers, each at the end of one partition, and waits until all are connected. They wait for
-    /// records until closed.
-    AutoCloseable idleReaders(String topic, int partitions, int count) throws Exception;
-
     /// The node that leads a partition, if one does.
     OptionalInt leader(String topic, int partition) throws Exception;
 

@@ -16,7 +16,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 
 /// Clusters that run at the same time and are measured in turns, so that temporary noise affects all of them.
 final class Contenders implements AutoCloseable {
@@ -37,10 +36,6 @@ final class Contenders implements AutoCloseable {
     static final String KAFKA_PORT = "kafka port page-cache";
 
     static final String KAFKA_PORT_FSYNC = "kafka port fsync";
-    /// Both `auth` contenders have 10,000 rules, a login and `durability=page-cache`.
-    static final String AUTH_OFF = "weirlog auth off";
-
-    static final String AUTH_ON = "weirlog auth on";
 
     private final TemporaryDirectory folder;
     private final int nodes;
@@ -80,24 +75,16 @@ final class Contenders implements AutoCloseable {
 
     /// Starts a cluster for each contender.
     static Contenders start(List<String> names, int nodes, Optional<Path> directory) throws Exception {
-        return new Contenders(nodes, directory).startApart(names, name -> name);
-    }
-
-    /// Starts one single-node cluster of the given kind for each name.
-    static Contenders startAlike(List<String> names, String kind) throws Exception {
-        return new Contenders(1, Optional.empty()).startApart(names, _ -> kind);
-    }
-
-    private Contenders startApart(List<String> names, UnaryOperator<String> kindOf) throws Exception {
+        var contenders = new Contenders(nodes, directory);
         try {
             for (var name : names) {
-                var own = new Clusters(folder.path(), nodes, false, Clusters.Setup.PLAIN);
-                running.put(name, own.connect(kindOf.apply(name)));
+                var own = new Clusters(contenders.folder.path(), nodes, false, Clusters.Setup.PLAIN);
+                contenders.running.put(name, own.connect(name));
             }
-            select(names);
-            return this;
+            contenders.select(names);
+            return contenders;
         } catch (Exception e) {
-            close();
+            contenders.close();
             throw e;
         }
     }

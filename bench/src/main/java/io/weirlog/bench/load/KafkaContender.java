@@ -5,7 +5,6 @@ import io.weirlog.bench.cluster.Nodes;
 import io.weirlog.bench.cluster.Polling;
 import io.weirlog.bench.cluster.WeirlogNodes;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -292,14 +291,6 @@ final class KafkaContender implements Contender {
             }
             throw e;
         }
-    }
-
-    @Override
-    public AutoCloseable idleReaders(String topic, int partitions, int count) throws Exception {
-        var address =
-                String.valueOf(config.get("bootstrap.servers")).split(",", 2)[0].split(":", 2);
-        var broker = new InetSocketAddress(address[0], Integer.parseInt(address[1]));
-        return new IdleFetchers(broker, topic, partitions, count);
     }
 
     @Override

@@ -12,8 +12,6 @@ import io.weirlog.client.StartAt;
 import io.weirlog.client.TlsOptions;
 import io.weirlog.client.TransactionOptions;
 import io.weirlog.client.WeirlogClient;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
@@ -26,29 +24,6 @@ final class WeirlogContender implements Contender {
     private final WeirlogNodes nodes;
     private final WeirlogClient client;
 
-    /// @param durability the topics' `durability` config
-    /// @param javaOptions additional JVM options for the nodes
-    WeirlogContender(Path folder, int count, String durability, String javaOptions)
-            throws IOException, InterruptedException {
-        this(folder, count, durability, javaOptions, Map.of(), _ -> {});
-    }
-
-    /// @param settings the nodes' settings
-    /// @param access configures the clients' authentication
-    private WeirlogContender(
-            Path folder,
-            int count,
-            String durability,
-            String javaOptions,
-            Map<String, String> settings,
-            java.util.function.Consumer<WeirlogClient.Builder> access)
-            throws IOException, InterruptedException {
-        this(
-                WeirlogNodes.started(folder, count, settings, new WeirlogNodes.Extras(false, javaOptions)),
-                Map.of("durability", durability),
-                access);
-    }
-
     /// Connects to running nodes. Closing the contender stops them.
     WeirlogContender(WeirlogNodes nodes, String durability) {
         this(nodes, Map.of("durability", durability));
@@ -56,39 +31,11 @@ final class WeirlogContender implements Contender {
 
     /// @param topicConfigs must include `durability`
     WeirlogContender(WeirlogNodes nodes, Map<String, String> topicConfigs) {
-        this(nodes, topicConfigs, _ -> {});
-    }
-
-    private WeirlogContender(
-            WeirlogNodes nodes,
-            Map<String, String> topicConfigs,
-            java.util.function.Consumer<WeirlogClient.Builder> access) {
         this.topicConfigs = topicConfigs;
         this.nodes = nodes;
         var builder = WeirlogClient.builder().bootstrap(nodes.addresses().split(","));
         nodes.authority().map(TlsOptions::trusting).ifPresent(builder::tls);
-        access.accept(builder);
         client = builder.build();
-    }
-
-    /// Starts a cluster with many access rules, whose clients log in.
-    ///
-    /// @param mode the `auth.mode`; `off` ignores the rules
-    static WeirlogContender withRights(Path folder, int count, String mode, String javaOptions)
-            throws IOException, InterruptedException {
-        var contender = new WeirlogContender(
-                folder,
-                count,
-                "page-cache",
-                javaOptions,
-                ManyRules.settings(folder, mode),
-                client -> client.login(ManyRules.USER, ManyRules.PASSWORD.toCharArray()));
-        ManyRules.load(contender.address());
-        return contender;
-    }
-
-    String address() {
-        return nodes.address(1);
     }
 
     WeirlogClient client() {
@@ -206,11 +153,6 @@ final class WeirlogContender implements Contender {
     @Override
     public JobQueue queue(String topic, int partitions) {
         return new WeirlogQueue(nodes, topic, Objects.requireNonNull(topicConfigs.get("durability")));
-    }
-
-    @Override
-    public AutoCloseable idleReaders(String topic, int partitions, int count) throws InterruptedException {
-        return new IdleStreams(nodes.address(1), topic, partitions, count);
     }
 
     @Override

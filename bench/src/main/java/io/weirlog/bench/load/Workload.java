@@ -45,14 +45,6 @@ final class Workload {
         }
     }
 
-    /// Overwrites the first bytes of every value.
-    Workload beginningWith(byte[] prefix) {
-        for (var value : values) {
-            System.arraycopy(prefix, 0, value, 0, prefix.length);
-        }
-        return this;
-    }
-
     String topic() {
         return topic;
     }
@@ -152,30 +144,6 @@ final class Workload {
             }
         }
         return histogram;
-    }
-
-    /// Sends at a fixed rate to a reader that waits for more, and measures each record from the moment at which it
-    /// was due to the moment at which it was read.
-    ///
-    /// @param warmUp an unmeasured initial period
-    /// @return latencies in microseconds
-    Histogram endToEnd(Writing writing, int recordsPerSecond, Duration warmUp, Duration measured)
-            throws InterruptedException {
-        var counted = new Counted();
-        var count = recordsPerSecond * warmUp.plus(measured).toSeconds();
-        try (var writer = contender.writer(topic, writing);
-                var reader = contender.reader(topic)) {
-            var beganNanos = System.nanoTime();
-            var arrivals = new Arrivals(reader, beganNanos + warmUp.toNanos());
-            for (var i = 0L; i < count; i++) {
-                var dueNanos = beganNanos + i * TimeUnit.SECONDS.toNanos(1) / recordsPerSecond;
-                awaitNanos(dueNanos);
-                writer.send(Arrivals.stamped(value(i), dueNanos), counted);
-            }
-            writer.flush();
-            counted.requireSuccess(count);
-            return arrivals.await(count);
-        }
     }
 
     /// Waits until `System.nanoTime` reaches `dueNanos`.

@@ -94,58 +94,7 @@ class LoadTest {
 
     @Test
     @Tag("long")
-    void aSmallRunOfClientsEndsWell() {
-        var exitCode = new Clients()
-                .execute(
-                        "--only=weirlog fsync",
-                        "--rounds=1",
-                        "--records=1000",
-                        "--warm-up-records=1000",
-                        "--rate=100",
-                        "--seconds=1",
-                        "--latency-warm-up-seconds=0");
-        assertEquals(0, exitCode);
-    }
-
-    @Test
-    @Tag("long")
     void aSmallRunThroughTheProxyEndsWell() {
         assertEquals(0, new Scale().execute("--case=distant_client", "--only=weirlog fsync", "--quick", "--rounds=1"));
-    }
-
-    @Test
-    @Tag("long")
-    void aSmallRunOfRightsEndsWell() {
-        var exitCode = new Rights().execute("--starts=1", "--rounds=2", "--records=1000", "--single-records=100");
-        assertEquals(0, exitCode);
-    }
-
-    @Test
-    @Tag("long")
-    void aSmallRunOfTheScrubberEndsWell() {
-        assertEquals(0, new ScrubCost().execute("--rounds=2", "--warm-up-seconds=1"));
-    }
-
-    @Test
-    @Tag("long")
-    void aSmallRunOfSchemasEndsWell() {
-        var exitCode = new SchemaCost()
-                .execute("--schemas=20,40", "--rounds=1", "--lookups=10", "--failovers=1", "--records=1000");
-        assertEquals(0, exitCode);
-    }
-
-    @Test
-    @Tag("long")
-    void aSmallRunOfQuotasEndsWell() {
-        var exitCode = new GreedyNeighbour()
-                .execute(
-                        "--nodes=1",
-                        "--rounds=1",
-                        "--case=alone,limited,unlimited",
-                        "--rate=50",
-                        "--seconds=3",
-                        "--warm-up=1",
-                        "--quota=0.5");
-        assertEquals(0, exitCode);
     }
 }
