@@ -15,7 +15,7 @@ import java.util.TreeMap;
 /// producer's next sequence, its last five batches to detect duplicates, and its open transaction. Pure; not
 /// thread-safe.
 ///
-/// | Producer | Batch | Verdict |
+/// | Producer | Batch | RepeatVerdict |
 /// |---|---|---|
 /// | unknown, or forgotten | with sequence 0 | accepted |
 /// | unknown, or forgotten | any other | unknown producer; the leader may append it all the same |

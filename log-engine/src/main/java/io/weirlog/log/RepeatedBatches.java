@@ -33,28 +33,28 @@ public final class RepeatedBatches {
     private RepeatedBatches() {}
 
     /// The result of checking a batch with an already used sequence against the log.
-    public sealed interface Verdict {
+    public sealed interface RepeatVerdict {
         /// The batch is a retry of `first`.
-        record Retry(Appended first) implements Verdict {}
+        record Retry(Appended first) implements RepeatVerdict {}
 
         /// Other records already have the batch's sequence numbers.
-        record Reused() implements Verdict {}
+        record Reused() implements RepeatVerdict {}
 
         /// The batch is none of the producer's last five batches, and no record contradicts it.
-        record Old() implements Verdict {}
+        record Old() implements RepeatVerdict {}
 
         /// The batch may be one of the producer's last five, or may never have arrived. Neither the table nor
         /// the log can tell.
-        record Uncertain() implements Verdict {}
+        record Uncertain() implements RepeatVerdict {}
 
         /// The batch has to be sent again, because another large batch is being compared.
-        record Busy() implements Verdict {}
+        record Busy() implements RepeatVerdict {}
     }
 
     /// Compares a [SequenceCheckResult.Duplicate] with the stored batch.
     ///
     /// @param timestampMillis the timestamp of the batch at `first`
-    public static Verdict judge(PartitionLog log, ByteBuffer batch, Offset first, long timestampMillis) {
+    public static RepeatVerdict judge(PartitionLog log, ByteBuffer batch, Offset first, long timestampMillis) {
         var header = RecordBatch.of(batch);
         var stored = new Appended(
                 header.baseSequence(),
@@ -62,12 +62,12 @@ public final class RepeatedBatches {
                 first.value(),
                 first.value() + header.lastOffsetDelta(),
                 timestampMillis);
-        return compare(log, header, List.of(stored)).orElse(new Verdict.Retry(stored));
+        return compare(log, header, List.of(stored)).orElse(new RepeatVerdict.Retry(stored));
     }
 
     /// Compares a [SequenceCheckResult.OldDuplicate] with the log. It can be one of the last five batches if the table
     /// has fewer, as after the snapshot of a version before 0.4.0.
-    public static Verdict judgeOld(PartitionLog log, ByteBuffer batch) {
+    public static RepeatVerdict judgeOld(PartitionLog log, ByteBuffer batch) {
         var header = RecordBatch.of(batch);
         var known = log.admission().batchesInEpochOf(header);
         if (known.isEmpty()) {
@@ -76,7 +76,7 @@ public final class RepeatedBatches {
                             log,
                             header,
                             search(log, header, log.logEndOffset().value()).batches())
-                    .orElse(new Verdict.Uncertain());
+                    .orElse(new RepeatVerdict.Uncertain());
         }
         var oldest = known.getFirst();
         // Each sequence between this batch and `oldest` took an offset, so the search can skip that many.
@@ -84,15 +84,15 @@ public final class RepeatedBatches {
         var search = search(log, header, oldest.baseOffset() - between);
         return compare(log, header, search.batches()).orElseGet(() -> {
             if (known.size() == ProducerTable.BATCHES_KEPT) {
-                return new Verdict.Old();
+                return new RepeatVerdict.Old();
             }
             if (!search.batches().isEmpty()) {
                 var first = search.batches().getFirst();
-                return hasNumbersOf(header, first) ? new Verdict.Retry(first) : new Verdict.Old();
+                return hasNumbersOf(header, first) ? new RepeatVerdict.Retry(first) : new RepeatVerdict.Old();
             }
             // The table is complete for this leader epoch, so an `oldest` from that epoch is the producer's first.
             var beganHere = log.epochAt(new Offset(oldest.baseOffset())).equals(log.latestEpoch());
-            return beganHere || search.sawAll() ? new Verdict.Old() : new Verdict.Uncertain();
+            return beganHere || search.sawAll() ? new RepeatVerdict.Old() : new RepeatVerdict.Uncertain();
         });
     }
 
@@ -110,7 +110,7 @@ public final class RepeatedBatches {
     }
 
     /// Returns empty if the batch may be a retry.
-    private static Optional<Verdict> compare(PartitionLog log, RecordBatch batch, List<Appended> stored) {
+    private static Optional<RepeatVerdict> compare(PartitionLog log, RecordBatch batch, List<Appended> stored) {
         try {
             if (stored.isEmpty()
                     || log.holds(batch.slice(), new Offset(stored.getFirst().baseOffset()))) {
@@ -120,7 +120,7 @@ public final class RepeatedBatches {
                 return compare(log, batch, stored, SMALL_BYTES_MAX);
             } catch (DecompressedTooLargeException large) {
                 if (!LARGE.tryAcquire()) {
-                    return Optional.of(new Verdict.Busy());
+                    return Optional.of(new RepeatVerdict.Busy());
                 }
                 try {
                     return compare(log, batch, stored, LARGE_BYTES_MAX);
@@ -133,7 +133,8 @@ public final class RepeatedBatches {
         }
     }
 
-    private static Optional<Verdict> compare(PartitionLog log, RecordBatch batch, List<Appended> stored, int bytesMax)
+    private static Optional<RepeatVerdict> compare(
+            PartitionLog log, RecordBatch batch, List<Appended> stored, int bytesMax)
             throws IOException, MalformedBatchException {
         var sent = RecordReader.open(batch, bytesMax);
         // Equal records are about equally large, so a much larger batch with the same numbers need not be read.
@@ -144,13 +145,13 @@ public final class RepeatedBatches {
             try {
                 var kept = read(log, first, isWhole ? Math.max(SMALL_BYTES_MAX, equalBytesMax) : bytesMax);
                 if (kept.isPresent() && differ(kept.get(), sent, first.baseSequence() - batch.baseSequence())) {
-                    return Optional.of(new Verdict.Reused());
+                    return Optional.of(new RepeatVerdict.Reused());
                 }
             } catch (DecompressedTooLargeException larger) {
                 if (!isWhole) {
                     throw larger;
                 }
-                return Optional.of(new Verdict.Reused());
+                return Optional.of(new RepeatVerdict.Reused());
             }
         }
         return Optional.empty();

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
-import io.weirlog.log.RepeatedBatches.Verdict;
+import io.weirlog.log.RepeatedBatches.RepeatVerdict;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
 import io.weirlog.log.fault.Operation;
@@ -29,8 +29,8 @@ class RepeatedBatchesTest {
             .segmentIndexBytes(12_000)
             .indexIntervalBytes(200)
             .build();
-    private static final Verdict REUSED = new Verdict.Reused();
-    private static final Verdict OLD = new Verdict.Old();
+    private static final RepeatVerdict REUSED = new RepeatVerdict.Reused();
+    private static final RepeatVerdict OLD = new RepeatVerdict.Old();
 
     private final FaultyStorage disk = CrashRun.newDisk(1);
     private LeaderEpoch epoch = TestLogs.EPOCH;
@@ -69,7 +69,7 @@ class RepeatedBatchesTest {
     }
 
     /// The batch has another time and compression than the stored one.
-    private Verdict send(int sequence, String... values) {
+    private RepeatVerdict send(int sequence, String... values) {
         var batch = batch(Compression.GZIP, 999, sequence, values);
         var check = log.admission().look(batch);
         if (check instanceof SequenceCheckResult.Duplicate(var first, var _, var timestampMillis)) {
@@ -82,7 +82,7 @@ class RepeatedBatchesTest {
     private void assertRetry(long offset, int sequence, String... values) {
         assertEquals(
                 offset,
-                assertInstanceOf(Verdict.Retry.class, send(sequence, values))
+                assertInstanceOf(RepeatVerdict.Retry.class, send(sequence, values))
                         .first()
                         .baseOffset());
     }
@@ -233,7 +233,7 @@ class RepeatedBatchesTest {
         appendOthers(SequenceSearch.HEADERS_MAX);
         append(1, "b");
         restartWithout(LogFileNames.EARLIER_BATCHES);
-        assertEquals(new Verdict.Uncertain(), send(0, "a"));
+        assertEquals(new RepeatVerdict.Uncertain(), send(0, "a"));
     }
 
     @Test

@@ -23,7 +23,7 @@ public record VoterHistory(
         voters = List.copyOf(voters);
     }
 
-    public enum Verdict {
+    public enum HistoryVerdict {
         /// One history continues the other, as far as both are known.
         SAME,
         /// The two voters must exchange no Raft messages.
@@ -43,18 +43,20 @@ public record VoterHistory(
     }
 
     /// @param other must be fetched after this history was read, or mere lag could look like divergence
-    public Verdict against(VoterHistory other) {
+    public HistoryVerdict against(VoterHistory other) {
         if (other.term > 0 && isLeapApart(term, other.term)) {
-            return other.term > term ? Verdict.SUPERSEDED : Verdict.APART;
+            return other.term > term ? HistoryVerdict.SUPERSEDED : HistoryVerdict.APART;
         }
         var relation = relationIn(other);
         if (other.confirmed && !relation.isPast()) {
-            return other.voters.contains(id) || wasForcedJustBefore(other) ? Verdict.SUPERSEDED : Verdict.APART;
+            return other.voters.contains(id) || wasForcedJustBefore(other)
+                    ? HistoryVerdict.SUPERSEDED
+                    : HistoryVerdict.APART;
         }
         return relation == MetadataLineage.Relation.DIVERGED
                         || other.relationIn(this) == MetadataLineage.Relation.DIVERGED
-                ? Verdict.APART
-                : Verdict.SAME;
+                ? HistoryVerdict.APART
+                : HistoryVerdict.SAME;
     }
 
     /// Orders two runs of `force-single` by their recoveries, because runs within one second give the same term.

@@ -3,7 +3,7 @@ package io.weirlog.metadata;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.VoterHistory.Verdict;
+import io.weirlog.metadata.VoterHistory.HistoryVerdict;
 import io.weirlog.metadata.image.MetadataLineage;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,36 +19,39 @@ class VoterHistoryTest {
     void laggingAndJoiningVotersRaiseNoAlarm() {
         var active = alone(3, 900, SECOND, 80);
         for (var behind : List.of(ofThree(1, FIRST, 50, false), ofThree(1, MetadataLineage.NONE, 3, false))) {
-            assertVerdicts(behind, Verdict.SAME, active, Verdict.SAME);
+            assertVerdicts(behind, HistoryVerdict.SAME, active, HistoryVerdict.SAME);
         }
         var joining = new VoterHistory(new BrokerId(1), 0, List.of(), MetadataLineage.NONE, 0, false);
-        assertVerdicts(joining, Verdict.SAME, alone(3, LEAPT, SECOND, 80), Verdict.SAME);
+        assertVerdicts(joining, HistoryVerdict.SAME, alone(3, LEAPT, SECOND, 80), HistoryVerdict.SAME);
     }
 
     @Test
     void theLaterHistoryYieldsOnlyToAnActiveControllerThatCountsItsVote() {
         var later = ofThree(1, FIRST, 51, false);
-        assertVerdicts(later, Verdict.APART, ofThree(2, SECOND, 80, false), Verdict.APART);
-        assertVerdicts(later, Verdict.SUPERSEDED, ofThree(2, SECOND, 80, true), Verdict.APART);
-        assertVerdicts(ofThree(1, FIRST, 51, true), Verdict.APART, alone(2, 9, SECOND, 80), Verdict.SUPERSEDED);
+        assertVerdicts(later, HistoryVerdict.APART, ofThree(2, SECOND, 80, false), HistoryVerdict.APART);
+        assertVerdicts(later, HistoryVerdict.SUPERSEDED, ofThree(2, SECOND, 80, true), HistoryVerdict.APART);
+        assertVerdicts(
+                ofThree(1, FIRST, 51, true), HistoryVerdict.APART, alone(2, 9, SECOND, 80), HistoryVerdict.SUPERSEDED);
     }
 
     @Test
     void theLastForceSingleWinsAtEveryFeatureLevel() {
         var survivor = alone(3, LEAPT, MetadataLineage.NONE, 3);
-        assertVerdicts(ofThree(1, SECOND, 80, true), Verdict.SUPERSEDED, survivor, Verdict.APART);
+        assertVerdicts(ofThree(1, SECOND, 80, true), HistoryVerdict.SUPERSEDED, survivor, HistoryVerdict.APART);
         for (long term :
                 List.of(VoterHistory.termAfterLeap(5, NOW_MILLIS + 1_000), VoterHistory.termAfterLeap(LEAPT, 0))) {
-            assertVerdicts(survivor, Verdict.SUPERSEDED, alone(2, term, MetadataLineage.NONE, 3), Verdict.APART);
+            assertVerdicts(
+                    survivor, HistoryVerdict.SUPERSEDED, alone(2, term, MetadataLineage.NONE, 3), HistoryVerdict.APART);
         }
         assertVerdicts(
                 alone(1, LEAPT, FIRST.with(new MetadataLineage.Era(3, 50), 1_000), 1_060),
-                Verdict.SUPERSEDED,
+                HistoryVerdict.SUPERSEDED,
                 alone(2, LEAPT, FIRST.with(new MetadataLineage.Era(4, 50), 2_000), 2_060),
-                Verdict.APART);
+                HistoryVerdict.APART);
     }
 
-    private static void assertVerdicts(VoterHistory one, Verdict ofOne, VoterHistory other, Verdict ofOther) {
+    private static void assertVerdicts(
+            VoterHistory one, HistoryVerdict ofOne, VoterHistory other, HistoryVerdict ofOther) {
         assertEquals(List.of(ofOne, ofOther), List.of(one.against(other), other.against(one)));
     }
 

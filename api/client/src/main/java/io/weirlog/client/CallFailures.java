@@ -31,7 +31,7 @@ final class CallFailures {
             case UNAVAILABLE ->
                 WeirlogException.of(
                         WeirlogException.tlsFailure(e).isPresent()
-                                        || Verdict.of(e).isPresent()
+                                        || BrokerVerdict.of(e).isPresent()
                                 ? address.toString()
                                 : "cannot reach " + address + ": " + likelyCause(e),
                         e);
@@ -68,7 +68,7 @@ final class CallFailures {
     /// channel, which gRPC reports only as text. A verdict comes from a broker that the client reaches.
     static boolean isLocal(Throwable failure) {
         return TlsContext.needsJdk(failure)
-                || Verdict.of(failure).isPresent()
+                || BrokerVerdict.of(failure).isPresent()
                 || "Channel shutdown invoked"
                         .equals(Status.fromThrowable(failure).getDescription());
     }

@@ -17,7 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// A channel that knows its open calls and the brokers that answer them, so that a [Verdict] can end the right ones.
+/// A channel that knows its open calls and the brokers that answer them, so that a [BrokerVerdict] can end the right
+/// ones.
 /// Behind a proxy of HTTP/2, each call may lead to another broker. Thread-safe.
 final class Connection extends ManagedChannel {
     private static final CallOptions.Key<Boolean> MOVABLE = CallOptions.Key.createWithDefault("movable", false);
@@ -83,7 +84,7 @@ final class Connection extends ManagedChannel {
         var othersRemain = false;
         for (var call : calls) {
             if (call.broker.orElse(broker) == broker) {
-                call.end(Verdict.FENCED, broker);
+                call.end(BrokerVerdict.FENCED, broker);
             } else {
                 othersRemain = true;
             }
@@ -99,7 +100,7 @@ final class Connection extends ManagedChannel {
         var isOnlyOne = seen().equals(Set.of(broker));
         for (var call : calls) {
             if (call.isMovable && (isOnlyOne || call.broker.equals(OptionalInt.of(broker)))) {
-                call.end(Verdict.SHUNNED, broker);
+                call.end(BrokerVerdict.SHUNNED, broker);
             }
         }
     }
@@ -163,7 +164,7 @@ final class Connection extends ManagedChannel {
             this.counts = counts;
         }
 
-        void end(Verdict verdict, int about) {
+        void end(BrokerVerdict verdict, int about) {
             own.cancel(verdict.failure(about));
         }
 

@@ -177,7 +177,7 @@ final class Connections implements AutoCloseable {
 
     /// Takes the failure of a whole call or stream, and leaves the broker if another one may do better.
     void failed(Address address, ManagedChannel channel, Problem problem) {
-        if (Verdict.SHUNNED.caused(problem)) {
+        if (BrokerVerdict.SHUNNED.caused(problem)) {
             return; // The broker works, and may still lead partitions.
         }
         if (RetryPolicy.isConnectionLoss(problem)) {

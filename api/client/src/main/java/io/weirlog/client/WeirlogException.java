@@ -118,7 +118,7 @@ public class WeirlogException extends RuntimeException {
         if (problem.getReason() != ErrorReason.ERROR_REASON_UNSPECIFIED) {
             return problem;
         }
-        var verdict = Verdict.of(failure);
+        var verdict = BrokerVerdict.of(failure);
         if (verdict.isPresent()) {
             return verdict.get()
                     .mark(problem.toBuilder())

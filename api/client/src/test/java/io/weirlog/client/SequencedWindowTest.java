@@ -340,7 +340,7 @@ class SequencedWindowTest {
         private void arriveLate() {
             if (!lost.isEmpty()) {
                 var stream = lost.get(random.nextInt(lost.size()));
-                if (leader.append(stream.remove()) == Leader.Verdict.APPENDED) {
+                if (leader.append(stream.remove()) == Leader.SequenceVerdict.APPENDED) {
                     count("late copy");
                 }
                 lost.removeIf(Deque::isEmpty);
@@ -414,7 +414,7 @@ class SequencedWindowTest {
 
     /// A partition's leader, as simple as can be.
     private static final class Leader {
-        enum Verdict {
+        enum SequenceVerdict {
             APPENDED,
             REPEATED,
             OUT_OF_SEQUENCE,
@@ -426,25 +426,25 @@ class SequencedWindowTest {
         private Optional<ProducerIdentity> producer = Optional.empty();
         private int next;
 
-        Verdict append(Simulation.Copy copy) {
+        SequenceVerdict append(Simulation.Copy copy) {
             var numbers = copy.numbers();
             if (known.containsKey(numbers)) {
                 assertEquals(copy.batch(), known.get(numbers), "a number stands for two batches");
-                return Verdict.REPEATED;
+                return SequenceVerdict.REPEATED;
             }
             if (producer.isPresent()
                     && numbers.producer().epoch() < producer.get().epoch()) {
-                return Verdict.FENCED;
+                return SequenceVerdict.FENCED;
             }
             var expected = producer.equals(Optional.of(numbers.producer())) ? next : 0;
             if (numbers.baseSequence() != expected) {
-                return Verdict.OUT_OF_SEQUENCE;
+                return SequenceVerdict.OUT_OF_SEQUENCE;
             }
             producer = Optional.of(numbers.producer());
             next = expected + copy.records();
             known.put(numbers, copy.batch());
             log.add(copy.batch());
-            return Verdict.APPENDED;
+            return SequenceVerdict.APPENDED;
         }
 
         void forget() {

@@ -10,6 +10,7 @@ final class ArchiveBugPatches {
     private static final String UPLOADS = "io.weirlog.server.archive.";
     private static final String WAITS = "io.weirlog.server.topic.ArchiveWaits";
 
+    private static final String BACKUPS = "io.weirlog.server.backup.";
     private static final String RESTORES = "io.weirlog.server.restore.";
 
     private ArchiveBugPatches() {}
@@ -59,14 +60,14 @@ final class ArchiveBugPatches {
             case SUCCESSOR_LEAVES_NO_SIGN ->
                 List.of(
                         new Patch.Skip("io.weirlog.server.store.OwnerNotes", "handOver"),
-                        new Patch.Skip(RESTORES + "BackupFolder", "markUsedBy"));
+                        new Patch.Skip(BACKUPS + "BackupFolder", "markUsedBy"));
             case OLDER_COPY_OWNS_FOLDER ->
-                List.of(new Patch.Returns(RESTORES + "FolderOwnership", "isOtherHistory", false));
+                List.of(new Patch.Returns(BACKUPS + "FolderOwnership", "isOtherHistory", false));
             case MANIFEST_NOT_REBUILT -> List.of(new Patch.Returns("io.weirlog.log.archive.Loss", "isCause", false));
             case ARCHIVE_NOT_VERIFIED -> List.of(new Patch.Returns(UPLOADS + "VerifyMachine", "isDue", false));
             case DECAYED_BACKUP_RESTORED -> List.of(new Patch.Skip(RESTORES + "TopicRestore", "failIfDamaged"));
             case RESTORE_REVIVES_TOPIC -> List.of(new Patch.Returns(RESTORES + "TopicPlan", "wasDeleted", false));
-            case RESTORED_GROUP_SKIPS -> List.of(new Patch.Returns(RESTORES + "SettledPositions", "isArchived", true));
+            case RESTORED_GROUP_SKIPS -> List.of(new Patch.Returns(BACKUPS + "SettledPositions", "isArchived", true));
             case RESTORE_IGNORES_TIME -> List.of(former(RESTORES + "RestoreSource", "at", "hasAt", "hasNoTime"));
             case TAIL_DELETED_WITH_TOPIC -> List.of(former(WAITS, "beforeDeletion", "archivePrefix", "noFolder"));
             case EXPIRY_WAITS_FOR_STORE ->

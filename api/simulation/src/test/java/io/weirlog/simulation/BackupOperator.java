@@ -4,7 +4,7 @@ import static io.weirlog.simulation.ClusterOracle.check;
 
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.ProtoTimes;
-import io.weirlog.server.restore.CheckpointPort;
+import io.weirlog.server.backup.CheckpointPort;
 import io.weirlog.v1.AdoptBackupRequest;
 import io.weirlog.v1.BackupServiceGrpc;
 import io.weirlog.v1.ClusterServiceGrpc;

@@ -6,7 +6,7 @@ import io.weirlog.log.archive.ArchivedObject;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.Uuids;
-import io.weirlog.server.restore.CheckpointPort;
+import io.weirlog.server.backup.CheckpointPort;
 import io.weirlog.v1.ArchiveRange;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.RepairArchiveRequest;

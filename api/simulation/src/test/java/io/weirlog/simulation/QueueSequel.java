@@ -6,7 +6,7 @@ import static io.weirlog.simulation.SimQueues.OUTCOMES;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
-import io.weirlog.server.restore.CheckpointPort;
+import io.weirlog.server.backup.CheckpointPort;
 import io.weirlog.simulation.JobHistory.Place;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterQueueRequest;

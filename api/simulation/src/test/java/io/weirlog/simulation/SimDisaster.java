@@ -2,7 +2,7 @@ package io.weirlog.simulation;
 
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.TopicConfigs;
-import io.weirlog.server.restore.CheckpointPort;
+import io.weirlog.server.backup.CheckpointPort;
 import java.util.Optional;
 import java.util.Random;
 

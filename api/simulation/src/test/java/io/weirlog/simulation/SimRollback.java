@@ -224,7 +224,7 @@ final class SimRollback implements Activity {
                 .against(new VoterHistory(new BrokerId(100), term, VOTERS, latest.history(), latest.index(), true));
         var isLeft = metadata.isLost(position) || ownTerm != term;
         ClusterOracle.check(
-                verdict == (isLeft ? VoterHistory.Verdict.SUPERSEDED : VoterHistory.Verdict.SAME),
+                verdict == (isLeft ? VoterHistory.HistoryVerdict.SUPERSEDED : VoterHistory.HistoryVerdict.SAME),
                 "M5: the voter %s returns with metadata %s, and finds itself %s",
                 node,
                 own.index(),

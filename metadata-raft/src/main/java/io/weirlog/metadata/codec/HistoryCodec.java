@@ -242,9 +242,9 @@ public final class HistoryCodec {
     }
 
     private static HistoryRequest decoded(AlterHistoryRecord.Settle record) throws MalformedRecordException {
-        var verdicts = new ArrayList<HistoryRequest.Verdict>();
+        var verdicts = new ArrayList<HistoryRequest.ReviewVerdict>();
         for (var one : record.getVerdictsList()) {
-            verdicts.add(new HistoryRequest.Verdict(
+            verdicts.add(new HistoryRequest.ReviewVerdict(
                     decoded(one.getId()),
                     one.getPartitionEpoch(),
                     STEPS.constant(one.getStep()),

@@ -61,7 +61,7 @@ public sealed interface HistoryRequest {
     }
 
     /// Applies the verdicts whose partitions have not changed since.
-    record Settle(List<Verdict> verdicts) implements HistoryRequest {
+    record Settle(List<ReviewVerdict> verdicts) implements HistoryRequest {
         public Settle {
             verdicts = List.copyOf(verdicts);
         }
@@ -70,19 +70,20 @@ public sealed interface HistoryRequest {
     /// @param broker whose log the verdict is about
     /// @param discarded the replicas whose logs cannot follow the leader's
     /// @param forks the fork that results if the partition continues with a broker's log, from feature level 5 on
-    record Verdict(
+    record ReviewVerdict(
             TopicPartition id,
             long partitionEpoch,
             Step step,
             BrokerId broker,
             List<BrokerId> discarded,
             Map<BrokerId, Fork> forks) {
-        public Verdict {
+        public ReviewVerdict {
             discarded = List.copyOf(discarded);
             forks = Collections.unmodifiableMap(new TreeMap<>(forks));
         }
 
-        public Verdict(TopicPartition id, long partitionEpoch, Step step, BrokerId broker, List<BrokerId> discarded) {
+        public ReviewVerdict(
+                TopicPartition id, long partitionEpoch, Step step, BrokerId broker, List<BrokerId> discarded) {
             this(id, partitionEpoch, step, broker, discarded, Map.of());
         }
     }

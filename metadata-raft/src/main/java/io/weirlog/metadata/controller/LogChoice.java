@@ -17,20 +17,20 @@ import java.util.stream.Stream;
 /// Decides from the reported logs of one partition which replica may lead it (ADR 38).
 final class LogChoice {
     /// The next step for a complete replica whose broker has crashed and is not in service yet.
-    sealed interface Verdict {
+    sealed interface LeadVerdict {
         /// No replica is known to have more records, and no report is missing.
-        record MayLead() implements Verdict {}
+        record MayLead() implements LeadVerdict {}
 
-        record Waits() implements Verdict {}
+        record Waits() implements LeadVerdict {}
 
         /// Another complete replica has more records, so this one leaves the in-sync and eligible sets.
-        record Leaves() implements Verdict {}
+        record Leaves() implements LeadVerdict {}
 
         /// A replica that does not count as complete has all records of the complete ones, and more.
-        record YieldsTo(BrokerId other) implements Verdict {}
+        record YieldsTo(BrokerId other) implements LeadVerdict {}
 
         /// This replica has all records of the leader, and more, so the leader leaves the in-sync set.
-        record Displaces(BrokerId leader) implements Verdict {}
+        record Displaces(BrokerId leader) implements LeadVerdict {}
     }
 
     private final MetadataImage image;
@@ -54,22 +54,22 @@ final class LogChoice {
         return image.broker(id).filter(broker -> !broker.fenced()).isPresent();
     }
 
-    Verdict afterCrash(BrokerId replica) {
+    LeadVerdict afterCrash(BrokerId replica) {
         if (!isComplete(partition, replica)) {
-            return new Verdict.MayLead();
+            return new LeadVerdict.MayLead();
         }
         if (partition.leader().isPresent()) {
             return againstLeader(replica, partition.leader().get());
         }
         var own = logs.get(replica);
         if (own == null) {
-            return new Verdict.Waits();
+            return new LeadVerdict.Waits();
         }
         var complete = partition.replicas().stream()
                 .filter(each -> isComplete(partition, each))
                 .toList();
         if (ranked(complete).getFirst().isAheadOf(own)) {
-            return new Verdict.Leaves();
+            return new LeadVerdict.Leaves();
         }
         // Without this feature, a delayed election could depose a leader that has since committed more records.
         return logs.keySet().containsAll(complete) && Feature.ELECTIONS_COMPARE_LOGS.isIn(image.featureLevel())
@@ -79,16 +79,18 @@ final class LogChoice {
 
     /// Compares a crashed replica with the leader. If a shorter log led the next epoch, followers would truncate
     /// without saving a copy (R13). A leader that does not answer may have crashed too, so wait until it is fenced.
-    private Verdict againstLeader(BrokerId replica, BrokerId leader) {
+    private LeadVerdict againstLeader(BrokerId replica, BrokerId leader) {
         var own = logs.get(replica);
         var leaders = logs.get(leader);
         if (own == null || leaders == null) {
-            return new Verdict.Waits();
+            return new LeadVerdict.Waits();
         }
         if (leaders.isAheadOf(own)) {
-            return new Verdict.Leaves();
+            return new LeadVerdict.Leaves();
         }
-        return isAlone(leader) && mayHaveLostTo(leaders, own) ? new Verdict.Displaces(leader) : new Verdict.MayLead();
+        return isAlone(leader) && mayHaveLostTo(leaders, own)
+                ? new LeadVerdict.Displaces(leader)
+                : new LeadVerdict.MayLead();
     }
 
     /// Another complete replica in service would succeed the leader, and the two would displace each other in turn.
@@ -110,7 +112,7 @@ final class LogChoice {
 
     /// Looks for a log that extends the best complete one. Skips an adding replica, whose log may predate an
     /// earlier removal, and a replica whose additional records are damaged, which no follower could fetch past.
-    private Verdict againstOthers(LogEnd bestComplete) {
+    private LeadVerdict againstOthers(LogEnd bestComplete) {
         var ahead = ranked(partition.settledReplicas()).stream()
                 .filter(log -> log.isAheadOf(bestComplete) && log.covers(bestComplete))
                 .filter(log -> log.damagedEnd() <= bestComplete.endOffset())
@@ -121,12 +123,12 @@ final class LogChoice {
         boolean isAsSafe = TopicConfigs.effective(topic.configs()).durability() != Durability.FSYNC
                 || ahead.get().syncedOffset() >= bestComplete.endOffset();
         return isAsSafe && isLive(image, ahead.get().broker())
-                ? new Verdict.YieldsTo(ahead.get().broker())
-                : new Verdict.Waits();
+                ? new LeadVerdict.YieldsTo(ahead.get().broker())
+                : new LeadVerdict.Waits();
     }
 
-    private Verdict mayLeadOnceReported(List<BrokerId> replicas) {
-        return logs.keySet().containsAll(replicas) ? new Verdict.MayLead() : new Verdict.Waits();
+    private LeadVerdict mayLeadOnceReported(List<BrokerId> replicas) {
+        return logs.keySet().containsAll(replicas) ? new LeadVerdict.MayLead() : new LeadVerdict.Waits();
     }
 
     /// The replica in service with the most complete log. The first feature level can elect only the first replica,

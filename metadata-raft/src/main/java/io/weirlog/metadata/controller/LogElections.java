@@ -6,7 +6,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.IsrChange;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.controller.LogChoice.Verdict;
+import io.weirlog.metadata.controller.LogChoice.LeadVerdict;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.metadata.core.TopicConfigs;
@@ -230,7 +230,7 @@ public final class LogElections {
                 .toList();
         // Remove a shorter log before another leads, even if its broker is not ready. Otherwise it would stay eligible.
         var shorter = crashed.stream()
-                .filter(replica -> choice.afterCrash(replica) instanceof Verdict.Leaves)
+                .filter(replica -> choice.afterCrash(replica) instanceof LeadVerdict.Leaves)
                 .findFirst();
         if (shorter.isPresent() && isAwaited(id)) {
             proposeLeaving(image, id, shorter.get(), proposals);
@@ -244,10 +244,10 @@ public final class LogElections {
             }
             isAnyHeld |= LogChoice.isComplete(partition, replica);
             switch (choice.afterCrash(replica)) {
-                case Verdict.MayLead() -> hold.open().remove(id);
-                case Verdict.Waits(), Verdict.Leaves() -> {}
-                case Verdict.YieldsTo(var other) -> proposals.leaders().put(id, other);
-                case Verdict.Displaces(var leader) -> {
+                case LeadVerdict.MayLead() -> hold.open().remove(id);
+                case LeadVerdict.Waits(), LeadVerdict.Leaves() -> {}
+                case LeadVerdict.YieldsTo(var other) -> proposals.leaders().put(id, other);
+                case LeadVerdict.Displaces(var leader) -> {
                     proposeLeaving(image, id, leader, proposals);
                     return true;
                 }

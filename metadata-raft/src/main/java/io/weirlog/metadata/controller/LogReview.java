@@ -5,8 +5,8 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.Fork;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.HistoryRequest.ReviewVerdict;
 import io.weirlog.metadata.command.HistoryRequest.Step;
-import io.weirlog.metadata.command.HistoryRequest.Verdict;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.BrokerLists;
@@ -104,14 +104,14 @@ public final class LogReview {
     }
 
     /// Returns the partition's next recovery step, or empty while it waits for a broker or an operator.
-    public Optional<Verdict> verdict() {
+    public Optional<ReviewVerdict> verdict() {
         if (!isDue(image, partition)) {
             return Optional.empty();
         }
         return review.isStopped() ? ofStopped() : ofServing();
     }
 
-    private Optional<Verdict> ofServing() {
+    private Optional<ReviewVerdict> ofServing() {
         if (partition.leader().isEmpty()) {
             return verdictOf(Step.STOP, review.foreign().getFirst(), List.of());
         }
@@ -128,7 +128,7 @@ public final class LogReview {
                 : verdictOf(Step.STOP, foreign.broker(), List.of());
     }
 
-    private Optional<Verdict> ofStopped() {
+    private Optional<ReviewVerdict> ofStopped() {
         boolean allHaveAnswered = partition.replicas().stream()
                 .filter(replica -> partition.isHostedBy(replica) && LogChoice.isLive(image, replica))
                 .allMatch(logs::containsKey);
@@ -268,7 +268,7 @@ public final class LogReview {
                                 && leader.startOf(i) != log.startOf(0));
     }
 
-    private Optional<Verdict> verdictOf(Step step, BrokerId broker, List<BrokerId> discarded) {
+    private Optional<ReviewVerdict> verdictOf(Step step, BrokerId broker, List<BrokerId> discarded) {
         var forks = new TreeMap<BrokerId, Fork>();
         answers().filter(_ -> hasUniqueEpochs).forEach(log -> {
             var fork = switch (step) {
@@ -279,7 +279,7 @@ public final class LogReview {
             };
             fork.ifPresent(found -> forks.put(log.broker(), found));
         });
-        return Optional.of(new Verdict(id, partition.partitionEpoch(), step, broker, discarded, forks));
+        return Optional.of(new ReviewVerdict(id, partition.partitionEpoch(), step, broker, discarded, forks));
     }
 
     /// The current log's epochs vouch for no reader, which may have arrived with a position from the lost log.

@@ -167,7 +167,7 @@ final class HistoryRules {
         return Math.clamp(cause.atMillis(), CLOCK_MILLIS_MIN, CLOCK_MILLIS_MAX);
     }
 
-    private static Decision settle(MetadataState state, List<HistoryRequest.Verdict> verdicts) {
+    private static Decision settle(MetadataState state, List<HistoryRequest.ReviewVerdict> verdicts) {
         if (verdicts.size() > HistoryRequest.ITEMS_MAX) {
             return tooMany();
         }

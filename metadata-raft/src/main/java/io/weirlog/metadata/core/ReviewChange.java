@@ -162,7 +162,7 @@ final class ReviewChange {
         }
     }
 
-    Optional<PartitionChanged> settled(HistoryRequest.Verdict verdict) {
+    Optional<PartitionChanged> settled(HistoryRequest.ReviewVerdict verdict) {
         if (verdict.partitionEpoch() != before.partitionEpoch()) {
             return Optional.empty();
         }

@@ -150,7 +150,7 @@ public final class RandomOperations {
             case 4 -> new HistoryRequest.End();
             case 5 -> new HistoryRequest.Choose(id, broker.id());
             case 6, 7 ->
-                new HistoryRequest.Settle(List.of(new HistoryRequest.Verdict(
+                new HistoryRequest.Settle(List.of(new HistoryRequest.ReviewVerdict(
                         id,
                         partitionEpoch,
                         any(List.of(HistoryRequest.Step.values())),

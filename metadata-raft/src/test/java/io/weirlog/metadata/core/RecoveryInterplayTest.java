@@ -218,7 +218,7 @@ class RecoveryInterplayTest extends RecoveryScenario {
             case 10, 11 ->
                 partition.leader().ifPresent(leader -> cluster.alterIsr(leader.value(), leader.value(), broker));
             case 12 ->
-                cluster.accepted(command(new HistoryRequest.Settle(List.of(new HistoryRequest.Verdict(
+                cluster.accepted(command(new HistoryRequest.Settle(List.of(new HistoryRequest.ReviewVerdict(
                         id(), partition.partitionEpoch(), HistoryRequest.Step.SET_ASIDE, self, List.of())))));
             default ->
                 review(partition.replicas().stream()
@@ -247,7 +247,7 @@ class RecoveryInterplayTest extends RecoveryScenario {
         cluster.accepted(force(NOW));
         for (var some : ids) {
             cluster.accepted(command(new HistoryRequest.Settle(some.stream()
-                    .map(id -> new HistoryRequest.Verdict(
+                    .map(id -> new HistoryRequest.ReviewVerdict(
                             id,
                             image().partition(id).orElseThrow().partitionEpoch(),
                             HistoryRequest.Step.LEAD,

@@ -7,7 +7,7 @@ import io.weirlog.log.MarkerResult;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ProducerAdmission;
 import io.weirlog.log.RepeatedBatches;
-import io.weirlog.log.RepeatedBatches.Verdict;
+import io.weirlog.log.RepeatedBatches.RepeatVerdict;
 import io.weirlog.log.SequenceCheckResult;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
@@ -45,14 +45,14 @@ public record AppendPlan(boolean importing, List<AppendCommand> accepted, List<R
                                 known -> RepeatedBatches.judge(log, batch, known.baseOffset(), known.timestampMillis()))
                         .orElseGet(() -> RepeatedBatches.judgeOld(log, batch));
                 switch (verdict) {
-                    case Verdict.Retry(var found) ->
+                    case RepeatVerdict.Retry(var found) ->
                         place = Optional.of(new Place(new Offset(found.baseOffset()), found.timestampMillis()));
-                    case Verdict.Reused() ->
+                    case RepeatVerdict.Reused() ->
                         reused = Optional.of(new AppendResult.Reused(
                                 header.baseSequence(), log.admission().nextSequence(header.producerId())));
-                    case Verdict.Uncertain() -> uncertain = true;
-                    case Verdict.Old() -> {}
-                    case Verdict.Busy() -> {
+                    case RepeatVerdict.Uncertain() -> uncertain = true;
+                    case RepeatVerdict.Old() -> {}
+                    case RepeatVerdict.Busy() -> {
                         return Optional.empty();
                     }
                 }

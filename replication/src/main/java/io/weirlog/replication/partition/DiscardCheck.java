@@ -23,7 +23,7 @@ final class DiscardCheck {
     /// Caps the wait for the broker's first try of the store, which begins only once all its logs are open.
     private static final long FIRST_TRY_WAIT_MILLIS_MAX = 30_000;
 
-    enum Verdict {
+    enum DiscardVerdict {
         DISCARD,
         KEEP_COPY,
         WAIT
@@ -53,10 +53,10 @@ final class DiscardCheck {
     }
 
     /// @param start where the log is to begin anew
-    Verdict poll(PartitionLog log, Offset start) {
+    DiscardVerdict poll(PartitionLog log, Offset start) {
         if (log.tier().isConfirmedBefore(start)) {
             reset();
-            return Verdict.DISCARD;
+            return DiscardVerdict.DISCARD;
         }
         if (deadlineMillis.isEmpty()) {
             LOG.info(
@@ -74,10 +74,10 @@ final class DiscardCheck {
         }
         if (services.nowMillis() < deadlineMillis.getAsLong()
                 || !services.room().mayWrite(log.directory(), log.sizeBytes())) {
-            return Verdict.WAIT;
+            return DiscardVerdict.WAIT;
         }
         reset();
-        return Verdict.KEEP_COPY;
+        return DiscardVerdict.KEEP_COPY;
     }
 
     void reset() {

@@ -303,14 +303,14 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
         var risky = riskOfCut(start);
         var isKeptWhole =
                 risky.filter(cut -> cut.from().equals(log.logStartOffset())).isPresent();
-        var verdict = isKeptWhole ? DiscardCheck.Verdict.KEEP_COPY : discard.poll(log, start);
-        if (verdict == DiscardCheck.Verdict.WAIT) {
+        var verdict = isKeptWhole ? DiscardCheck.DiscardVerdict.KEEP_COPY : discard.poll(log, start);
+        if (verdict == DiscardCheck.DiscardVerdict.WAIT) {
             awaitedStart = Optional.of(start);
             inbox.pause().run();
             return;
         }
         awaitedStart = Optional.empty();
-        if (verdict == DiscardCheck.Verdict.KEEP_COPY) {
+        if (verdict == DiscardCheck.DiscardVerdict.KEEP_COPY) {
             risky = Optional.of(
                     new RiskyCut(log.logStartOffset(), risky.map(RiskyCut::risk).orElse(KeptTails.Risk.UNSURE)));
         }

@@ -166,9 +166,9 @@ final class RoleManager implements RoleContext {
         }
         var continuesArchive = openLog.tier().continuesArchive();
         var verdict = continuesArchive
-                ? Optional.<DiscardCheck.Verdict>empty()
+                ? Optional.<DiscardCheck.DiscardVerdict>empty()
                 : Optional.of(judgeDiscard(promoted, openLog));
-        roleIsMissing = verdict.equals(Optional.of(DiscardCheck.Verdict.WAIT));
+        roleIsMissing = verdict.equals(Optional.of(DiscardCheck.DiscardVerdict.WAIT));
         if (!continuesArchive && !roleIsMissing) {
             published.know(openLog.logStartOffset());
         }
@@ -192,14 +192,15 @@ final class RoleManager implements RoleContext {
     }
 
     /// Only a log that is merely behind the archive may be discarded without a copy, and none in a recovery (R13, M6).
-    private DiscardCheck.Verdict judgeDiscard(PartitionAssignment promoted, PartitionLog openLog) {
+    private DiscardCheck.DiscardVerdict judgeDiscard(PartitionAssignment promoted, PartitionLog openLog) {
         return mayDifferFromArchive(promoted, openLog)
-                ? DiscardCheck.Verdict.KEEP_COPY
+                ? DiscardCheck.DiscardVerdict.KEEP_COPY
                 : discard.poll(openLog, promoted.archivedEnd());
     }
 
     /// Restarts the log at the archive's end after an unclean election (A5) or a restore. Runs off the owner thread.
-    private void beginAtArchiveEnd(PartitionAssignment promoted, PartitionLog openLog, DiscardCheck.Verdict verdict)
+    private void beginAtArchiveEnd(
+            PartitionAssignment promoted, PartitionLog openLog, DiscardCheck.DiscardVerdict verdict)
             throws IOException {
         if (openLog.sizeBytes() > 0) {
             LOG.warn(
@@ -209,7 +210,7 @@ final class RoleManager implements RoleContext {
                     openLog.logEndOffset(),
                     promoted.archivedEnd());
         }
-        if (verdict == DiscardCheck.Verdict.KEEP_COPY) {
+        if (verdict == DiscardCheck.DiscardVerdict.KEEP_COPY) {
             services.tails().keep(promoted.id().topicId(), openLog, openLog.logStartOffset(), KeptTails.Risk.UNSURE);
         }
         // Lower the saved watermark first. After a crash the old value would mark the emptied log as damaged.

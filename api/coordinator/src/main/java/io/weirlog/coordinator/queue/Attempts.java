@@ -1,9 +1,9 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.Offer;
 import io.weirlog.coordinator.queue.message.QueueSettings;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -59,8 +59,8 @@ final class Attempts {
                 : new UUID(open.span().partition().partition() * SPREAD, open.start() / JITTER_GROUP_OFFSETS);
     }
 
-    static boolean isHeldTooLong(Slot slot, Verdict verdict, Changes changes) {
-        if (!(verdict instanceof Verdict.Extend(var _, var holdMillisMax)) || holdMillisMax.isEmpty()) {
+    static boolean isHeldTooLong(Slot slot, LeaseVerdict verdict, Changes changes) {
+        if (!(verdict instanceof LeaseVerdict.Extend(var _, var holdMillisMax)) || holdMillisMax.isEmpty()) {
             return false;
         }
         var delivered = slot.lease().orElseThrow().deliveredWallMillis();

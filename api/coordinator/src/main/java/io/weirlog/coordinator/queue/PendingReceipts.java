@@ -3,11 +3,11 @@ package io.weirlog.coordinator.queue;
 import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.MemoryShares;
 import io.weirlog.coordinator.group.LastTransaction;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.QueueError;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.Settlement;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.NavigableMap;
@@ -71,7 +71,7 @@ final class PendingReceipts {
         }
         var pending = new Slot.Pending(hold.transaction());
         var singles = hold.receipts().stream()
-                .map(receipt -> receipt.settle(Verdict.DONE))
+                .map(receipt -> receipt.settle(LeaseVerdict.DONE))
                 .toList();
         var ranges =
                 Settling.groupAdjacent(singles).stream().map(Settling::join).toList();
@@ -131,7 +131,10 @@ final class PendingReceipts {
                         && transaction.number() <= end.transaction()) {
                     boolean commits = end.commits() && transaction.number() == end.transaction();
                     queue.settling()
-                            .apply(open, commits ? Verdict.DONE : new Verdict.Extend(OptionalLong.empty()), changes);
+                            .apply(
+                                    open,
+                                    commits ? LeaseVerdict.DONE : new LeaseVerdict.Extend(OptionalLong.empty()),
+                                    changes);
                 }
             }
             if (!slots.isEmpty()) {

@@ -1,6 +1,6 @@
 package io.weirlog.coordinator.queue;
 
-import io.weirlog.coordinator.queue.message.Verdict;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -43,7 +43,7 @@ record Recipients(List<Long> calls, boolean areAll, Delivery delivery) {
         return new Recipients(kept.toList(), areAll && fits, unlessCertain(Delivery.POSSIBLE));
     }
 
-    Recipients without(Verdict.Call call) {
+    Recipients without(LeaseVerdict.Call call) {
         boolean isNewest = calls.isEmpty() || calls.getLast() == call.number();
         var next = isNewest && call.isAwaited() ? unlessCertain(Delivery.UNLIKELY) : delivery;
         return new Recipients(others(call.number()), areAll, next);

@@ -2,12 +2,12 @@ package io.weirlog.coordinator.queue;
 
 import io.weirlog.coordinator.queue.message.Claim;
 import io.weirlog.coordinator.queue.message.Death;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.Offer;
 import io.weirlog.coordinator.queue.message.RequestChecks;
 import io.weirlog.coordinator.queue.message.Settlement;
 import io.weirlog.coordinator.queue.message.Settlement.Outcome;
 import io.weirlog.coordinator.queue.message.Totals;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 final class Settling {
     private static final Death EXHAUSTED = new Death(Death.Cause.ATTEMPTS_EXHAUSTED, "");
     private static final Death EXPIRED = new Death(Death.Cause.LEASE_EXPIRED, "");
-    private static final Verdict AFTER_PAUSE = new Verdict.Retry(OptionalLong.of(Takes.PAUSE_MILLIS), "");
+    private static final LeaseVerdict AFTER_PAUSE = new LeaseVerdict.Retry(OptionalLong.of(Takes.PAUSE_MILLIS), "");
 
     private final WorkQueue queue;
 
@@ -164,33 +164,33 @@ final class Settling {
     /// `Retry` counts as already settled instead, because a page keeps no lease numbers to check it against.
     private boolean endsParkedJob(Settlement settlement) {
         var pages = queue.source(settlement.partition()).orElseThrow().pages();
-        return (settlement.verdict() instanceof Verdict.Done || settlement.verdict() instanceof Verdict.Bury)
+        return (settlement.verdict() instanceof LeaseVerdict.Done || settlement.verdict() instanceof LeaseVerdict.Bury)
                 && pages.jobsBetween(settlement.start().value(), settlement.end()) > 0;
     }
 
     /// Applies a verdict to a whole slot whose lease is valid.
-    void apply(OpenSlot open, Verdict verdict, Changes changes) {
+    void apply(OpenSlot open, LeaseVerdict verdict, Changes changes) {
         var lease = open.lease();
         var slot = open.resumed();
-        if (verdict instanceof Verdict.Unreadable) {
+        if (verdict instanceof LeaseVerdict.Unreadable) {
             open.source().failedReads().failed(open, changes);
-        } else if (!lease.ofMover() && !(verdict instanceof Verdict.GiveBack)) {
+        } else if (!lease.ofMover() && !(verdict instanceof LeaseVerdict.GiveBack)) {
             open.source().failedReads().delivered(open);
         }
         switch (verdict) {
-            case Verdict.Done _ -> complete(open, changes);
-            case Verdict.Gone _ -> open.source().jobCounts().missing(open, changes);
-            case Verdict.Retry retry -> retry(open, slot.withCrashes(0), retry, changes);
-            case Verdict.Lost(var retry) -> retry(open, Attempts.crashed(slot, queue), retry, changes);
-            case Verdict.Bury(var reason) ->
+            case LeaseVerdict.Done _ -> complete(open, changes);
+            case LeaseVerdict.Gone _ -> open.source().jobCounts().missing(open, changes);
+            case LeaseVerdict.Retry retry -> retry(open, slot.withCrashes(0), retry, changes);
+            case LeaseVerdict.Lost(var retry) -> retry(open, Attempts.crashed(slot, queue), retry, changes);
+            case LeaseVerdict.Bury(var reason) ->
                 die(open, slot.settled(Slot.READY, slot.attempts()), new Death(Death.Cause.BURIED, reason), changes);
-            case Verdict.GiveBack(var call) -> giveBack(open, slot, call, changes);
-            case Verdict.Unreadable _ when lease.ofMover() -> apply(open, AFTER_PAUSE, changes);
-            case Verdict.Unreadable(var call) -> {
+            case LeaseVerdict.GiveBack(var call) -> giveBack(open, slot, call, changes);
+            case LeaseVerdict.Unreadable _ when lease.ofMover() -> apply(open, AFTER_PAUSE, changes);
+            case LeaseVerdict.Unreadable(var call) -> {
                 queue.takes().pause(open.source(), changes);
                 giveBack(open, slot, call, changes);
             }
-            case Verdict.Extend(var wished, var _) -> {
+            case LeaseVerdict.Extend(var wished, var _) -> {
                 long millis = wished.orElse(lease.millis());
                 // Store the duration only if it has grown. A new coordinator restarts the lease with it.
                 var longest = lease.lastingAtLeast(millis);
@@ -201,7 +201,7 @@ final class Settling {
         changes.mayEndPart();
     }
 
-    private void giveBack(OpenSlot open, Slot slot, Optional<Verdict.Call> call, Changes changes) {
+    private void giveBack(OpenSlot open, Slot slot, Optional<LeaseVerdict.Call> call, Changes changes) {
         if (call.isEmpty()
                 || open.lease().ofMover()
                 || open.recipients().isOnly(call.get().number())) {
@@ -229,7 +229,7 @@ final class Settling {
         open.source().count(kind, open.count(), changes);
     }
 
-    private void retry(OpenSlot open, Slot slot, Verdict.Retry retry, Changes changes) {
+    private void retry(OpenSlot open, Slot slot, LeaseVerdict.Retry retry, Changes changes) {
         if (!open.lease().ofMover()) {
             open.source().count(Totals.Kind.RETRIED, open.count(), changes);
         }

@@ -3,6 +3,7 @@ package io.weirlog.coordinator.queue;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.RequestNumber;
 import io.weirlog.coordinator.Timetable;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.QueueDescription;
 import io.weirlog.coordinator.queue.message.QueueError;
@@ -11,7 +12,6 @@ import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.Settlement;
 import io.weirlog.coordinator.queue.message.TopicRights;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -172,7 +172,7 @@ final class Takes {
         if (waiter != null && waiter.take().call() == call) {
             endWait(request, changes);
         }
-        var giveBack = new Verdict.GiveBack(Optional.of(new Verdict.Call(call, false)));
+        var giveBack = new LeaseVerdict.GiveBack(Optional.of(new LeaseVerdict.Call(call, false)));
         for (var open : queue.slots().leasedBy(request)) {
             queue.settling().apply(open, giveBack, changes);
         }
@@ -185,7 +185,7 @@ final class Takes {
                 .toList()
                 .forEach(request -> endWait(request, changes));
         for (var open : queue.slots().leasedBetween(received, last)) {
-            queue.settling().apply(open, Verdict.GIVE_BACK, changes);
+            queue.settling().apply(open, LeaseVerdict.GIVE_BACK, changes);
         }
     }
 
@@ -196,7 +196,7 @@ final class Takes {
                 queue.settling().apply(open, held.verdict(), changes);
             }
         }
-        if (held.verdict() instanceof Verdict.Extend) {
+        if (held.verdict() instanceof LeaseVerdict.Extend) {
             return;
         }
         for (var waiter : List.copyOf(waiting.values())) {

@@ -4,7 +4,7 @@ import static io.weirlog.coordinator.queue.QueueBench.put;
 import static io.weirlog.coordinator.queue.QueueBench.settings;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.weirlog.coordinator.queue.message.Verdict;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,7 +19,7 @@ class ForkedQueueTest {
         bench.raise();
         put(bench.mail, 12);
         bench.create(settings());
-        bench.settle(bench.take(10).getFirst().settle(Verdict.DONE));
+        bench.settle(bench.take(10).getFirst().settle(LeaseVerdict.DONE));
     }
 
     @Test
@@ -29,7 +29,7 @@ class ForkedQueueTest {
         var again = bench.take(20);
         assertEquals("mail 4-12", bench.text(again));
 
-        bench.settle(again.getFirst().settle(Verdict.DONE));
+        bench.settle(again.getFirst().settle(LeaseVerdict.DONE));
         bench.reload();
         assertEquals(List.of(), bench.take(20));
     }

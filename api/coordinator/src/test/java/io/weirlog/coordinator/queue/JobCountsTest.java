@@ -6,6 +6,7 @@ import static io.weirlog.coordinator.queue.QueueBench.settings;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.Offset;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.Offer;
 import io.weirlog.coordinator.queue.message.QueueError;
 import io.weirlog.coordinator.queue.message.QueueReply;
@@ -17,7 +18,6 @@ import io.weirlog.coordinator.queue.message.Start;
 import io.weirlog.coordinator.queue.message.Totals;
 import io.weirlog.coordinator.queue.message.Totals.GoneBy;
 import io.weirlog.coordinator.queue.message.Totals.Intake;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /// Each way in which jobs leave a queue unfinished, or enter it again.
 class JobCountsTest {
-    private static final Verdict IN_AN_HOUR = new Verdict.Retry(OptionalLong.of(3_600_000), "");
+    private static final LeaseVerdict IN_AN_HOUR = new LeaseVerdict.Retry(OptionalLong.of(3_600_000), "");
 
     private final QueueBench bench = new QueueBench();
 
@@ -34,12 +34,12 @@ class JobCountsTest {
     JobCountsTest() {
         bench.create(settings());
         put(bench.mail, 20);
-        work(2, Verdict.DONE);
+        work(2, LeaseVerdict.DONE);
         work(8, IN_AN_HOUR);
         bench.raise();
     }
 
-    private String work(int jobs, Verdict verdict) {
+    private String work(int jobs, LeaseVerdict verdict) {
         var ranges = bench.take(jobs);
         ranges.forEach(range -> bench.settle(range.settle(verdict)));
         return bench.text(ranges);
@@ -74,11 +74,11 @@ class JobCountsTest {
     void aSeekBackRepeatsOnlyFinishedJobsAndNoMarkers() {
         bench.mail.append(SimPartition.Kind.UNDECIDED, new long[3]);
         bench.mail.endTransaction(SimPartition.Kind.COMMITTED);
-        work(100, Verdict.DONE);
+        work(100, LeaseVerdict.DONE);
         seek(0);
         assertBooks(23, 15, GoneBy.ZERO);
         put(bench.mail, 1);
-        work(100, Verdict.DONE);
+        work(100, LeaseVerdict.DONE);
         assertBooks(24, 15, GoneBy.ZERO);
     }
 
@@ -92,10 +92,10 @@ class JobCountsTest {
             assertEquals(new QueueReply.Controlled(1), bench.ask(drop));
             assertEquals(new QueueReply.Controlled(0), bench.ask(dropping(offset)));
         }
-        assertEquals(Settlement.Outcome.ALREADY_SETTLED, bench.settle(leased.settle(Verdict.DONE)));
-        assertEquals("mail 12-13", work(1, Verdict.DONE));
-        assertEquals("mail 14-15", work(1, Verdict.DONE));
-        assertEquals("mail 16-20", work(100, Verdict.DONE));
+        assertEquals(Settlement.Outcome.ALREADY_SETTLED, bench.settle(leased.settle(LeaseVerdict.DONE)));
+        assertEquals("mail 12-13", work(1, LeaseVerdict.DONE));
+        assertEquals("mail 14-15", work(1, LeaseVerdict.DONE));
+        assertEquals("mail 16-20", work(100, LeaseVerdict.DONE));
         assertEquals(7, bench.describe().backlog().waiting());
         assertBooks(20, 0, new GoneBy(0, 0, 0, 5, 0, 0));
     }
@@ -139,7 +139,7 @@ class JobCountsTest {
         put(bench.mail, 8);
         bench.silent.clear();
         bench.reload();
-        assertEquals("mail 6-14", work(100, Verdict.DONE));
+        assertEquals("mail 6-14", work(100, LeaseVerdict.DONE));
     }
 
     @Test
@@ -184,7 +184,7 @@ class JobCountsTest {
     void aSeekKeepsTheDropsOfLaterJobs() {
         bench.ask(dropping(15));
         seek(12);
-        assertEquals("mail 12-15, mail 16-20", work(100, Verdict.DONE));
+        assertEquals("mail 12-15, mail 16-20", work(100, LeaseVerdict.DONE));
         assertBooks(20, 0, new GoneBy(0, 0, 10, 1, 0, 0));
     }
 
@@ -281,12 +281,12 @@ class JobCountsTest {
         put(bench.mail, 5);
         bench.ask(dropping(22));
         bench.mail.elect(20, 8);
-        assertEquals("mail 10-28", work(100, Verdict.DONE));
+        assertEquals("mail 10-28", work(100, LeaseVerdict.DONE));
     }
 
     @Test
     void aLeasedJobThatIsMissingWithinTheLogWasCompacted() {
-        work(2, Verdict.GONE);
+        work(2, LeaseVerdict.GONE);
         put(bench.mail, 1);
         put(bench.mail, 1);
         assertBooks(22, 0, new GoneBy(0, 2, 0, 0, 0, 0));

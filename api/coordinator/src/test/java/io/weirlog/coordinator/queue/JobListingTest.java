@@ -13,10 +13,10 @@ import io.weirlog.coordinator.queue.message.JobList;
 import io.weirlog.coordinator.queue.message.JobList.Job;
 import io.weirlog.coordinator.queue.message.JobList.Place;
 import io.weirlog.coordinator.queue.message.JobList.State;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.QueueError;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -36,7 +36,7 @@ class JobListingTest {
     private static final Set<String> TOPICS = Set.of("mail", "urgent", "dead");
     private static final Set<State> ALL = EnumSet.allOf(State.class);
     private static final Place FIRST = new Place("", 0, 0);
-    private static final Verdict LATER = new Verdict.Retry(OptionalLong.of(60_000), "");
+    private static final LeaseVerdict LATER = new LeaseVerdict.Retry(OptionalLong.of(60_000), "");
 
     private final QueueBench bench = new QueueBench();
 
@@ -79,7 +79,7 @@ class JobListingTest {
         put(bench.mail, 5);
         bench.mail.append(ABORTED, 0);
         put(bench.mail, 2);
-        Stream.of(Verdict.DONE, LATER, new Verdict.Bury(""))
+        Stream.of(LeaseVerdict.DONE, LATER, new LeaseVerdict.Bury(""))
                 .forEach(verdict -> bench.settle(bench.take(1).getFirst().settle(verdict)));
         bench.take(1);
         bench.ask(new QueueRequest.Control(

@@ -4,13 +4,13 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.queue.message.Claim;
 import io.weirlog.coordinator.queue.message.Death;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.Offer;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.QueueRequest.Action;
 import io.weirlog.coordinator.queue.message.QueueSettings;
 import io.weirlog.coordinator.queue.message.Settlement;
 import io.weirlog.coordinator.queue.message.Totals;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -206,14 +206,14 @@ final class JobModel {
         return whole;
     }
 
-    void apply(Job job, Verdict verdict) {
+    void apply(Job job, LeaseVerdict verdict) {
         boolean ofMover = job.lease.ofMover();
-        if (verdict instanceof Verdict.Unreadable(var call) && !ofMover) {
+        if (verdict instanceof LeaseVerdict.Unreadable(var call) && !ofMover) {
             pausedUntil.put(job.partition.id, nowMillis + Takes.PAUSE_MILLIS);
-            apply(job, new Verdict.GiveBack(call));
+            apply(job, new LeaseVerdict.GiveBack(call));
             return;
         }
-        if (verdict instanceof Verdict.GiveBack(var call) && call.isPresent()) {
+        if (verdict instanceof LeaseVerdict.GiveBack(var call) && call.isPresent()) {
             Long number = call.get().number();
             boolean seemsUndelivered = job.seemsUndelivered
                     || (!job.wasExtended
@@ -229,28 +229,28 @@ final class JobModel {
         }
         resume(job);
         job.seemsUndelivered = false;
-        job.wasExtended |= verdict instanceof Verdict.Extend;
+        job.wasExtended |= verdict instanceof LeaseVerdict.Extend;
         job.phase = Phase.READY;
-        job.receiptCounts = verdict instanceof Verdict.Extend;
+        job.receiptCounts = verdict instanceof LeaseVerdict.Extend;
         switch (verdict) {
-            case Verdict.Done _ when job.redriven -> finish(job, Totals.Kind.SKIPPED);
-            case Verdict.Done _ -> finish(job, ofMover ? Totals.Kind.DEAD : Totals.Kind.DONE);
-            case Verdict.Gone _ -> finish(job, Totals.Kind.GONE);
-            case Verdict.Bury _ -> job.dying = true;
-            case Verdict.GiveBack _ -> job.attempts -= ofMover ? 0 : 1;
-            case Verdict.Unreadable _ -> waitFor(job, Takes.PAUSE_MILLIS);
-            case Verdict.Retry(var after, var _) -> {
+            case LeaseVerdict.Done _ when job.redriven -> finish(job, Totals.Kind.SKIPPED);
+            case LeaseVerdict.Done _ -> finish(job, ofMover ? Totals.Kind.DEAD : Totals.Kind.DONE);
+            case LeaseVerdict.Gone _ -> finish(job, Totals.Kind.GONE);
+            case LeaseVerdict.Bury _ -> job.dying = true;
+            case LeaseVerdict.GiveBack _ -> job.attempts -= ofMover ? 0 : 1;
+            case LeaseVerdict.Unreadable _ -> waitFor(job, Takes.PAUSE_MILLIS);
+            case LeaseVerdict.Retry(var after, var _) -> {
                 totals = totals.plus(Totals.Kind.RETRIED, ofMover ? 0 : 1);
                 waitFor(job, after.orElse(backoffMillis(job)));
             }
-            case Verdict.Lost(var retry) -> {
+            case LeaseVerdict.Lost(var retry) -> {
                 totals = totals.plus(Totals.Kind.RETRIED, 1);
                 int earlier = job.crashes;
                 waitFor(job, retry.afterMillis().orElse(backoffMillis(job)));
                 job.crashes = earlier;
                 crash(job);
             }
-            case Verdict.Extend(var wished, var _) -> {
+            case LeaseVerdict.Extend(var wished, var _) -> {
                 long millis = wished.orElse(job.lease.millis());
                 job.phase = Phase.LEASED;
                 job.dueMillis = nowMillis + millis;

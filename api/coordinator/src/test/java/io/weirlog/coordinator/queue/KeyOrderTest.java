@@ -5,9 +5,9 @@ import static io.weirlog.coordinator.queue.QueueBench.settings;
 import static io.weirlog.coordinator.queue.SimPartition.Kind.COMMITTED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +32,7 @@ class KeyOrderTest {
         grow().append(COMMITTED, 7, 8);
         assertEquals("1:1", drain());
         bench.reload();
-        bench.settle(held.settle(Verdict.DONE));
+        bench.settle(held.settle(LeaseVerdict.DONE));
         assertEquals("0:1 1:0", drain());
     }
 
@@ -84,18 +84,18 @@ class KeyOrderTest {
     void aKickedLetterWaitsForTheRunningJobOfItsKeyAndHoldsUpTheNext() {
         bench.mail.append(COMMITTED, 7, 7, 7);
         bench.create(settings().ordered(true).deadTopic(Optional.of("dead")));
-        bench.settle(bench.take(9).getFirst().settle(new Verdict.Bury("")));
+        bench.settle(bench.take(9).getFirst().settle(new LeaseVerdict.Bury("")));
         var dying = (QueueReply.Dying) bench.ask(new QueueRequest.TakeDying(1, 1, 0, 1000));
         bench.dead.append(COMMITTED, 7);
-        bench.settle(dying.ranges().getFirst().range().settle(Verdict.DONE));
+        bench.settle(dying.ranges().getFirst().range().settle(LeaseVerdict.DONE));
         var held = bench.take(9).getFirst();
         bench.ask(new QueueRequest.Kick(QUEUE, bench.id(), 1));
         assertEquals("", drain());
-        var letter = bench.take(9, held.settle(Verdict.DONE));
+        var letter = bench.take(9, held.settle(LeaseVerdict.DONE));
         assertEquals("dead 0-1", bench.text(letter));
         bench.reload();
         assertEquals("", drain());
-        bench.settle(letter.getFirst().settle(Verdict.DONE));
+        bench.settle(letter.getFirst().settle(LeaseVerdict.DONE));
         assertEquals("0:2", drain());
     }
 
@@ -134,7 +134,7 @@ class KeyOrderTest {
         var jobs = new ArrayList<String>();
         for (var ranges = bench.take(1);
                 !ranges.isEmpty();
-                ranges = bench.take(1, ranges.getFirst().settle(Verdict.DONE))) {
+                ranges = bench.take(1, ranges.getFirst().settle(LeaseVerdict.DONE))) {
             jobs.add(ranges.getFirst().partition().partition() + ":"
                     + ranges.getFirst().start());
         }

@@ -9,13 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
 import io.weirlog.coordinator.queue.message.Death;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.Obstacle;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.QueueRequest.Action;
 import io.weirlog.coordinator.queue.message.Start;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +37,7 @@ class LettersTest {
     }
 
     private void bury(LeasedRange range) {
-        bench.settle(range.settle(new Verdict.Bury("")));
+        bench.settle(range.settle(new LeaseVerdict.Bury("")));
         move(bench.dead);
     }
 
@@ -46,7 +46,7 @@ class LettersTest {
                 .ranges()
                 .getFirst();
         put(to, dying.range().count());
-        bench.settle(dying.range().settle(Verdict.DONE));
+        bench.settle(dying.range().settle(LeaseVerdict.DONE));
         return dying.death().cause();
     }
 
@@ -164,7 +164,7 @@ class LettersTest {
         var other = bench.topics.addPartition("dead");
         bench.announceTopics();
         put(bench.mail, 1);
-        bench.settle(bench.take(1).getFirst().settle(new Verdict.Bury("")));
+        bench.settle(bench.take(1).getFirst().settle(new LeaseVerdict.Bury("")));
         move(other);
         bench.silent.add(bench.dead);
         if (!kicksAtLevel3) {
@@ -175,7 +175,7 @@ class LettersTest {
         bench.pass(LetterScan.STALL_MILLIS);
         assertEquals(Optional.of(new QueueReply.Kicked(11)), bench.reply(kick));
 
-        bench.settle(bench.take(1).getFirst().settle(new Verdict.Bury("")));
+        bench.settle(bench.take(1).getFirst().settle(new LeaseVerdict.Bury("")));
         move(other);
         bench.pass(60_000);
         assertEquals(List.of(), bench.take(99));
@@ -242,7 +242,8 @@ class LettersTest {
         for (int turn = 0; turn < 20; turn++) {
             var dying = (QueueReply.Dying) bench.ask(new QueueRequest.TakeDying(500, 1 << 20, 0, 1000));
             dying.ranges()
-                    .forEach(one -> bench.settle(one.range().settle(new Verdict.Retry(OptionalLong.of(5000), ""))));
+                    .forEach(
+                            one -> bench.settle(one.range().settle(new LeaseVerdict.Retry(OptionalLong.of(5000), ""))));
         }
         assertEquals(5000, bench.describe().backlog().dying());
         assertEquals(0, kicked(kicking(1)));

@@ -6,12 +6,12 @@ import static io.weirlog.coordinator.queue.QueueBench.settings;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LostJobs;
 import io.weirlog.coordinator.queue.message.LostJobs.Range;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.Start;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,7 +28,7 @@ class LossesTest {
         bench.raise();
         put(bench.mail, 12);
         bench.create(settings().topics(Map.of("mail", 3)).deadTopic(Optional.of("dead")));
-        bench.take(2, bench.take(4).getFirst().settle(Verdict.DONE));
+        bench.take(2, bench.take(4).getFirst().settle(LeaseVerdict.DONE));
     }
 
     private Map<Integer, LostJobs> lost(SimPartition partition) {

@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.Offer;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.QueueRequest.Action;
 import io.weirlog.coordinator.queue.message.QueueSettings;
 import io.weirlog.coordinator.queue.message.Settlement;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Reported failures, crashes and hung handlers, in simulated time.
 class OutageTest {
-    private static final Verdict FAILED = new Verdict.Retry(OptionalLong.empty(), "the database is down");
+    private static final LeaseVerdict FAILED = new LeaseVerdict.Retry(OptionalLong.empty(), "the database is down");
     private static final int BATCH = 500;
     private static final int OUTAGE_SECONDS = 600;
 
@@ -37,7 +37,7 @@ class OutageTest {
     }
 
     /// The workers manage one take in each second, whatever its size.
-    private void workOneSecond(Verdict verdict) {
+    private void workOneSecond(LeaseVerdict verdict) {
         bench.take(BATCH).forEach(range -> bench.settle(range.settle(verdict)));
         bench.pass(1000);
     }
@@ -45,7 +45,7 @@ class OutageTest {
     private int secondsToDrain() {
         int seconds = 0;
         for (; bench.describe().backlog().lag() > 0 && seconds < OUTAGE_SECONDS; seconds++) {
-            workOneSecond(Verdict.DONE);
+            workOneSecond(LeaseVerdict.DONE);
         }
         return seconds;
     }
@@ -161,7 +161,7 @@ class OutageTest {
                 bench.pass(QueueSettings.PATIENT.leaseMillis());
                 bench.reload();
             } else {
-                taken.forEach(range -> bench.settle(range.settle(Verdict.DONE)));
+                taken.forEach(range -> bench.settle(range.settle(LeaseVerdict.DONE)));
             }
         }
         var totals = bench.describe().totals();
@@ -173,9 +173,9 @@ class OutageTest {
     void aCrashedJobThatWaitsAmongParkedRetriesStillRunsAlone() {
         createWithDefaults();
         put(bench.mail, BATCH + 1);
-        var retry = new Verdict.Retry(OptionalLong.of(10_000), "");
+        var retry = new LeaseVerdict.Retry(OptionalLong.of(10_000), "");
         bench.settle(bench.take(BATCH).getFirst().settle(retry));
-        bench.settle(bench.take(1).getFirst().settle(new Verdict.Lost(retry)));
+        bench.settle(bench.take(1).getFirst().settle(new LeaseVerdict.Lost(retry)));
         bench.pass(20_000);
         var first = bench.take(2 * BATCH);
         assertEquals("mail 500-501", bench.text(first));
@@ -188,7 +188,7 @@ class OutageTest {
         createWithDefaults();
         put(bench.mail, 1);
         var extension =
-                bench.take(1).getFirst().settle(new Verdict.Extend(OptionalLong.empty(), OptionalLong.of(50_000)));
+                bench.take(1).getFirst().settle(new LeaseVerdict.Extend(OptionalLong.empty(), OptionalLong.of(50_000)));
         for (var expected : List.of(Settlement.Outcome.SETTLED, Settlement.Outcome.SETTLED, Settlement.Outcome.STALE)) {
             bench.pass(20_000);
             bench.reload();

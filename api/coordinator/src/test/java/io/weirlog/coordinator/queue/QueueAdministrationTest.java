@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
 import io.weirlog.coordinator.group.Topics;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.QueueDescription;
 import io.weirlog.coordinator.queue.message.QueueError;
 import io.weirlog.coordinator.queue.message.QueueLimits;
@@ -16,7 +17,6 @@ import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.Settlement;
 import io.weirlog.coordinator.queue.message.Start;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,7 +63,7 @@ class QueueAdministrationTest {
         bench.create(settings());
         assertEquals(new QueueReply.Accepted(), bench.ask(delete));
         assertEquals("mail 0-1", bench.text(bench.take(1)));
-        assertEquals(Settlement.Outcome.STALE, bench.settle(old.settle(Verdict.DONE)));
+        assertEquals(Settlement.Outcome.STALE, bench.settle(old.settle(LeaseVerdict.DONE)));
     }
 
     private Set<QueueRecord> stored() {
@@ -117,12 +117,12 @@ class QueueAdministrationTest {
                 new QueueRequest.Seek(
                         QUEUE, bench.id(), Map.of(bench.urgent.id, Start.LATEST), Optional.of(Start.LATEST)),
                 new QueueRequest.Kick(QUEUE, bench.id(), 1),
-                bench.taking(0, 0, job.settle(Verdict.DONE)),
+                bench.taking(0, 0, job.settle(LeaseVerdict.DONE)),
                 bench.taking(1, -1),
-                bench.taking(1, 0, job.settle(new Verdict.Retry(OptionalLong.of(Long.MAX_VALUE), ""))),
-                bench.taking(1, 0, job.settle(new Verdict.Extend(OptionalLong.of(0)))),
+                bench.taking(1, 0, job.settle(new LeaseVerdict.Retry(OptionalLong.of(Long.MAX_VALUE), ""))),
+                bench.taking(1, 0, job.settle(new LeaseVerdict.Extend(OptionalLong.of(0)))),
                 bench.taking(
-                        1, 0, job.receipt(QUEUE, new Offset(Long.MAX_VALUE)).settle(Verdict.DONE)));
+                        1, 0, job.receipt(QUEUE, new Offset(Long.MAX_VALUE)).settle(LeaseVerdict.DONE)));
         invalid.forEach(request -> assertEquals(QueueError.INVALID_REQUEST, bench.error(request), request.toString()));
         assertEquals(before, bench.log.size());
     }
@@ -148,7 +148,7 @@ class QueueAdministrationTest {
         assertEquals(
                 Optional.of(QueueDescription.Limit.MEMORY), bench.describe().full());
         for (int offset = 0; offset < range.count(); offset++) {
-            var later = new Verdict.Retry(OptionalLong.of(60_000), "");
+            var later = new LeaseVerdict.Retry(OptionalLong.of(60_000), "");
             assertEquals(
                     Settlement.Outcome.SETTLED,
                     bench.settle(range.receipt(QUEUE, new Offset(offset)).settle(later)));
@@ -171,7 +171,7 @@ class QueueAdministrationTest {
         IntStream.range(0, 1000).forEach(_ -> put(bench.mail, 1));
         bench.create(settings());
         for (int i = 0; i < 500; i++) {
-            bench.settle(bench.take(1).getFirst().settle(Verdict.DONE));
+            bench.settle(bench.take(1).getFirst().settle(LeaseVerdict.DONE));
         }
         assertTrue(bench.lastDemand(bench.mail).recordsMax() < 50);
     }
@@ -231,14 +231,14 @@ class QueueAdministrationTest {
     void anUnreadableJobIsReportedUntilItIsDeliveredOrSkipped() {
         put(bench.mail, 2);
         bench.create(settings());
-        bench.settle(bench.take(2).getFirst().settle(Verdict.UNREADABLE));
+        bench.settle(bench.take(2).getFirst().settle(LeaseVerdict.UNREADABLE));
         bench.pass(10_000);
         var job = bench.take(1).getFirst();
         assertTrue(trouble().contains("offset 0"), this::trouble);
-        bench.settle(job.settle(new Verdict.Extend(OptionalLong.empty())));
+        bench.settle(job.settle(new LeaseVerdict.Extend(OptionalLong.empty())));
         assertEquals("", trouble());
 
-        bench.settle(bench.take(1).getFirst().settle(Verdict.UNREADABLE));
+        bench.settle(bench.take(1).getFirst().settle(LeaseVerdict.UNREADABLE));
         assertTrue(trouble().contains("offset 1"), this::trouble);
         bench.ask(new QueueRequest.Seek(QUEUE, bench.id(), Map.of(), Optional.of(Start.LATEST)));
         assertEquals("", trouble());
@@ -257,7 +257,7 @@ class QueueAdministrationTest {
     void aCursorWaitsForATopicThatARecoveryMayFind() {
         put(bench.mail, 2);
         bench.create(settings());
-        bench.settle(bench.take(1).getFirst().settle(Verdict.DONE));
+        bench.settle(bench.take(1).getFirst().settle(LeaseVerdict.DONE));
         var all = bench.topics.now().byName();
         bench.topics.history.add(new Topics(100, Map.of(), true));
         bench.reload();

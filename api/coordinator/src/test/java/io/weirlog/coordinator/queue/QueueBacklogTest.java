@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.QueueDescription;
 import io.weirlog.coordinator.queue.message.QueueReply;
@@ -16,7 +17,6 @@ import io.weirlog.coordinator.queue.message.QueueRequest.Action;
 import io.weirlog.coordinator.queue.message.QueueSettings;
 import io.weirlog.coordinator.queue.message.Settlement.Outcome;
 import io.weirlog.coordinator.queue.message.Start;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /// Jobs that wait hold up no others, and stay within the reach of operators.
 class QueueBacklogTest {
     private static final long HOUR_MILLIS = 3_600_000;
-    private static final Verdict IN_AN_HOUR = new Verdict.Retry(OptionalLong.of(HOUR_MILLIS), "");
+    private static final LeaseVerdict IN_AN_HOUR = new LeaseVerdict.Retry(OptionalLong.of(HOUR_MILLIS), "");
     private static final Map<String, Integer> PRIORITIES = Map.of("mail", 0, "urgent", 1);
 
     private final QueueBench bench = new QueueBench();
@@ -50,7 +50,7 @@ class QueueBacklogTest {
                 Optional.of(new QueueDescription.HotKey("mail", 0, Offset.ZERO, 19_999)),
                 bench.describe().hotKey());
         assertTrue(bench.describe().memoryBytes() < 40_000);
-        assertEquals("mail 1-2", bench.text(bench.take(9, held.settle(Verdict.DONE))));
+        assertEquals("mail 1-2", bench.text(bench.take(9, held.settle(LeaseVerdict.DONE))));
     }
 
     @Test
@@ -74,7 +74,7 @@ class QueueBacklogTest {
         assertEquals(0, takeAll(_ -> {}));
         bench.raise();
         assertEquals(1, takeAll(_ -> {}));
-        assertEquals("mail 1-2", bench.text(bench.take(9, held.settle(Verdict.DONE))));
+        assertEquals("mail 1-2", bench.text(bench.take(9, held.settle(LeaseVerdict.DONE))));
     }
 
     @Test
@@ -87,8 +87,8 @@ class QueueBacklogTest {
         assertEquals(Outcome.SETTLED, bench.settle(retry));
 
         assertEquals(Outcome.ALREADY_SETTLED, bench.settle(retry));
-        assertEquals(Outcome.STALE, bench.settle(first.settle(Verdict.DONE)));
-        assertEquals(Outcome.STALE, bench.settle(first.settle(new Verdict.Bury(""))));
+        assertEquals(Outcome.STALE, bench.settle(first.settle(LeaseVerdict.DONE)));
+        assertEquals(Outcome.STALE, bench.settle(first.settle(new LeaseVerdict.Bury(""))));
     }
 
     @Test
@@ -96,7 +96,7 @@ class QueueBacklogTest {
         retry(100_000, settings().topics(PRIORITIES));
         put(bench.urgent, 1);
         put(bench.mail, 1);
-        assertEquals(2, settleAll(Verdict.DONE));
+        assertEquals(2, settleAll(LeaseVerdict.DONE));
         assertEquals(
                 Optional.of(Offset.ZERO),
                 bench.describe().partitions().getFirst().start());
@@ -106,7 +106,7 @@ class QueueBacklogTest {
         bench.pass(HOUR_MILLIS / 16);
         var again = bench.take(500).getFirst();
         assertEquals(List.of(500, 2), List.of(again.count(), again.attempt()));
-        assertEquals(99_500, settleAll(Verdict.DONE));
+        assertEquals(99_500, settleAll(LeaseVerdict.DONE));
     }
 
     @Test
@@ -124,7 +124,7 @@ class QueueBacklogTest {
                     ranges);
             for (var range : ranges) {
                 attemptsOfLast = range.end().value() == 2000 ? range.attempt() : attemptsOfLast;
-                bench.settle(range.settle(new Verdict.Retry(OptionalLong.empty(), "")));
+                bench.settle(range.settle(new LeaseVerdict.Retry(OptionalLong.empty(), "")));
             }
             bench.pass(200);
         }
@@ -137,7 +137,7 @@ class QueueBacklogTest {
         assertEquals(1, control(new Action.DropJob(bench.mail.id, new Offset(700))));
         assertEquals(0, control(new Action.RetryJob(bench.mail.id, new Offset(700))));
         assertEquals(1, control(new Action.RetryJob(bench.mail.id, new Offset(800))));
-        assertEquals(1, settleAll(Verdict.DONE));
+        assertEquals(1, settleAll(LeaseVerdict.DONE));
         bench.mail.deleteBefore(1000);
         assertEquals(999, bench.describe().totals().gone());
         bench.mail.elect(9000, 0);
@@ -145,7 +145,7 @@ class QueueBacklogTest {
         assertEquals(8000, control(new Action.RetryAll()));
         bench.ask(new QueueRequest.Seek(QUEUE, bench.id(), Map.of(), Optional.of(new Start.At(new Offset(5000)))));
         bench.reload();
-        assertEquals(4000, settleAll(Verdict.DONE));
+        assertEquals(4000, settleAll(LeaseVerdict.DONE));
         assertEquals(5999, bench.describe().totals().gone());
         assertEquals(10_000, bench.describe().totals().intake().sum());
     }
@@ -156,13 +156,13 @@ class QueueBacklogTest {
         bench.mail.append(
                 COMMITTED, LongStream.range(0, 1000).map(i -> 1 + i % 50).toArray());
         bench.create(settings().ordered(true).openMax(100).deadTopic(Optional.of("dead")));
-        while (settleAll(new Verdict.Bury("bad")) > 0) {
+        while (settleAll(new LeaseVerdict.Bury("bad")) > 0) {
             moveAll(IN_AN_HOUR);
         }
         assertEquals(1000, bench.describe().backlog().dying());
         bench.reload();
         bench.pass(2 * HOUR_MILLIS);
-        moveAll(Verdict.DONE);
+        moveAll(LeaseVerdict.DONE);
         assertEquals(1000, bench.describe().totals().dead());
     }
 
@@ -171,7 +171,7 @@ class QueueBacklogTest {
         retry(10_000, settings().deadTopic(Optional.of("dead")));
         bench.ask(new QueueRequest.Alter(
                 QUEUE, bench.id(), old -> old.toBuilder().attemptsMax(1).build(), Map.of()));
-        moveAll(Verdict.DONE);
+        moveAll(LeaseVerdict.DONE);
         assertEquals(10_000, bench.describe().totals().dead());
     }
 
@@ -187,9 +187,9 @@ class QueueBacklogTest {
         assertTrue(bench.describe().memoryBytes() < bench.budgetBytes * 3 / 4);
         second.append(COMMITTED, -1, -1, -2);
         bench.urgent.append(COMMITTED, -3);
-        assertEquals(4, settleAll(Verdict.DONE));
+        assertEquals(4, settleAll(LeaseVerdict.DONE));
         bench.pass(2 * HOUR_MILLIS);
-        assertEquals(3000, settleAll(Verdict.DONE));
+        assertEquals(3000, settleAll(LeaseVerdict.DONE));
     }
 
     @Test
@@ -221,7 +221,7 @@ class QueueBacklogTest {
 
         var again = bench.take(9);
         assertEquals("mail 0-1", bench.text(again));
-        assertEquals("mail 1-2", bench.text(bench.take(9, again.getFirst().settle(Verdict.DONE))));
+        assertEquals("mail 1-2", bench.text(bench.take(9, again.getFirst().settle(LeaseVerdict.DONE))));
     }
 
     @Test
@@ -230,14 +230,14 @@ class QueueBacklogTest {
         bench.mail.append(COMMITTED, -1, -1);
         bench.mail.append(COMMITTED, LongStream.rangeClosed(1, 3000).toArray());
         bench.create(settings().ordered(true));
-        bench.settle(bench.take(1).getFirst().settle(new Verdict.Retry(OptionalLong.of(1000), "")));
+        bench.settle(bench.take(1).getFirst().settle(new LeaseVerdict.Retry(OptionalLong.of(1000), "")));
         assertTrue(settleAll(IN_AN_HOUR) < 3000);
 
         bench.pass(2000);
 
         var again = bench.take(1);
         assertEquals("mail 0-1", bench.text(again));
-        assertEquals("mail 1-2", bench.text(bench.take(1, again.getFirst().settle(Verdict.DONE))));
+        assertEquals("mail 1-2", bench.text(bench.take(1, again.getFirst().settle(LeaseVerdict.DONE))));
     }
 
     @Test
@@ -245,7 +245,7 @@ class QueueBacklogTest {
         retry(10_240, settings().jitter(true).backoffMillis(60_000).backoffMillisMax(60_000));
         put(bench.mail, 512);
         for (int job = 0; job < 512; job++) {
-            bench.settle(bench.take(1).getFirst().settle(new Verdict.Retry(OptionalLong.empty(), "")));
+            bench.settle(bench.take(1).getFirst().settle(new LeaseVerdict.Retry(OptionalLong.empty(), "")));
         }
 
         bench.pass(120_000);
@@ -270,7 +270,7 @@ class QueueBacklogTest {
         return ((QueueReply.Controlled) bench.ask(new QueueRequest.Control(QUEUE, bench.id(), action))).jobs();
     }
 
-    private int settleAll(Verdict verdict) {
+    private int settleAll(LeaseVerdict verdict) {
         return takeAll(range -> bench.settle(range.settle(verdict)));
     }
 
@@ -288,7 +288,7 @@ class QueueBacklogTest {
         }
     }
 
-    private void moveAll(Verdict verdict) {
+    private void moveAll(LeaseVerdict verdict) {
         List<QueueReply.DyingRange> ranges;
         do {
             ranges = ((QueueReply.Dying) bench.ask(new QueueRequest.TakeDying(500, 1 << 20, 0, 1000))).ranges();

@@ -10,6 +10,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.coordinator.queue.message.Death;
 import io.weirlog.coordinator.queue.message.Demand;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.Offer;
 import io.weirlog.coordinator.queue.message.QueueDescription;
 import io.weirlog.coordinator.queue.message.QueueError;
@@ -19,7 +20,6 @@ import io.weirlog.coordinator.queue.message.Settlement;
 import io.weirlog.coordinator.queue.message.Settlement.Outcome;
 import io.weirlog.coordinator.queue.message.Start;
 import io.weirlog.coordinator.queue.message.Totals;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /// The choices and costs of leases, which the simulator's model leaves open.
 class QueueMachineTest {
-    private static final Verdict RETRY_NOW = new Verdict.Retry(OptionalLong.of(0), "timeout");
+    private static final LeaseVerdict RETRY_NOW = new LeaseVerdict.Retry(OptionalLong.of(0), "timeout");
 
     private final QueueBench bench = new QueueBench();
 
@@ -40,7 +40,7 @@ class QueueMachineTest {
         bench.create(settings());
         var first = bench.take(500).getFirst();
         var done = IntStream.range(0, 500)
-                .mapToObj(offset -> first.receipt(QUEUE, new Offset(offset)).settle(Verdict.DONE))
+                .mapToObj(offset -> first.receipt(QUEUE, new Offset(offset)).settle(LeaseVerdict.DONE))
                 .toArray(Settlement[]::new);
         int before = bench.log.size();
         assertEquals("mail 500-1000", bench.text(bench.take(500, done)));
@@ -54,11 +54,11 @@ class QueueMachineTest {
         bench.create(settings().openMax(2));
         var slow = bench.take(1).getFirst();
         for (int i = 0; i < 1000; i++) {
-            bench.settle(bench.take(5).getFirst().settle(Verdict.DONE));
+            bench.settle(bench.take(5).getFirst().settle(LeaseVerdict.DONE));
         }
         int before = bench.log.size();
         bench.pass(29_000);
-        bench.settle(slow.settle(new Verdict.Extend(OptionalLong.empty())));
+        bench.settle(slow.settle(new LeaseVerdict.Extend(OptionalLong.empty())));
         bench.pass(29_000);
         assertEquals(before, bench.log.size());
         assertEquals(
@@ -93,7 +93,7 @@ class QueueMachineTest {
         for (var end : List.of(
                 new QueueRequest.Withdraw(QUEUE, take.request(), take.call()),
                 new QueueRequest.EndWait(QUEUE, take.request()),
-                new QueueRequest.SettleHeld(QUEUE, "worker", Optional.empty(), Verdict.GIVE_BACK))) {
+                new QueueRequest.SettleHeld(QUEUE, "worker", Optional.empty(), LeaseVerdict.GIVE_BACK))) {
             var number = bench.send(take);
             bench.ask(new QueueRequest.Withdraw(QUEUE, take.request(), take.call() + 1));
             assertEquals(Optional.empty(), bench.reply(number));
@@ -111,7 +111,7 @@ class QueueMachineTest {
             if (range.start().value() <= 4 && range.end().value() > 4) {
                 bench.pass(30_000);
             } else {
-                bench.settle(range.settle(Verdict.DONE));
+                bench.settle(range.settle(LeaseVerdict.DONE));
             }
         }
         assertEquals(new Totals(9, 1, 0, 0, 0, 32), bench.describe().totals());
@@ -172,8 +172,8 @@ class QueueMachineTest {
         var first = bench.take(1).getFirst();
         assertEquals(Outcome.SETTLED, bench.settle(first.settle(RETRY_NOW)));
         assertEquals(Outcome.ALREADY_SETTLED, bench.settle(first.settle(RETRY_NOW)));
-        var done = bench.take(1).getFirst().settle(Verdict.DONE);
-        assertEquals(Outcome.STALE, bench.settle(first.settle(Verdict.DONE)));
+        var done = bench.take(1).getFirst().settle(LeaseVerdict.DONE);
+        assertEquals(Outcome.STALE, bench.settle(first.settle(LeaseVerdict.DONE)));
         assertEquals(Outcome.SETTLED, bench.settle(done));
         assertEquals(Outcome.ALREADY_SETTLED, bench.settle(done));
         bench.ask(new QueueRequest.Seek(QUEUE, bench.id(), Map.of(), Optional.of(Start.LATEST)));
@@ -203,7 +203,7 @@ class QueueMachineTest {
         assertEquals(new QueueReply.Kicked(1), bench.ask(kick));
         var again = bench.take(9);
         assertEquals("dead 5-6", bench.text(again));
-        bench.settle(again.getFirst().settle(new Verdict.Bury("x".repeat(1000))));
+        bench.settle(again.getFirst().settle(new LeaseVerdict.Bury("x".repeat(1000))));
         assertEquals(new Death(Death.Cause.BURIED, "x".repeat(256)), move(2));
         bench.reload();
         assertEquals(new QueueReply.Kicked(1), bench.ask(kick));
@@ -250,7 +250,7 @@ class QueueMachineTest {
         }
         bench.create(settings());
         assertEquals(9, bench.describe().backlog().unread());
-        bench.settle(bench.take(3).getFirst().settle(Verdict.DONE));
+        bench.settle(bench.take(3).getFirst().settle(LeaseVerdict.DONE));
         bench.mail.deleteBefore(4);
         assertEquals(0, bench.describe().totals().gone());
         bench.mail.deleteBefore(9);

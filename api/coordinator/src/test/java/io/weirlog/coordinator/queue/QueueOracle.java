@@ -9,6 +9,7 @@ import io.weirlog.coordinator.RequestNumber;
 import io.weirlog.coordinator.queue.JobModel.Job;
 import io.weirlog.coordinator.queue.JobModel.Phase;
 import io.weirlog.coordinator.queue.message.Claim;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.Offer;
 import io.weirlog.coordinator.queue.message.QueueDescription;
 import io.weirlog.coordinator.queue.message.QueueError;
@@ -16,7 +17,6 @@ import io.weirlog.coordinator.queue.message.QueueEvent;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.Totals;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -190,12 +190,13 @@ final class QueueOracle {
             case QueueRequest.Withdraw withdraw ->
                 model.where(Job::isWithWorker)
                         .forEach(job -> model.apply(
-                                job, new Verdict.GiveBack(Optional.of(new Verdict.Call(withdraw.call(), false)))));
+                                job,
+                                new LeaseVerdict.GiveBack(Optional.of(new LeaseVerdict.Call(withdraw.call(), false)))));
             case QueueRequest.GiveBackAfter(var _, var received) ->
                 model.where(job -> job.isWithWorker()
                                 && job.lease.request().getMostSignificantBits() == received.getMostSignificantBits()
                                 && job.lease.request().getLeastSignificantBits() > received.getLeastSignificantBits())
-                        .forEach(job -> model.apply(job, Verdict.GIVE_BACK));
+                        .forEach(job -> model.apply(job, LeaseVerdict.GIVE_BACK));
             case QueueRequest.Control control -> {
                 if (reply.orElseThrow() instanceof QueueReply.Controlled(var jobs)) {
                     check(jobs == model.control(control.action()), "Q3: %s has changed %d jobs", control, jobs);
@@ -208,7 +209,8 @@ final class QueueOracle {
                                 && job.transaction.equals(
                                         new QueueRequest.Transaction(end.producerId(), end.transaction())))
                         .forEach(job -> model.apply(
-                                job, end.commits() ? Verdict.DONE : new Verdict.Extend(OptionalLong.empty())));
+                                job,
+                                end.commits() ? LeaseVerdict.DONE : new LeaseVerdict.Extend(OptionalLong.empty())));
             case QueueRequest.Offered(var demand, var offer) -> {
                 if (demand.queue().equals(name)) {
                     takes.offered(demand, offer);

@@ -2,12 +2,12 @@ package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.Invariant;
 import io.weirlog.coordinator.group.SimQueue;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.QueueError;
 import io.weirlog.coordinator.queue.message.QueueEvent;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.Receipt;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -231,8 +231,8 @@ final class QueueSim {
             if (reply instanceof QueueReply.Taken taken && !taken.ranges().isEmpty() && fails(50)) {
                 count("reads of withdrawn takes failed");
                 // Its broker may not have noticed that the client has gone.
-                var failed = new Verdict.Call(call, random.nextBoolean());
-                var unread = taken.ranges().getLast().settle(new Verdict.Unreadable(Optional.of(failed)));
+                var failed = new LeaseVerdict.Call(call, random.nextBoolean());
+                var unread = taken.ranges().getLast().settle(new LeaseVerdict.Unreadable(Optional.of(failed)));
                 time.after(random.nextInt(200), () -> tell(new QueueRequest.Settle(queue, List.of(unread))));
             }
         }

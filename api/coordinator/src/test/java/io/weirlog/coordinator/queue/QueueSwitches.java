@@ -1,12 +1,12 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.coordinator.queue.message.Demand;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.Offer;
 import io.weirlog.coordinator.queue.message.QueueEvent;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.QueueSettings;
 import io.weirlog.coordinator.queue.message.Settlement;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.List;
 import java.util.Optional;
 
@@ -107,9 +107,9 @@ final class QueueSwitches extends Rules {
         if (has(QueueBug.COMPACTED_STAYS_OPEN)
                 && event instanceof QueueEvent.Requested(var now, var number, QueueRequest.Take take)) {
             var settlements = take.settlements().stream()
-                    .map(each -> each.verdict() instanceof Verdict.Gone
+                    .map(each -> each.verdict() instanceof LeaseVerdict.Gone
                             ? new Settlement(
-                                    each.claim(), each.partition(), each.start(), each.count(), Verdict.GIVE_BACK)
+                                    each.claim(), each.partition(), each.start(), each.count(), LeaseVerdict.GIVE_BACK)
                             : each)
                     .toList();
             return new QueueEvent.Requested(

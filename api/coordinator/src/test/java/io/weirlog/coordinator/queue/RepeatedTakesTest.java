@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.Settlement.Outcome;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -36,17 +36,17 @@ class RepeatedTakesTest {
     }
 
     private void failToRead(long call, LeasedRange range) {
-        failToRead(new Verdict.Call(call, true), range);
+        failToRead(new LeaseVerdict.Call(call, true), range);
     }
 
-    private void failToRead(Verdict.Call call, LeasedRange range) {
-        bench.settle(range.settle(new Verdict.Unreadable(Optional.of(call))));
+    private void failToRead(LeaseVerdict.Call call, LeasedRange range) {
+        bench.settle(range.settle(new LeaseVerdict.Unreadable(Optional.of(call))));
         bench.pass(Takes.PAUSE_MILLIS);
     }
 
     private void assertStaysWithItsWorker(LeasedRange range) {
         assertEquals(List.of(), bench.take(1));
-        assertEquals(Outcome.SETTLED, bench.settle(range.settle(Verdict.DONE)));
+        assertEquals(Outcome.SETTLED, bench.settle(range.settle(LeaseVerdict.DONE)));
     }
 
     @Test
@@ -117,7 +117,7 @@ class RepeatedTakesTest {
     void anAbandonedCallThatFailsAtANewCoordinatorLeavesTheAttemptCounted() {
         var range = call(1);
         call(2);
-        bench.settle(range.settle(new Verdict.Extend(OptionalLong.empty())));
+        bench.settle(range.settle(new LeaseVerdict.Extend(OptionalLong.empty())));
         bench.reload();
         failToRead(1, range);
         bench.pass(30_000);
@@ -154,7 +154,7 @@ class RepeatedTakesTest {
         var range = call(1);
         failToRead(2, call(2));
         bench.pass(30_000);
-        assertEquals(Outcome.SETTLED, bench.settle(range.settle(Verdict.DONE)));
+        assertEquals(Outcome.SETTLED, bench.settle(range.settle(LeaseVerdict.DONE)));
         assertEquals(List.of(), bench.take(1));
     }
 
@@ -186,7 +186,7 @@ class RepeatedTakesTest {
     void aCrashCountsIfAWorkerExtendsTheLease() {
         var range = call(1);
         failToRead(2, call(2));
-        bench.settle(range.settle(new Verdict.Extend(OptionalLong.empty())));
+        bench.settle(range.settle(new LeaseVerdict.Extend(OptionalLong.empty())));
         assertTrue(isSuspectAfterExpiry());
     }
 
@@ -194,7 +194,7 @@ class RepeatedTakesTest {
     @Test
     void anExtensionOutweighsACallThatFailsLater() {
         var range = call(2);
-        bench.settle(range.settle(new Verdict.Extend(OptionalLong.empty())));
+        bench.settle(range.settle(new LeaseVerdict.Extend(OptionalLong.empty())));
         failToRead(1, call(1));
         assertTrue(isSuspectAfterExpiry());
     }
@@ -202,7 +202,7 @@ class RepeatedTakesTest {
     @Test
     void aCrashCountsIfTheFailedCallHasNoClient() {
         call(1);
-        failToRead(new Verdict.Call(2, false), call(2));
+        failToRead(new LeaseVerdict.Call(2, false), call(2));
         assertTrue(isSuspectAfterExpiry());
     }
 

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.QueueRequest;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,7 +66,7 @@ class ResumedStreamsTest {
         giveBackAfter(0);
         assertEquals("mail 0-1", bench.text(bench.take(1)));
         giveBackAfter(0);
-        bench.settle(missed.settle(Verdict.GIVE_BACK));
+        bench.settle(missed.settle(LeaseVerdict.GIVE_BACK));
         assertEquals(List.of(), bench.take(1));
     }
 

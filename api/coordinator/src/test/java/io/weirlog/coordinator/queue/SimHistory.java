@@ -4,10 +4,10 @@ import static io.weirlog.common.Invariant.check;
 
 import io.weirlog.coordinator.queue.JobModel.Identity;
 import io.weirlog.coordinator.queue.message.Claim;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.Receipt;
 import io.weirlog.coordinator.queue.message.Settlement;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -54,7 +54,7 @@ final class SimHistory {
         for (int i = 0; i < settlements.size(); i++) {
             var each = settlements.get(i);
             if (outcomes.get(i) == Settlement.Outcome.SETTLED
-                    && each.verdict() instanceof Verdict.Done
+                    && each.verdict() instanceof LeaseVerdict.Done
                     && each.claim() instanceof Claim.Lease lease) {
                 for (long offset = each.start().value(); offset < each.end(); offset++) {
                     check(finished.add(job(lease, offset)), "Q2: %s is done twice", job(lease, offset));

@@ -1,10 +1,10 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.coordinator.queue.message.Death;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.Receipt;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -46,7 +46,8 @@ final class SimMover {
                 } else {
                     sim.tell(new QueueRequest.Settle(
                             dying.queue(),
-                            List.of(receipt.settle(sim.canRead(receipt) ? Verdict.UNREADABLE : Verdict.GONE))));
+                            List.of(receipt.settle(
+                                    sim.canRead(receipt) ? LeaseVerdict.UNREADABLE : LeaseVerdict.GONE))));
                 }
             }
         }

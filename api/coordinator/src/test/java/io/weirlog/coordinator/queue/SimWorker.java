@@ -2,13 +2,13 @@ package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.message.Claim;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.Receipt;
 import io.weirlog.coordinator.queue.message.Settlement;
 import io.weirlog.coordinator.queue.message.TopicRights;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -123,16 +123,16 @@ final class SimWorker {
                         range.partition(),
                         range.start(),
                         range.count(),
-                        sim.fails(30) ? Verdict.DONE : failure());
+                        sim.fails(30) ? LeaseVerdict.DONE : failure());
                 sim.time.after(
                         sim.random.nextInt(3) * 10L, () -> sim.tell(new QueueRequest.Settle(queue, List.of(whole))));
             }
             for (var offset = range.start(); offset.isBefore(range.end()); offset = offset.plus(1)) {
                 var receipt = range.receipt(queue, offset);
-                var verdict = sim.fails(30) ? failure() : Verdict.DONE;
+                var verdict = sim.fails(30) ? failure() : LeaseVerdict.DONE;
                 if (!sim.canRead(receipt)) {
-                    settlements.add(receipt.settle(Verdict.GONE));
-                } else if (style == Style.TRANSACTIONS && verdict instanceof Verdict.Done) {
+                    settlements.add(receipt.settle(LeaseVerdict.GONE));
+                } else if (style == Style.TRANSACTIONS && verdict instanceof LeaseVerdict.Done) {
                     done.add(receipt);
                 } else {
                     settlements.add(new Settlement(claim, range.partition(), offset, 1, verdict));
@@ -145,17 +145,17 @@ final class SimWorker {
         transactions.write(done, () -> sim.count("results written"), () -> take(settlements));
     }
 
-    private Verdict failure() {
+    private LeaseVerdict failure() {
         var millis = sim.random.nextBoolean() ? OptionalLong.of(sim.random.nextInt(1, 500)) : OptionalLong.empty();
         return switch (sim.random.nextInt(8)) {
-            case 0 -> new Verdict.Bury("malformed");
-            case 1, 2 -> new Verdict.Extend(millis);
-            case 3 -> sim.fails(25) ? Verdict.UNREADABLE : Verdict.GIVE_BACK;
+            case 0 -> new LeaseVerdict.Bury("malformed");
+            case 1, 2 -> new LeaseVerdict.Extend(millis);
+            case 3 -> sim.fails(25) ? LeaseVerdict.UNREADABLE : LeaseVerdict.GIVE_BACK;
             case 4 ->
                 sim.fails(50)
-                        ? new Verdict.Lost(new Verdict.Retry(millis, ""))
-                        : new Verdict.Retry(OptionalLong.of(0), "");
-            default -> new Verdict.Retry(millis, "timeout");
+                        ? new LeaseVerdict.Lost(new LeaseVerdict.Retry(millis, ""))
+                        : new LeaseVerdict.Retry(OptionalLong.of(0), "");
+            default -> new LeaseVerdict.Retry(millis, "timeout");
         };
     }
 }

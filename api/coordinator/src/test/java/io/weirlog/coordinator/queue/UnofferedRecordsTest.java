@@ -3,9 +3,9 @@ package io.weirlog.coordinator.queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.Offset;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.Start;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +32,7 @@ class UnofferedRecordsTest {
         QueueBench.put(bench.mail, 100);
         bench.create(QueueBench.settings().start(Start.LATEST));
         QueueBench.put(bench.mail, 50);
-        bench.take(5, bench.take(10).getFirst().settle(Verdict.DONE));
+        bench.take(5, bench.take(10).getFirst().settle(LeaseVerdict.DONE));
         assertEquals(0, began());
         bench.raise();
         assertEquals(100, began());

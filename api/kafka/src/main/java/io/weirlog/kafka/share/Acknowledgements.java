@@ -3,9 +3,9 @@ package io.weirlog.kafka.share;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.message.Claim;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.coordinator.queue.message.Settlement;
-import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.queue.Queues;
 import java.util.ArrayList;
@@ -24,12 +24,12 @@ import org.apache.kafka.common.requests.ApiError;
 
 final class Acknowledgements {
     /// Indexed by the protocol's types: gap, accept, release, reject, renew.
-    private static final List<Verdict> VERDICTS = List.of(
-            Verdict.GONE,
-            Verdict.DONE,
-            new Verdict.Retry(OptionalLong.empty(), ""),
-            new Verdict.Bury(""),
-            new Verdict.Extend(OptionalLong.empty()));
+    private static final List<LeaseVerdict> VERDICTS = List.of(
+            LeaseVerdict.GONE,
+            LeaseVerdict.DONE,
+            new LeaseVerdict.Retry(OptionalLong.empty(), ""),
+            new LeaseVerdict.Bury(""),
+            new LeaseVerdict.Extend(OptionalLong.empty()));
 
     private static final byte RENEW = 4;
 
@@ -119,7 +119,7 @@ final class Acknowledgements {
         }
     }
 
-    private Verdict verdict(byte type) {
+    private LeaseVerdict verdict(byte type) {
         if (type < 0 || type > RENEW || (type == RENEW && renewal == Renewal.NOT_ANNOUNCED)) {
             throw Errors.INVALID_REQUEST.exception("the acknowledgement type " + type + " is invalid in this request");
         }

@@ -6,9 +6,9 @@ import io.netty.buffer.Unpooled;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.Settlement;
-import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.kafka.api.JoinedRecords;
 import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.kafka.api.SliceRecords;
@@ -100,14 +100,14 @@ final class LeasedBatches implements AutoCloseable {
                     }
                 }
                 case PartitionReadResult.Refused(ReadRefusal.OutOfRange(var start, var _))
-                when start.value() > position -> skipTo(start.value(), Verdict.GONE);
+                when start.value() > position -> skipTo(start.value(), LeaseVerdict.GONE);
                 // The queue learns of a truncation by itself.
                 case PartitionReadResult.Refused(ReadRefusal.OutOfRange _) -> error = Errors.OFFSET_NOT_AVAILABLE;
                 case PartitionReadResult.Refused(var refusal) -> error = KafkaErrors.of(refusal);
             }
         }
         var isUnreadable = error != Errors.NONE && error != Errors.NOT_LEADER_OR_FOLLOWER;
-        skipTo(Long.MAX_VALUE, isUnreadable ? Verdict.UNREADABLE : Verdict.GIVE_BACK);
+        skipTo(Long.MAX_VALUE, isUnreadable ? LeaseVerdict.UNREADABLE : LeaseVerdict.GIVE_BACK);
     }
 
     /// Estimates the size of the leased records that follow the position without a gap.
@@ -160,7 +160,7 @@ final class LeasedBatches implements AutoCloseable {
                 }
                 acquire(batch).ifPresent(wanted::add);
             }
-            skipTo(end, Verdict.GONE);
+            skipTo(end, LeaseVerdict.GONE);
         } catch (MalformedBatchException e) {
             reads.report(partition, new OffsetRange(slice.baseOffset(), slice.nextOffset()), Optional.empty());
             error = Errors.KAFKA_STORAGE_ERROR;
@@ -191,11 +191,11 @@ final class LeasedBatches implements AutoCloseable {
     }
 
     private Optional<Wanted> acquire(RecordBatch batch) {
-        skipTo(batch.baseOffset(), Verdict.GONE);
+        skipTo(batch.baseOffset(), LeaseVerdict.GONE);
         var pieces = new ArrayList<AcquiredRecords>();
         advanceTo(batch.nextOffset(), (range, from, to) -> {
             if (batch.isControl() || batch.recordCount() == 0 || isReplaced(range, batch, from)) {
-                leaveOut(range, from, to, Verdict.GONE);
+                leaveOut(range, from, to, LeaseVerdict.GONE);
             } else {
                 pieces.add(new AcquiredRecords()
                         .setFirstOffset(from)
@@ -288,11 +288,11 @@ final class LeasedBatches implements AutoCloseable {
         }
     }
 
-    private void skipTo(long end, Verdict verdict) {
+    private void skipTo(long end, LeaseVerdict verdict) {
         advanceTo(end, (range, from, to) -> leaveOut(range, from, to, verdict));
     }
 
-    private void leaveOut(LeasedRange range, long from, long to, Verdict verdict) {
+    private void leaveOut(LeasedRange range, long from, long to, LeaseVerdict verdict) {
         undelivered.add(new Settlement(range.lease(), partition, new Offset(from), (int) (to - from), verdict));
     }
 

@@ -1,11 +1,11 @@
 package io.weirlog.kafka.share;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.Settlement;
-import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.kafka.api.PartitionLookup;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.log.storage.CachedReads;
@@ -226,7 +226,9 @@ final class PendingShareFetch {
     }
 
     private static List<Settlement> givenBack(List<LeasedRange> ranges) {
-        return ranges.stream().map(range -> range.settle(Verdict.GIVE_BACK)).toList();
+        return ranges.stream()
+                .map(range -> range.settle(LeaseVerdict.GIVE_BACK))
+                .toList();
     }
 
     /// A failure is harmless: the records return when their leases end.

@@ -3,9 +3,9 @@ package io.weirlog.kafka.share;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.MemoryShares;
 import io.weirlog.coordinator.queue.message.Claim;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
-import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.kafka.api.RequestContext;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,7 +45,7 @@ final class ShareSessions {
     private static final int PARTITION_BYTES = 100;
 
     /// The record may be what killed the consumer or made it close, so the attempt counts, as in Kafka.
-    private static final Verdict UNFINISHED = new Verdict.Lost("the consumer closed or disconnected");
+    private static final LeaseVerdict UNFINISHED = new LeaseVerdict.Lost("the consumer closed or disconnected");
 
     private final MemoryShares memory;
     private final Function<QueueRequest.SettleHeld, CompletableFuture<Void>> coordinator;
@@ -196,7 +196,9 @@ final class ShareSessions {
         }
         for (var session : holding) {
             var _ = release(
-                    session, Optional.empty(), how == RequestContext.Closed.DRAINED ? Verdict.GIVE_BACK : UNFINISHED);
+                    session,
+                    Optional.empty(),
+                    how == RequestContext.Closed.DRAINED ? LeaseVerdict.GIVE_BACK : UNFINISHED);
         }
     }
 
@@ -219,13 +221,13 @@ final class ShareSessions {
             }
         }
         moved.forEach((session, partitions) -> {
-            var _ = release(session, Optional.of(partitions), Verdict.GIVE_BACK);
+            var _ = release(session, Optional.of(partitions), LeaseVerdict.GIVE_BACK);
         });
     }
 
     /// A failure is harmless: the records return when their leases end.
     private CompletableFuture<Void> release(
-            Session session, Optional<Set<TopicPartition>> partitions, Verdict verdict) {
+            Session session, Optional<Set<TopicPartition>> partitions, LeaseVerdict verdict) {
         return coordinator
                 .apply(new QueueRequest.SettleHeld(session.group(), session.holder.name(), partitions, verdict))
                 .exceptionally(_ -> null);

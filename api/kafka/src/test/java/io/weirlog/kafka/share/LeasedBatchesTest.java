@@ -6,8 +6,8 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.coordinator.queue.message.Claim;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
-import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.log.LogConfig;
 import io.weirlog.server.fixture.LedPartition;
 import io.weirlog.server.partition.ArchiveWait;
@@ -36,7 +36,7 @@ class LeasedBatchesTest {
 
             assertEquals(isAlone ? Errors.NONE : Errors.NOT_LEADER_OR_FOLLOWER, batches.error());
             assertEquals(1, batches.undelivered().size());
-            assertEquals(isAlone, batches.undelivered().contains(range.settle(Verdict.GONE)));
+            assertEquals(isAlone, batches.undelivered().contains(range.settle(LeaseVerdict.GONE)));
         }
     }
 }

@@ -9,9 +9,9 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.message.Claim;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.QueueReply;
-import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.RequestContext;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ class ShareSessionsTest {
             false);
 
     private final CompletableFuture<RequestContext.Closed> connection = new CompletableFuture<>();
-    private final List<Verdict> released = new ArrayList<>();
+    private final List<LeaseVerdict> released = new ArrayList<>();
     private final ShareSessions sessions = new ShareSessions(10_000, request -> {
         released.add(request.verdict());
         return CompletableFuture.completedFuture(null);
@@ -94,7 +94,7 @@ class ShareSessionsTest {
         assertEquals(List.of(), released);
 
         later.complete(RequestContext.Closed.DRAINED);
-        assertEquals(List.of(Verdict.GIVE_BACK), released);
+        assertEquals(List.of(LeaseVerdict.GIVE_BACK), released);
         assertFalse(sessions.leased(session, TAKEN));
     }
 }

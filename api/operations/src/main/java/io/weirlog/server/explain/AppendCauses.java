@@ -3,6 +3,8 @@ package io.weirlog.server.explain;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.server.explain.finding.Finding;
+import io.weirlog.server.explain.finding.PartitionFinding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

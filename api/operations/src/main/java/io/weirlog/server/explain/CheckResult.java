@@ -1,6 +1,8 @@
 package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.server.explain.finding.Finding;
+import io.weirlog.server.explain.text.FindingTexts;
 import io.weirlog.v1.ProductionCheck;
 import io.weirlog.v1.ProductionStatus;
 import java.util.ArrayList;

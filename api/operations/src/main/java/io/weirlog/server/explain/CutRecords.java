@@ -1,5 +1,6 @@
 package io.weirlog.server.explain;
 
+import io.weirlog.server.explain.text.FindingTexts;
 import io.weirlog.v1.HealthProblem;
 import io.weirlog.v1.HealthProblemKind;
 import java.util.List;

@@ -1,6 +1,10 @@
 package io.weirlog.server.explain;
 
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.explain.finding.ClusterFinding;
+import io.weirlog.server.explain.finding.Finding;
+import io.weirlog.server.explain.finding.PartitionFinding;
+import io.weirlog.server.explain.finding.ThrottleFinding;
 import io.weirlog.v1.FindingSeverity;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -4,7 +4,13 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
-import io.weirlog.server.explain.PartitionFinding.ReplicaTrouble;
+import io.weirlog.server.explain.finding.Finding;
+import io.weirlog.server.explain.finding.PartitionFinding;
+import io.weirlog.server.explain.finding.PartitionFinding.ReplicaTrouble;
+import io.weirlog.server.explain.finding.PartitionName;
+import io.weirlog.server.explain.text.FindingTexts;
+import io.weirlog.server.explain.text.GroupTexts;
+import io.weirlog.server.explain.text.TransactionTexts;
 import io.weirlog.server.status.BrokerReport;
 import io.weirlog.v1.DescribeGroupResponse;
 import io.weirlog.v1.DescribeTransactionResponse;
@@ -42,7 +48,7 @@ public final class Explanations {
                 .stream()
                 .filter(one -> !isToldByBroker(one))
                 .toList();
-        RecoveryFinding.of(snapshot).ifPresent(findings::add);
+        RecoveryCauses.of(snapshot).ifPresent(findings::add);
         partitions.stream().filter(PartitionCauses::isUnserved).forEach(findings::add);
         findings.addAll(ClusterCauses.of(snapshot, now));
         findings.addAll(QuotaCauses.of(snapshot));

@@ -11,6 +11,7 @@ import io.weirlog.server.ClusterClock;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.config.AdvertisedHosts;
 import io.weirlog.server.config.ListenerKeys;
+import io.weirlog.server.explain.text.FindingTexts;
 import io.weirlog.server.security.OpenListener;
 import io.weirlog.server.status.NodeReport;
 import java.time.Duration;

@@ -8,6 +8,7 @@ import io.weirlog.metadata.controller.RecoveryStatus;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.PartitionReview;
+import io.weirlog.server.explain.finding.PartitionFinding;
 import io.weirlog.server.status.BrokerReports;
 import io.weirlog.server.status.ReplicaReport;
 import java.util.Collection;

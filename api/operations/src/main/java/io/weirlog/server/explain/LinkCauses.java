@@ -3,6 +3,7 @@ package io.weirlog.server.explain;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.LinkVitals;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.server.explain.finding.ClusterFinding;
 import io.weirlog.server.status.BrokerReport;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,6 +8,9 @@ import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.config.TlsMode;
+import io.weirlog.server.explain.finding.ClusterFinding;
+import io.weirlog.server.explain.finding.Finding;
+import io.weirlog.server.explain.text.FindingTexts;
 import io.weirlog.server.security.OpenListener;
 import io.weirlog.server.status.ArchiveReporter;
 import io.weirlog.server.status.BrokerReport;
@@ -290,7 +293,7 @@ public final class ProductionChecks {
         return result.orPass(
                 older.isEmpty()
                         ? message
-                        : message + " This leaves out versions before 0.5.0, on " + SetupChecks.nodes(older) + ".");
+                        : message + " This leaves out versions before 0.5.0, on " + FindingTexts.nodes(older) + ".");
     }
 
     private CheckResult ofTopics(String name) {

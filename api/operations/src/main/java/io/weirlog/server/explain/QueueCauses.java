@@ -2,6 +2,12 @@ package io.weirlog.server.explain;
 
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.explain.finding.Finding;
+import io.weirlog.server.explain.finding.PartitionFinding;
+import io.weirlog.server.explain.finding.PartitionName;
+import io.weirlog.server.explain.finding.QueueFinding;
+import io.weirlog.server.explain.finding.Since;
+import io.weirlog.server.explain.text.QueueTexts;
 import io.weirlog.server.queue.QueueRetention;
 import io.weirlog.v1.DescribeQueueResponse;
 import io.weirlog.v1.QueueWorker;

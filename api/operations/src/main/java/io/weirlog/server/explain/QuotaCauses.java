@@ -2,6 +2,10 @@ package io.weirlog.server.explain;
 
 import io.weirlog.internal.v1.ThrottledClient;
 import io.weirlog.metadata.access.QuotaKey;
+import io.weirlog.server.explain.finding.QuotaFinding;
+import io.weirlog.server.explain.finding.Since;
+import io.weirlog.server.explain.finding.ThrottleFinding;
+import io.weirlog.server.explain.text.QuotaTexts;
 import io.weirlog.server.status.TopicQuotaUse;
 import java.time.Duration;
 import java.time.Instant;

@@ -7,6 +7,7 @@ import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.config.ListenerKeys;
+import io.weirlog.server.explain.finding.SetupFinding;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -5,6 +5,7 @@ import io.weirlog.internal.v1.SetupReport;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.KeyRules;
 import io.weirlog.server.config.SharedSettings;
+import io.weirlog.server.explain.text.FindingTexts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -61,7 +62,7 @@ public final class SetupChecks {
         for (var group : groups) {
             var hidden = parts.isEmpty() ? "one value" : "another";
             parts.add((SharedSettings.isHash(group.getKey()) ? hidden : group.getKey()) + " on "
-                    + nodes(group.getValue()));
+                    + FindingTexts.nodes(group.getValue()));
         }
         // The quorum's log defines the voters, and `controller add` changes no node's list.
         boolean isHarmless = key.equals(ControllerKeys.CONTROLLER_QUORUM.name());
@@ -84,7 +85,8 @@ public final class SetupChecks {
                                 .add(node)));
         return keys.entrySet().stream()
                 .map(key -> new Mistake(
-                        "Every local user can read the file of " + key.getKey() + " on " + nodes(key.getValue()) + ".",
+                        "Every local user can read the file of " + key.getKey() + " on "
+                                + FindingTexts.nodes(key.getValue()) + ".",
                         "Run `chmod o= FILE`, and replace the secret if somebody may have read it."))
                 .toList();
     }
@@ -92,9 +94,5 @@ public final class SetupChecks {
     private static void forEach(Snapshot snapshot, BiConsumer<BrokerId, SetupReport> action) {
         new TreeMap<>(snapshot.nodes())
                 .forEach((node, report) -> report.setup().ifPresent(setup -> action.accept(node, setup)));
-    }
-
-    static String nodes(List<BrokerId> ids) {
-        return (ids.size() == 1 ? "node " : "nodes ") + FindingTexts.names(ids);
     }
 }

@@ -1,5 +1,10 @@
 package io.weirlog.server.explain;
 
+import io.weirlog.server.explain.finding.ClusterFinding;
+import io.weirlog.server.explain.finding.Finding;
+import io.weirlog.server.explain.finding.PartitionFinding;
+import io.weirlog.server.explain.finding.QueueFinding;
+import io.weirlog.server.explain.text.FindingTexts;
 import io.weirlog.v1.FindingKind;
 import io.weirlog.v1.FindingSeverity;
 import java.util.Set;

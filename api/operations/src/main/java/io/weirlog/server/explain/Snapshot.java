@@ -8,6 +8,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.balance.Obstacle;
 import io.weirlog.metadata.balance.ReplicaId;
 import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.server.explain.finding.PartitionName;
 import io.weirlog.server.partition.StorageQuotas;
 import io.weirlog.server.peer.Contact;
 import io.weirlog.server.status.BrokerReports;

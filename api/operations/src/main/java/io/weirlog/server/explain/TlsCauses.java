@@ -3,7 +3,8 @@ package io.weirlog.server.explain;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.DueCertificate;
 import io.weirlog.server.config.TlsMode;
-import io.weirlog.v1.FindingKind;
+import io.weirlog.server.explain.finding.ClusterFinding;
+import io.weirlog.server.explain.text.FindingTexts;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,10 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds and describes nodes in a transitional `tls.mode`, and certificates near their end.
+/// Finds nodes in a transitional `tls.mode`, and certificates near their end.
 public final class TlsCauses {
     private TlsCauses() {}
 
@@ -70,45 +70,5 @@ public final class TlsCauses {
                 .map(FindingTexts::of)
                 .map(text -> text.what() + " " + text.remedy())
                 .toList();
-    }
-
-    static FindingText text(ClusterFinding.CertificateEnds one) {
-        var remedy = one.isAuthority()
-                ? "Replace the authority, or remove it from tls.ca if it signs no certificate in use."
-                : one.listener().isPresent()
-                        ? "Replace the listener's certificate and key."
-                        : "Replace the certificate and its key: for a cluster from bundles, run `weirlog cluster init"
-                                + " --renew` and install them.";
-        return new FindingText(
-                FindingKind.FINDING_KIND_CERTIFICATE_ENDS,
-                "The TLS " + (one.isAuthority() ? "authority" : "certificate") + " of "
-                        + one.listener()
-                                .map(name -> "the listener " + name + " on ")
-                                .orElse("")
-                        + SetupChecks.nodes(one.nodes()) + (one.hasEnded() ? " expired at " : " expires at ")
-                        + one.end() + ".",
-                "New connections that rely on an expired certificate are refused.",
-                remedy + " No restart is needed: see docs/runbooks/certificates.md.",
-                List.of(),
-                Map.of());
-    }
-
-    static FindingText text(ClusterFinding.PlaintextAccepted one) {
-        var modes = one.nodes().entrySet().stream()
-                .map(entry -> entry.getKey().value() + " on " + FindingTexts.names(entry.getValue()))
-                .collect(Collectors.joining("; "));
-        var open = one.connections().entrySet().stream()
-                .map(entry -> entry.getKey() + " " + entry.getValue())
-                .collect(Collectors.joining(", "));
-        return new FindingText(
-                FindingKind.FINDING_KIND_PLAINTEXT_ACCEPTED,
-                "Nodes still accept plain text, because tls.mode is " + modes + ".",
-                open.isEmpty()
-                        ? "No open connection uses it."
-                        : "Open connections in plain text, by port: " + open + ".",
-                "Move all clients to TLS, set tls.mode to prefer on all nodes, and then to on. The log of each node"
-                        + " names the addresses that connect in plain text.",
-                List.of(),
-                Map.of());
     }
 }

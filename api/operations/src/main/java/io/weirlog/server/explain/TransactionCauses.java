@@ -2,6 +2,8 @@ package io.weirlog.server.explain;
 
 import com.google.protobuf.Timestamp;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.explain.finding.Since;
+import io.weirlog.server.explain.finding.TransactionFinding;
 import io.weirlog.v1.DescribeTransactionResponse;
 import io.weirlog.v1.TransactionEnder;
 import io.weirlog.v1.TransactionState;

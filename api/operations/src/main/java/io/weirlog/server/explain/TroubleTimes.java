@@ -10,6 +10,7 @@ import io.weirlog.metadata.balance.ReplicaId;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.server.explain.finding.Since;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

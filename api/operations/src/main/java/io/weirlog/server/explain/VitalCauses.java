@@ -2,6 +2,8 @@ package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.RegistryVitals;
+import io.weirlog.server.explain.finding.ClusterFinding;
+import io.weirlog.server.explain.finding.Since;
 import io.weirlog.server.status.BrokerReport;
 import io.weirlog.server.status.NodeReport;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.explain.text.FindingTexts;
 import io.weirlog.server.peer.Contact;
 import io.weirlog.v1.Controller;
 import io.weirlog.v1.DescribeQuorumResponse;

@@ -6,17 +6,17 @@ import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.explain.ClusterCauses;
-import io.weirlog.server.explain.ClusterFinding;
 import io.weirlog.server.explain.CutRecords;
-import io.weirlog.server.explain.DamageTexts;
 import io.weirlog.server.explain.LeaderlessPartitions;
 import io.weirlog.server.explain.PartitionCauses;
-import io.weirlog.server.explain.PartitionTexts;
-import io.weirlog.server.explain.RecoveryFinding;
-import io.weirlog.server.explain.RecoveryTexts;
-import io.weirlog.server.explain.Since;
+import io.weirlog.server.explain.RecoveryCauses;
 import io.weirlog.server.explain.Snapshot;
 import io.weirlog.server.explain.Voters;
+import io.weirlog.server.explain.finding.ClusterFinding;
+import io.weirlog.server.explain.finding.Since;
+import io.weirlog.server.explain.text.DamageTexts;
+import io.weirlog.server.explain.text.PartitionTexts;
+import io.weirlog.server.explain.text.RecoveryTexts;
 import io.weirlog.server.peer.Contact;
 import io.weirlog.server.status.EmptyControllers;
 import io.weirlog.v1.HealthProblem;
@@ -63,7 +63,7 @@ public final class ClusterHealth {
                                             List.copyOf(new TreeMap<>(snapshot.contacts()).values()),
                                             "Start a majority of the controllers, and let them reach each other at raft.port.")));
         }
-        RecoveryFinding.of(snapshot)
+        RecoveryCauses.of(snapshot)
                 .ifPresent(open -> health.add(
                         HealthProblemKind.HEALTH_PROBLEM_KIND_RECOVERY_OPEN, 1, RecoveryTexts.problem(open)));
         health.addLeaderless();

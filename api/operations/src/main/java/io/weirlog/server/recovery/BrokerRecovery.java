@@ -245,13 +245,13 @@ public final class BrokerRecovery implements MetadataListener {
         }
         var discarded =
                 image.partitions(partition -> partition.review().discarded().contains(self));
-        var gone = new ArrayList<HistoryRequest.Verdict>();
+        var gone = new ArrayList<HistoryRequest.ReviewVerdict>();
         for (var id : discarded) {
             var name = image.topic(id.topicId()).orElseThrow().name() + "-" + id.partition();
             if (gone.size() < HistoryRequest.ITEMS_MAX && partitions.view(id).isEmpty() && stored.isGone(name)) {
                 long partitionEpoch = image.partition(id).orElseThrow().partitionEpoch();
-                gone.add(
-                        new HistoryRequest.Verdict(id, partitionEpoch, HistoryRequest.Step.SET_ASIDE, self, List.of()));
+                gone.add(new HistoryRequest.ReviewVerdict(
+                        id, partitionEpoch, HistoryRequest.Step.SET_ASIDE, self, List.of()));
             }
         }
         if (!gone.isEmpty()) {

@@ -70,7 +70,7 @@ public final class LogReviewer implements AutoCloseable {
         if (ids.isEmpty() || !(role.get() instanceof QuorumRole.Active)) {
             return;
         }
-        var verdicts = new ArrayList<HistoryRequest.Verdict>();
+        var verdicts = new ArrayList<HistoryRequest.ReviewVerdict>();
         brokers.ask(image, ids)
                 .forEach((id, logs) -> new LogReview(image, id, logs).verdict().ifPresent(verdicts::add));
         // Drop the verdicts about a broker that has restarted since its answer, because it may have lost records.
@@ -81,7 +81,7 @@ public final class LogReviewer implements AutoCloseable {
         }
         verdicts.stream()
                 .filter(verdict -> verdict.step() == HistoryRequest.Step.CONFLICT)
-                .map(HistoryRequest.Verdict::id)
+                .map(HistoryRequest.ReviewVerdict::id)
                 .forEach(id -> LOG.warn(
                         "two histories have written {}-{}: it has no leader until an operator chooses a log (M6)",
                         image.topic(id.topicId()).orElseThrow().name(),

@@ -6,6 +6,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.backup.ClusterCalls;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.ErrorReason;

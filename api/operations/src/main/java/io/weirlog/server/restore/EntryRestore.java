@@ -6,6 +6,7 @@ import io.weirlog.metadata.command.RestoreStep;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.ClusterRestore;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.backup.ClusterCalls;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.AlterSettingsRequest;
 import io.weirlog.v1.SettingsServiceGrpc;

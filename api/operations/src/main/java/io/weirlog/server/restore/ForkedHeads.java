@@ -5,6 +5,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.archive.ArchiveKey;
 import io.weirlog.log.archive.Loss;
 import io.weirlog.log.archive.ManifestPrefix;
+import io.weirlog.server.backup.ClusterCalls;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -10,6 +10,8 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.archive.StoredHeads;
+import io.weirlog.server.backup.BackupFolder;
+import io.weirlog.server.backup.ClusterCalls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

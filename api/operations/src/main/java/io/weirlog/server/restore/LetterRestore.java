@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.Positions;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.backup.ClusterCalls;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.storage.v1.CheckpointReader;
 import io.weirlog.v1.ConsumerServiceGrpc;

@@ -14,6 +14,7 @@ import io.weirlog.log.archive.ObjectReader;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.backup.RetentionLimits;
 import io.weirlog.v1.MissingCause;
 import io.weirlog.v1.MissingRange;
 import io.weirlog.v1.RestoredPartition;

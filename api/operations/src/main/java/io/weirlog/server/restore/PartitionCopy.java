@@ -11,6 +11,8 @@ import io.weirlog.record.RecordReader;
 import io.weirlog.server.Positions;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.backup.ClusterCalls;
+import io.weirlog.server.backup.RestoreProblems;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.trash.RoomCredit;
 import io.weirlog.v1.AdminServiceGrpc;
@@ -25,7 +27,7 @@ import java.util.stream.Stream;
 
 /// Copies one partition from the archive or the trash into its new log, at the same offsets. [ContiguousBatches] closes
 /// the gaps. Each attempt builds the same batches, so the leader recognises those that it has.
-final class PartitionCopy {
+public final class PartitionCopy {
     private static final int IN_FLIGHT_MAX = 256;
     private static final int IN_FLIGHT_BYTES_MAX = 2 << 20;
     static final int DECOMPRESSED_BYTES_MAX = 256 << 20;
@@ -129,7 +131,7 @@ final class PartitionCopy {
     }
 
     /// Removes the producer, the delete horizon, and the records before `start`. Tombstones get a new horizon later.
-    static ByteBuffer importable(RecordBatch batch, long start) throws MalformedBatchException {
+    public static ByteBuffer importable(RecordBatch batch, long start) throws MalformedBatchException {
         var bytes = batch.slice();
         if (batch.hasDeleteHorizon() || batch.baseOffset() < start) {
             var records = RecordReader.open(batch, DECOMPRESSED_BYTES_MAX);

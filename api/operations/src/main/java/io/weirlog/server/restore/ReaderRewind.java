@@ -2,6 +2,12 @@ package io.weirlog.server.restore;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.backup.BackupFolder;
+import io.weirlog.server.backup.Checkpoint;
+import io.weirlog.server.backup.CheckpointRetention;
+import io.weirlog.server.backup.PackedReader;
+import io.weirlog.server.backup.PartitionEnds;
+import io.weirlog.server.backup.SettledPositions;
 import io.weirlog.storage.v1.CheckpointEnd;
 import io.weirlog.storage.v1.CheckpointPosition;
 import java.io.IOException;

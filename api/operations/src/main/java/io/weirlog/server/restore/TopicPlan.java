@@ -19,6 +19,7 @@ import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TopicOrigin;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.backup.ClusterCalls;
 import io.weirlog.server.partition.RestoredTopics;
 import java.time.Instant;
 import java.util.HashMap;

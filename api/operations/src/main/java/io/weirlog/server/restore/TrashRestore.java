@@ -14,6 +14,8 @@ import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.backup.ClusterCalls;
+import io.weirlog.server.backup.RestoreProblems;
 import io.weirlog.server.delay.DelayedTopic;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;

@@ -1,5 +1,5 @@
-/// Writes checkpoints to the archive, and restores topics and clusters from it or from the trash. Begin with
-/// [Checkpointer], [RestoreRun] and [TrashApi].
+/// Restores topics and clusters from a backup or from the trash, verifies backups, and takes over their folders.
+/// Begin with [RestoreRun], [BackupApi] and [TrashApi].
 @NullMarked
 package io.weirlog.server.restore;
 

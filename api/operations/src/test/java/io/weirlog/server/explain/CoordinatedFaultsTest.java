@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Duration;
 import com.google.protobuf.Timestamp;
+import io.weirlog.server.explain.finding.Since;
+import io.weirlog.server.explain.text.FindingText;
+import io.weirlog.server.explain.text.FindingTexts;
 import io.weirlog.v1.DescribeGroupResponse;
 import io.weirlog.v1.DescribeTransactionResponse;
 import io.weirlog.v1.FindingKind;

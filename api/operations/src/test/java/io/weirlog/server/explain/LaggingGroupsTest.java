@@ -4,6 +4,7 @@ import static io.weirlog.server.explain.Scene.LATER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.explain.text.FindingTexts;
 import io.weirlog.v1.CommittedOffset;
 import io.weirlog.v1.DescribeGroupResponse;
 import io.weirlog.v1.GroupOffset;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.server.explain.text.FindingTexts;
 import io.weirlog.v1.FindingKind;
 import java.util.List;
 import java.util.Map;

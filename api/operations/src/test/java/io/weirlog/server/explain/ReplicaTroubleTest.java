@@ -10,6 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.log.OffsetRange;
 import io.weirlog.replication.partition.ReplicaDamage;
+import io.weirlog.server.explain.finding.Finding;
+import io.weirlog.server.explain.text.ClusterTexts;
+import io.weirlog.server.explain.text.DamageTexts;
+import io.weirlog.server.explain.text.FindingText;
+import io.weirlog.server.explain.text.FindingTexts;
 import io.weirlog.server.peer.Contact;
 import io.weirlog.server.status.ReplicaReport;
 import io.weirlog.server.status.ReplicaReport.End;

@@ -7,6 +7,10 @@ import static io.weirlog.server.explain.Scene.THREE;
 import static io.weirlog.server.explain.Scene.TWO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.server.explain.finding.ClusterFinding;
+import io.weirlog.server.explain.finding.PartitionFinding;
+import io.weirlog.server.explain.text.FindingTexts;
+import io.weirlog.server.explain.text.PartitionTexts;
 import io.weirlog.v1.FindingSeverity;
 import java.util.List;
 import java.util.Map;

@@ -8,6 +8,7 @@ import static io.weirlog.server.explain.Scene.TWO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.server.explain.finding.Since;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -3,6 +3,9 @@ package io.weirlog.server.restore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.log.fault.FaultyStore;
+import io.weirlog.server.backup.BackupFolder;
+import io.weirlog.server.backup.Checkpoint;
+import io.weirlog.server.backup.CheckpointKey;
 import io.weirlog.storage.v1.CheckpointRecord;
 import java.io.IOException;
 import java.time.Instant;

@@ -88,8 +88,8 @@ final class HistoryWatch implements AutoCloseable {
         if (timer.isShutdown()) {
             return;
         }
-        var verdict = answer.map(VoterAnswer::history).map(own::against).orElse(VoterHistory.Verdict.SAME);
-        if (verdict == VoterHistory.Verdict.SAME) {
+        var verdict = answer.map(VoterAnswer::history).map(own::against).orElse(VoterHistory.HistoryVerdict.SAME);
+        if (verdict == VoterHistory.HistoryVerdict.SAME) {
             apart.remove(id);
             answer.ifPresent(other -> findings.committed(own, other));
             if (answer.filter(this::showsOlderCopy).isPresent()) {
@@ -105,7 +105,7 @@ final class HistoryWatch implements AutoCloseable {
         } else if (apart.add(id)) {
             LOG.warn("controller {} has another history of the metadata: its Raft messages are refused (M5)", id);
         }
-        if (verdict == VoterHistory.Verdict.SUPERSEDED) {
+        if (verdict == VoterHistory.HistoryVerdict.SUPERSEDED) {
             timer.shutdown();
             quorum.supersede("the metadata went back: controller " + id + " has continued without this one's history."
                     + " Start this node again: it sets its metadata aside, and joins with its partitions (M5)");

@@ -62,7 +62,7 @@ record ReturningVoter(VoterCalls calls, Path directory, List<NodeConfig.Controll
             return;
         }
         for (var answer : answers) {
-            if (own.against(answer.history()) == VoterHistory.Verdict.SAME) {
+            if (own.against(answer.history()) == VoterHistory.HistoryVerdict.SAME) {
                 findings.committed(own, answer);
             } else {
                 findings.apart().add(answer.history().id());
@@ -75,7 +75,7 @@ record ReturningVoter(VoterCalls calls, Path directory, List<NodeConfig.Controll
     private static boolean expectsActive(VoterHistory own, List<VoterAnswer> answers) {
         var running = answers.stream()
                 .filter(other -> own.voters().contains(other.history().id())
-                        && own.against(other.history()) == VoterHistory.Verdict.SAME)
+                        && own.against(other.history()) == VoterHistory.HistoryVerdict.SAME)
                 .map(VoterAnswer::quorum)
                 .toList();
         boolean followOne = running.stream()
@@ -88,7 +88,7 @@ record ReturningVoter(VoterCalls calls, Path directory, List<NodeConfig.Controll
 
     private static boolean supersedes(VoterAnswer answer, VoterHistory own, OptionalLong logEnd) {
         var verdict = own.against(answer.history());
-        if (verdict == VoterHistory.Verdict.SAME
+        if (verdict == VoterHistory.HistoryVerdict.SAME
                 && logEnd.isPresent()
                 && answer.showsLossOf(own.id(), own.term(), logEnd.getAsLong())) {
             LOG.warn(
@@ -98,7 +98,7 @@ record ReturningVoter(VoterCalls calls, Path directory, List<NodeConfig.Controll
                     answer.history().id());
             return true;
         }
-        return verdict == VoterHistory.Verdict.SUPERSEDED;
+        return verdict == VoterHistory.HistoryVerdict.SUPERSEDED;
     }
 
     /// A silent host must not hold up the start, so the active controller's answer suffices.

@@ -6,6 +6,7 @@ import static io.weirlog.server.restore.RestoreScene.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.PartitionRef;
+import io.weirlog.server.backup.CheckpointKey;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;

@@ -23,6 +23,8 @@ import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.backup.BackupFolder;
+import io.weirlog.server.backup.CheckpointKey;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.request.ProblemException;

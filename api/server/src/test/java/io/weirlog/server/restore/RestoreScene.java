@@ -20,6 +20,7 @@ import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreLocation;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.backup.BackupFolder;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;

@@ -29,6 +29,8 @@ import io.weirlog.schemas.parser.SchemaParser;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.backup.BackupFolder;
+import io.weirlog.server.backup.Checkpoint;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;

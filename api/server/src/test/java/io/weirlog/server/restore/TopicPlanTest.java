@@ -23,6 +23,8 @@ import io.weirlog.metadata.image.TopicArchive;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TopicOrigin;
 import io.weirlog.server.InternalTopics;
+import io.weirlog.server.backup.BackupFolder;
+import io.weirlog.server.backup.RetentionLimits;
 import io.weirlog.server.fixture.LedPartition;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.v1.RestoreRequest;

@@ -3,12 +3,12 @@ package io.weirlog.server.mover;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.message.Death;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.Obstacle;
 import io.weirlog.coordinator.queue.message.Obstacle.Kind;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.Settlement;
-import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopics;
@@ -45,8 +45,8 @@ final class DeadLetterCopy {
     /// The limit on decompressed records in memory. A single record may exceed it.
     static final int BYTES_MAX = 1 << 20;
 
-    private static final Verdict LATER = new Verdict.Retry(OptionalLong.of(5_000), "");
-    private static final Verdict NEXT_TURN = new Verdict.Retry(OptionalLong.of(0), "");
+    private static final LeaseVerdict LATER = new LeaseVerdict.Retry(OptionalLong.of(5_000), "");
+    private static final LeaseVerdict NEXT_TURN = new LeaseVerdict.Retry(OptionalLong.of(0), "");
 
     private final Dependencies shared;
     private final MetadataImage image;
@@ -158,11 +158,11 @@ final class DeadLetterCopy {
             var read = shared.records().read(range, bytesLeft, wait);
             long next = range.start().value();
             for (var job : read.records()) {
-                settle(range, next, job.getOffset(), Verdict.GONE);
+                settle(range, next, job.getOffset(), LeaseVerdict.GONE);
                 next = job.getOffset() + 1;
                 jobs.accept(job);
             }
-            settle(range, next, read.nextOffset(), Verdict.GONE);
+            settle(range, next, read.nextOffset(), LeaseVerdict.GONE);
             settle(range, read.nextOffset(), range.end().value(), NEXT_TURN);
         } catch (ProblemException e) {
             unreadable.add(range.partition());
@@ -175,7 +175,7 @@ final class DeadLetterCopy {
         bytesLeft -= letter.bytes();
     }
 
-    private void settle(LeasedRange range, long from, long to, Verdict verdict) {
+    private void settle(LeasedRange range, long from, long to, LeaseVerdict verdict) {
         if (from < to) {
             rest.add(new Settlement(range.lease(), range.partition(), new Offset(from), (int) (to - from), verdict));
         }

@@ -5,13 +5,13 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.message.Claim;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.Settlement;
 import io.weirlog.coordinator.queue.message.TopicRights;
-import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.internal.v1.JobLease;
 import io.weirlog.internal.v1.JobPartition;
 import io.weirlog.internal.v1.JobPartitions;
@@ -75,35 +75,35 @@ public final class LeaseMessages {
         return new Offset(value);
     }
 
-    public static JobVerdict encodeVerdict(Verdict verdict) {
+    public static JobVerdict encodeVerdict(LeaseVerdict verdict) {
         var message = JobVerdict.newBuilder();
         message.setKind(
                 switch (verdict) {
-                    case Verdict.Done() -> JobVerdict.Kind.KIND_DONE;
-                    case Verdict.GiveBack(var call) -> {
+                    case LeaseVerdict.Done() -> JobVerdict.Kind.KIND_DONE;
+                    case LeaseVerdict.GiveBack(var call) -> {
                         call.ifPresent(one -> message.setCall(one.number()).setCallAwaited(one.isAwaited()));
                         yield JobVerdict.Kind.KIND_GIVE_BACK;
                     }
-                    case Verdict.Gone() -> JobVerdict.Kind.KIND_GONE;
-                    case Verdict.Unreadable(var call) -> {
+                    case LeaseVerdict.Gone() -> JobVerdict.Kind.KIND_GONE;
+                    case LeaseVerdict.Unreadable(var call) -> {
                         call.ifPresent(one -> message.setCall(one.number()).setCallAwaited(one.isAwaited()));
                         yield JobVerdict.Kind.KIND_UNREADABLE;
                     }
-                    case Verdict.Bury(var reason) -> {
+                    case LeaseVerdict.Bury(var reason) -> {
                         message.setReason(reason);
                         yield JobVerdict.Kind.KIND_BURY;
                     }
-                    case Verdict.Retry(var millis, var reason) -> {
+                    case LeaseVerdict.Retry(var millis, var reason) -> {
                         message.setReason(reason);
                         millis.ifPresent(message::setMillis);
                         yield JobVerdict.Kind.KIND_RETRY;
                     }
-                    case Verdict.Lost(Verdict.Retry(var millis, var reason)) -> {
+                    case LeaseVerdict.Lost(LeaseVerdict.Retry(var millis, var reason)) -> {
                         message.setReason(reason).setLost(true);
                         millis.ifPresent(message::setMillis);
                         yield JobVerdict.Kind.KIND_RETRY;
                     }
-                    case Verdict.Extend(var millis, var holdMillisMax) -> {
+                    case LeaseVerdict.Extend(var millis, var holdMillisMax) -> {
                         holdMillisMax.ifPresent(message::setMaxHoldMillis);
                         millis.ifPresent(message::setMillis);
                         yield JobVerdict.Kind.KIND_EXTEND;
@@ -112,23 +112,23 @@ public final class LeaseMessages {
         return message.build();
     }
 
-    public static Verdict decodeVerdict(JobVerdict message) {
+    public static LeaseVerdict decodeVerdict(JobVerdict message) {
         var millis = message.hasMillis() ? OptionalLong.of(message.getMillis()) : OptionalLong.empty();
         var call = message.hasCall()
-                ? Optional.of(new Verdict.Call(message.getCall(), message.getCallAwaited()))
-                : Optional.<Verdict.Call>empty();
+                ? Optional.of(new LeaseVerdict.Call(message.getCall(), message.getCallAwaited()))
+                : Optional.<LeaseVerdict.Call>empty();
         return switch (message.getKind()) {
-            case KIND_DONE -> Verdict.DONE;
-            case KIND_GIVE_BACK -> new Verdict.GiveBack(call);
-            case KIND_GONE -> Verdict.GONE;
-            case KIND_UNREADABLE -> new Verdict.Unreadable(call);
-            case KIND_BURY -> new Verdict.Bury(message.getReason());
+            case KIND_DONE -> LeaseVerdict.DONE;
+            case KIND_GIVE_BACK -> new LeaseVerdict.GiveBack(call);
+            case KIND_GONE -> LeaseVerdict.GONE;
+            case KIND_UNREADABLE -> new LeaseVerdict.Unreadable(call);
+            case KIND_BURY -> new LeaseVerdict.Bury(message.getReason());
             case KIND_RETRY ->
                 message.getLost()
-                        ? new Verdict.Lost(new Verdict.Retry(millis, message.getReason()))
-                        : new Verdict.Retry(millis, message.getReason());
+                        ? new LeaseVerdict.Lost(new LeaseVerdict.Retry(millis, message.getReason()))
+                        : new LeaseVerdict.Retry(millis, message.getReason());
             case KIND_EXTEND ->
-                new Verdict.Extend(
+                new LeaseVerdict.Extend(
                         millis,
                         message.hasMaxHoldMillis()
                                 ? OptionalLong.of(message.getMaxHoldMillis())

@@ -26,7 +26,7 @@ final class CompatibilityCheck {
 
     /// @param found empty if the schema passes all rules
     /// @param refuses false if `found` has only warnings
-    record Verdict(List<SchemaIncompatibility> found, boolean refuses) {}
+    record CompatibilityVerdict(List<SchemaIncompatibility> found, boolean refuses) {}
 
     private record Comparison(int id, boolean newIsReader) {}
 
@@ -49,7 +49,7 @@ final class CompatibilityCheck {
     }
 
     /// Returns the refusals of the newest version that has any, or else the warnings of the newest that has any.
-    Verdict against(SchemaPredecessors predecessors) {
+    CompatibilityVerdict against(SchemaPredecessors predecessors) {
         List<SchemaIncompatibility> newestWarnings = List.of();
         for (int i = 0; i < predecessors.getIdsCount(); i++) {
             if (System.nanoTime() - deadlineNanos > 0) {
@@ -73,11 +73,11 @@ final class CompatibilityCheck {
                 }
             }
             if (!refusals.isEmpty()) {
-                return new Verdict(refusals, true);
+                return new CompatibilityVerdict(refusals, true);
             }
             newestWarnings = newestWarnings.isEmpty() ? warnings : newestWarnings;
         }
-        return new Verdict(newestWarnings, false);
+        return new CompatibilityVerdict(newestWarnings, false);
     }
 
     /// Returns for each comparison of the level whether the new schema is its reader.

@@ -241,7 +241,7 @@ public final class SchemaRegistry {
                 .setRequest(request.toBuilder().setSchema(candidate.stored(request.getNormalize())))
                 .addAllReferenceIds(candidate.referenceIds());
         var check = check(candidate, deadlineNanos);
-        var verdict = new CompatibilityCheck.Verdict(List.of(), false);
+        var verdict = new CompatibilityCheck.CompatibilityVerdict(List.of(), false);
         while (true) {
             var answer = calls.await(call -> call.setAdd(addition));
             if (!answer.hasPredecessors()) {

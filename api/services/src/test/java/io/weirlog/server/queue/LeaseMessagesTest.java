@@ -7,9 +7,9 @@ import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.message.Claim;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.Settlement;
-import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,20 +21,20 @@ import org.junit.jupiter.api.Test;
 
 class LeaseMessagesTest {
     private static final TopicId TOPIC = new TopicId(new UUID(1, 2));
-    private static final List<Verdict> VERDICTS = List.of(
-            Verdict.DONE,
-            Verdict.GONE,
-            new Verdict.Lost("closed"),
-            new Verdict.Lost(new Verdict.Retry(OptionalLong.empty(), "out of memory")),
-            new Verdict.Extend(OptionalLong.of(1), OptionalLong.of(2)),
-            Verdict.GIVE_BACK,
-            Verdict.UNREADABLE,
-            new Verdict.GiveBack(Optional.of(new Verdict.Call(0, true))),
-            new Verdict.Unreadable(Optional.of(new Verdict.Call(-7, false))),
-            new Verdict.Bury("why"),
-            new Verdict.Retry(OptionalLong.of(0), "why"),
-            new Verdict.Retry(OptionalLong.empty(), ""),
-            new Verdict.Extend(OptionalLong.of(5)));
+    private static final List<LeaseVerdict> VERDICTS = List.of(
+            LeaseVerdict.DONE,
+            LeaseVerdict.GONE,
+            new LeaseVerdict.Lost("closed"),
+            new LeaseVerdict.Lost(new LeaseVerdict.Retry(OptionalLong.empty(), "out of memory")),
+            new LeaseVerdict.Extend(OptionalLong.of(1), OptionalLong.of(2)),
+            LeaseVerdict.GIVE_BACK,
+            LeaseVerdict.UNREADABLE,
+            new LeaseVerdict.GiveBack(Optional.of(new LeaseVerdict.Call(0, true))),
+            new LeaseVerdict.Unreadable(Optional.of(new LeaseVerdict.Call(-7, false))),
+            new LeaseVerdict.Bury("why"),
+            new LeaseVerdict.Retry(OptionalLong.of(0), "why"),
+            new LeaseVerdict.Retry(OptionalLong.empty(), ""),
+            new LeaseVerdict.Extend(OptionalLong.of(5)));
 
     @Test
     void settlementsSurviveTheirJoining() {

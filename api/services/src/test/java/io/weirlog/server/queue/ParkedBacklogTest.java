@@ -14,6 +14,7 @@ import io.weirlog.coordinator.group.Topics;
 import io.weirlog.coordinator.queue.QueueMachine;
 import io.weirlog.coordinator.queue.QueueResult;
 import io.weirlog.coordinator.queue.message.Demand;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.Offer;
 import io.weirlog.coordinator.queue.message.QueueDescription;
@@ -22,7 +23,6 @@ import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.QueueSettings;
 import io.weirlog.coordinator.queue.message.Start;
-import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
@@ -50,7 +50,7 @@ class ParkedBacklogTest {
                     1, Map.of(QUEUE, new Topics.Topic(new TopicId(new UUID(1, 1)), 1)), false)
             .withQueueControls(true);
     private static final LeaderEpoch EPOCH = new LeaderEpoch(1);
-    private static final Verdict IN_AN_HOUR = new Verdict.Retry(OptionalLong.of(3_600_000), "");
+    private static final LeaseVerdict IN_AN_HOUR = new LeaseVerdict.Retry(OptionalLong.of(3_600_000), "");
     /// Each batch is followed by the marker of its transaction.
     private static final int BATCH_JOBS = 1000;
 
@@ -79,7 +79,7 @@ class ParkedBacklogTest {
                 long offset = range.start().value();
                 assertEquals(offset, last.merge(keys.applyAsLong(offset), offset, Math::max));
             }
-            queue.settle(held, Verdict.DONE);
+            queue.settle(held, LeaseVerdict.DONE);
         }
         assertEquals(200_000, queue.describe().totals().done());
     }
@@ -197,7 +197,7 @@ class ParkedBacklogTest {
             return List.copyOf(taken);
         }
 
-        void settle(List<LeasedRange> ranges, Verdict verdict) {
+        void settle(List<LeasedRange> ranges, LeaseVerdict verdict) {
             ask(new QueueRequest.Settle(
                     QUEUE, ranges.stream().map(range -> range.settle(verdict)).toList()));
         }

@@ -14,6 +14,7 @@ import io.weirlog.coordinator.group.Topics;
 import io.weirlog.coordinator.queue.QueueMachine;
 import io.weirlog.coordinator.queue.QueueResult;
 import io.weirlog.coordinator.queue.message.Demand;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.Offer;
 import io.weirlog.coordinator.queue.message.QueueDescription;
@@ -23,7 +24,6 @@ import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.QueueSettings;
 import io.weirlog.coordinator.queue.message.Settlement;
 import io.weirlog.coordinator.queue.message.Start;
-import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
@@ -117,7 +117,7 @@ class QueueLoadTest {
             var range = take(jobs, held.removeFirst());
             held.addLast(IntStream.range(0, jobs)
                     .mapToObj(
-                            job -> range.receipt(QUEUE, range.start().plus(job)).settle(Verdict.DONE))
+                            job -> range.receipt(QUEUE, range.start().plus(job)).settle(LeaseVerdict.DONE))
                     .toList());
         }
         held.forEach(done -> ask(new QueueRequest.Settle(QUEUE, done)));

@@ -8,7 +8,7 @@ import java.util.List;
 public final class Judge {
     private Judge() {}
 
-    public static Verdict judge(Evidence evidence) {
+    public static RunVerdict judge(Evidence evidence) {
         var all = new ArrayList<Finding>();
         var counts = new LinkedHashMap<String, Long>();
         for (var recording : evidence.recordings()) {
@@ -36,7 +36,7 @@ public final class Judge {
             evidence.spans().forEach(span -> ProgressRules.checkDuring(span, recording, findings));
         }
         ClusterRules.check(evidence, new Findings("the cluster", all, counts));
-        return new Verdict(all, counts, Outage.of(evidence), evidence.skipped());
+        return new RunVerdict(all, counts, Outage.of(evidence), evidence.skipped());
     }
 
     /// Judges the history of one topic, for a test that chooses its own faults.

@@ -4,8 +4,8 @@ import com.google.common.html.HtmlEscapers;
 import io.weirlog.deploy.chaos.judge.Activity;
 import io.weirlog.deploy.chaos.judge.Evidence;
 import io.weirlog.deploy.chaos.judge.ResourceSample;
+import io.weirlog.deploy.chaos.judge.RunVerdict;
 import io.weirlog.deploy.chaos.judge.Span;
-import io.weirlog.deploy.chaos.judge.Verdict;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -39,7 +39,7 @@ public final class Report {
     private Report() {}
 
     /// @param command repeats the run's schedule
-    public static String html(Evidence evidence, Verdict verdict, String command) {
+    public static String html(Evidence evidence, RunVerdict verdict, String command) {
         var report = new Report();
         report.verdict(verdict, command);
         report.element("h2", "Time line");
@@ -53,7 +53,7 @@ public final class Report {
         return report.page.append("</html>\n").toString();
     }
 
-    private void verdict(Verdict verdict, String command) {
+    private void verdict(RunVerdict verdict, String command) {
         page.append(
                 "<h1 class='%s'>%s</h1>".formatted(verdict.passed() ? "passed" : "failed", escape(verdict.summary())));
         element("code", command);
@@ -62,7 +62,7 @@ public final class Report {
         list("Skipped", verdict.skipped());
     }
 
-    private void outages(Verdict verdict) {
+    private void outages(RunVerdict verdict) {
         table(
                 "Longest outages",
                 Stream.concat(

@@ -4,7 +4,8 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 
-/// Consecutive records under one lease. The taker reads them from their partition, and settles as [Verdict.Gone] those
+/// Consecutive records under one lease. The taker reads them from their partition, and settles as [LeaseVerdict.Gone]
+/// those
 /// that the log lacks.
 ///
 /// @param epoch the leader epoch of their batches
@@ -39,7 +40,7 @@ public record LeasedRange(
         return new Receipt(queue, lease, partition, offset, suspect);
     }
 
-    public Settlement settle(Verdict verdict) {
+    public Settlement settle(LeaseVerdict verdict) {
         return new Settlement(lease, partition, start, count, verdict);
     }
 }

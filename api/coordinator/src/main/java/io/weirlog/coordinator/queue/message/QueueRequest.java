@@ -116,7 +116,7 @@ public sealed interface QueueRequest {
     /// A repeated `request` gets the records that are still leased to it. If its earlier call still waits, that
     /// call ends without records.
     ///
-    /// @param call distinguishes the calls with one `request`, for [Withdraw] and [Verdict.GiveBack]
+    /// @param call distinguishes the calls with one `request`, for [Withdraw] and [LeaseVerdict.GiveBack]
     /// @param holder names the worker, stream or share member; may be empty
     record Take(String queue, UUID request, long call, String holder, List<Settlement> settlements, Wish wish)
             implements ToQueue {}
@@ -185,11 +185,12 @@ public sealed interface QueueRequest {
     /// Replies [QueueReply.Settled].
     record Settle(String queue, List<Settlement> settlements) implements ToQueue {}
 
-    /// Applies a verdict to all records that are leased to a holder. Any verdict but [Verdict.Extend] also ends the
+    /// Applies a verdict to all records that are leased to a holder. Any verdict but [LeaseVerdict.Extend] also ends
+    /// the
     /// holder's waiting takes for these partitions. Replies [QueueReply.Accepted].
     ///
     /// @param partitions if present, only records of these
-    record SettleHeld(String queue, String holder, Optional<Set<TopicPartition>> partitions, Verdict verdict)
+    record SettleHeld(String queue, String holder, Optional<Set<TopicPartition>> partitions, LeaseVerdict verdict)
             implements ToQueue {}
 
     /// Answers a demand that this machine instance has sent. Replies [QueueReply.Accepted].
@@ -198,7 +199,8 @@ public sealed interface QueueRequest {
     /// Waits for dying records of any one queue, and leases them to a mover. Replies [QueueReply.Dying].
     ///
     /// The mover copies them and sends [Hold] in the same transaction. Otherwise it settles them with
-    /// [Verdict.Retry] or [Verdict.Gone], or lets the lease expire. They stay dying however often that happens.
+    /// [LeaseVerdict.Retry] or [LeaseVerdict.Gone], or lets the lease expire. They stay dying however often that
+    /// happens.
     record TakeDying(int recordsMax, long bytesMax, long waitMillis, long leaseMillis) implements QueueRequest {}
 
     /// Reports why a mover could not copy dying records. Replies [QueueReply.Accepted].

@@ -31,7 +31,7 @@ public record Receipt(String queue, Claim.Lease lease, TopicPartition partition,
         return new Receipt(queue, lease, partition, offset.plus(records), suspect);
     }
 
-    public Settlement settle(Verdict verdict) {
+    public Settlement settle(LeaseVerdict verdict) {
         return new Settlement(lease, partition, offset, 1, verdict);
     }
 

@@ -99,7 +99,8 @@ public final class RequestChecks {
                 amounts(take.recordsMax(), take.bytesMax(), take.waitMillis());
                 lease(take.leaseMillis());
             }
-            case QueueRequest.Hold hold -> hold.receipts().forEach(receipt -> settlement(receipt.settle(Verdict.DONE)));
+            case QueueRequest.Hold hold ->
+                hold.receipts().forEach(receipt -> settlement(receipt.settle(LeaseVerdict.DONE)));
             case QueueRequest.Describe(var _, var jobs) ->
                 jobs.ifPresent(query -> within("the size of a page", query.jobsMax(), 1, JobList.JOBS_MAX));
             case QueueRequest.Alter _,
@@ -177,17 +178,21 @@ public final class RequestChecks {
         verdict(settlement.verdict());
     }
 
-    private void verdict(Verdict verdict) {
+    private void verdict(LeaseVerdict verdict) {
         switch (verdict) {
-            case Verdict.Retry retry ->
+            case LeaseVerdict.Retry retry ->
                 within(
                         "the wait of a retry in milliseconds",
                         retry.afterMillis().orElse(0),
                         0,
                         QueueLimits.RETRY_MILLIS_MAX);
-            case Verdict.Extend extend -> extend.millis().ifPresent(this::lease);
-            case Verdict.Lost(var retry) -> verdict(retry);
-            case Verdict.Done _, Verdict.Bury _, Verdict.GiveBack _, Verdict.Unreadable _, Verdict.Gone _ -> {}
+            case LeaseVerdict.Extend extend -> extend.millis().ifPresent(this::lease);
+            case LeaseVerdict.Lost(var retry) -> verdict(retry);
+            case LeaseVerdict.Done _,
+                    LeaseVerdict.Bury _,
+                    LeaseVerdict.GiveBack _,
+                    LeaseVerdict.Unreadable _,
+                    LeaseVerdict.Gone _ -> {}
         }
     }
 

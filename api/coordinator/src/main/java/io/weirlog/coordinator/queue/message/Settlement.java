@@ -7,7 +7,7 @@ import io.weirlog.common.TopicPartition;
 ///
 /// With a [Claim.Holder] it applies to all of its records or to none. With a [Claim.Lease] it applies to those whose
 /// lease is valid.
-public record Settlement(Claim claim, TopicPartition partition, Offset start, int count, Verdict verdict) {
+public record Settlement(Claim claim, TopicPartition partition, Offset start, int count, LeaseVerdict verdict) {
     /// The result of a settlement. If its records have different results, the one declared last applies.
     public enum Outcome {
         SETTLED,

@@ -2,8 +2,8 @@ package io.weirlog.server.grpc.admin;
 
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.explain.Explanation;
-import io.weirlog.server.explain.FindingTexts;
 import io.weirlog.server.explain.Severities;
+import io.weirlog.server.explain.text.FindingTexts;
 import io.weirlog.v1.ExplainResponse;
 import io.weirlog.v1.Finding;
 
@@ -28,7 +28,7 @@ final class ExplainTranslation {
         return response.build();
     }
 
-    private static Finding.Builder message(io.weirlog.server.explain.Finding finding) {
+    private static Finding.Builder message(io.weirlog.server.explain.finding.Finding finding) {
         var telling = FindingTexts.of(finding);
         var message = Finding.newBuilder()
                 .setKind(telling.kind())

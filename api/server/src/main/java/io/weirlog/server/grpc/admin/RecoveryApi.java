@@ -8,8 +8,8 @@ import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.controller.RecoveryStatus;
 import io.weirlog.metadata.image.PartitionReview;
-import io.weirlog.server.explain.RecoveryFinding;
-import io.weirlog.server.explain.RecoveryTexts;
+import io.weirlog.server.explain.RecoveryCauses;
+import io.weirlog.server.explain.text.RecoveryTexts;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
@@ -110,7 +110,7 @@ public final class RecoveryApi {
     }
 
     private void requireResumed(BrokerReports.Answers answers) {
-        var reason = RecoveryFinding.resumeReason(topics.image(), answers);
+        var reason = RecoveryCauses.resumeReason(topics.image(), answers);
         if (reason.isPresent()) {
             throw ProblemException.invalid("the recovery cannot end yet. " + RecoveryTexts.resume(reason.get()));
         }

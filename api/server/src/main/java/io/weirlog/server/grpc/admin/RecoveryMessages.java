@@ -13,7 +13,7 @@ import io.weirlog.metadata.image.BrokerLists;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.Uuids;
-import io.weirlog.server.explain.RecoveryFinding;
+import io.weirlog.server.explain.RecoveryCauses;
 import io.weirlog.server.status.BrokerReports;
 import io.weirlog.v1.ConflictingLog;
 import io.weirlog.v1.DescribeRecoveryResponse;
@@ -43,7 +43,7 @@ record RecoveryMessages(MetadataImage image, RecoveryStatus status, BrokerReport
                         ClusterApi.named(image, recovery.adopted().partitions(), LISTED_MAX))
                 .setFoundLogCount(recovery.adopted().logs())
                 .setExpiringTopicCount(status.expiring().size())
-                .setResumeReason(RecoveryFinding.resumeReason(image, answers).orElse(""))
+                .setResumeReason(RecoveryCauses.resumeReason(image, answers).orElse(""))
                 .setEndRefusal(endRefusal().orElse(""))
                 .setMetadataIndex(image.index());
         if (image.history().hasHadRecovery()) {

@@ -1,10 +1,10 @@
 package io.weirlog.server.grpc.queue;
 
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.coordinator.queue.message.Receipt;
 import io.weirlog.coordinator.queue.message.Settlement;
-import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.server.Timers;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -42,7 +42,7 @@ final class HeldJobs implements AutoCloseable {
     private boolean extending;
     private boolean hasDelivered;
 
-    private record Hold(long sinceNanos, Verdict extension) {}
+    private record Hold(long sinceNanos, LeaseVerdict extension) {}
 
     /// @param stream runs a task unless the stream has ended
     HeldJobs(WorkerCalls shared, String queue, long leaseMillis, long holdMillisMax, Executor stream) {
@@ -107,7 +107,7 @@ final class HeldJobs implements AutoCloseable {
 
     /// Forgets the settled jobs, and takes over those that the worker has extended.
     void settled(Receipts receipts, List<Settlement.Outcome> outcomes) {
-        var last = outcomes.isEmpty() || receipts.settlements().getLast().verdict() instanceof Verdict.Extend
+        var last = outcomes.isEmpty() || receipts.settlements().getLast().verdict() instanceof LeaseVerdict.Extend
                 ? null
                 : holds.get(receipts.source(outcomes.size() - 1));
         if (last != null) {
@@ -115,7 +115,7 @@ final class HeldJobs implements AutoCloseable {
         }
         for (int i = 0; i < outcomes.size(); i++) {
             var job = receipts.source(i);
-            if (!(receipts.settlements().get(i).verdict() instanceof Verdict.Extend)) {
+            if (!(receipts.settlements().get(i).verdict() instanceof LeaseVerdict.Extend)) {
                 forget(job);
             } else if (outcomes.get(i) == Settlement.Outcome.SETTLED && holds.size() < QueueLimits.JOBS_MAX) {
                 // The coordinator enforces the time limit, because only it knows when the job was delivered.
@@ -127,7 +127,7 @@ final class HeldJobs implements AutoCloseable {
     }
 
     private Hold newHold(OptionalLong storedHoldMillisMax) {
-        return new Hold(System.nanoTime(), new Verdict.Extend(OptionalLong.of(leaseMillis), storedHoldMillisMax));
+        return new Hold(System.nanoTime(), new LeaseVerdict.Extend(OptionalLong.of(leaseMillis), storedHoldMillisMax));
     }
 
     private void add(Receipt job, Hold hold) {

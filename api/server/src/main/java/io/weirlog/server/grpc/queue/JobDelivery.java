@@ -2,12 +2,12 @@ package io.weirlog.server.grpc.queue;
 
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.Receipt;
 import io.weirlog.coordinator.queue.message.Settlement;
-import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.partition.ArchiveWait;
@@ -98,7 +98,7 @@ final class JobDelivery {
     Delivered deliver(
             String queue,
             List<LeasedRange> ranges,
-            Supplier<Optional<Verdict.Call>> call,
+            Supplier<Optional<LeaseVerdict.Call>> call,
             long bytesMax,
             CallRights rights) {
         var reading = new Reading(queue, bytesMax);
@@ -108,14 +108,14 @@ final class JobDelivery {
             if (refusal.isPresent()
                     && Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel())) {
                 // The right was withdrawn a moment ago, and the next take leaves the topic out.
-                reading.returned.add(range.settle(Verdict.GIVE_BACK));
+                reading.returned.add(range.settle(LeaseVerdict.GIVE_BACK));
                 continue;
             }
             if (refusal.isPresent()) {
                 settle(
                         queue,
                         ranges.stream()
-                                .map(each -> each.settle(Verdict.GIVE_BACK))
+                                .map(each -> each.settle(LeaseVerdict.GIVE_BACK))
                                 .toList(),
                         call.get());
                 throw new ProblemException(refusal.get());
@@ -127,19 +127,20 @@ final class JobDelivery {
     }
 
     /// Settles jobs and ignores a failure, because their leases then simply expire.
-    private void settle(String queue, List<Settlement> settlements, Optional<Verdict.Call> call) {
+    private void settle(String queue, List<Settlement> settlements, Optional<LeaseVerdict.Call> call) {
         if (!settlements.isEmpty()) {
             var named = settlements.stream().map(one -> by(call, one)).toList();
             queues.settle(queue, named).exceptionally(_ -> List.of()).join();
         }
     }
 
-    private static Settlement by(Optional<Verdict.Call> call, Settlement one) {
-        if (one.verdict() instanceof Verdict.Gone) {
+    private static Settlement by(Optional<LeaseVerdict.Call> call, Settlement one) {
+        if (one.verdict() instanceof LeaseVerdict.Gone) {
             return one;
         }
-        Verdict verdict =
-                one.verdict() instanceof Verdict.Unreadable ? new Verdict.Unreadable(call) : new Verdict.GiveBack(call);
+        LeaseVerdict verdict = one.verdict() instanceof LeaseVerdict.Unreadable
+                ? new LeaseVerdict.Unreadable(call)
+                : new LeaseVerdict.GiveBack(call);
         return new Settlement(one.claim(), one.partition(), one.start(), one.count(), verdict);
     }
 
@@ -161,7 +162,7 @@ final class JobDelivery {
 
         void add(LeasedRange range, Optional<String> topic) {
             if (full || unreadable.contains(range.partition())) {
-                returned.add(range.settle(Verdict.GIVE_BACK));
+                returned.add(range.settle(LeaseVerdict.GIVE_BACK));
                 return;
             }
             var read = topic.flatMap(_ -> read(range));
@@ -169,7 +170,7 @@ final class JobDelivery {
                 addJobs(range, topic.orElseThrow(), read.get());
             } else {
                 unreadable.add(range.partition());
-                returned.add(range.settle(Verdict.UNREADABLE));
+                returned.add(range.settle(LeaseVerdict.UNREADABLE));
             }
         }
 
@@ -200,17 +201,17 @@ final class JobDelivery {
                     end = record.getOffset();
                     break;
                 }
-                giveUp(range, next, record.getOffset(), Verdict.GONE);
+                giveUp(range, next, record.getOffset(), LeaseVerdict.GONE);
                 next = record.getOffset() + 1;
                 bytes += job.getSerializedSize();
                 jobs.add(job);
                 receipts.add(receipt);
             }
-            giveUp(range, next, end, Verdict.GONE);
-            giveUp(range, end, range.end().value(), Verdict.GIVE_BACK);
+            giveUp(range, next, end, LeaseVerdict.GONE);
+            giveUp(range, end, range.end().value(), LeaseVerdict.GIVE_BACK);
         }
 
-        private void giveUp(LeasedRange range, long from, long to, Verdict verdict) {
+        private void giveUp(LeasedRange range, long from, long to, LeaseVerdict verdict) {
             if (from < to) {
                 returned.add(
                         new Settlement(range.lease(), range.partition(), new Offset(from), (int) (to - from), verdict));

@@ -2,10 +2,10 @@ package io.weirlog.server.grpc.queue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.coordinator.queue.message.Receipt;
 import io.weirlog.coordinator.queue.message.Settlement;
-import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.queue.QueueProblems;
 import io.weirlog.server.request.ProblemException;
@@ -41,21 +41,21 @@ final class Receipts {
     ///
     /// @param holdMillisMax limits the extensions without a duration
     void add(WorkUpdate update, OptionalLong holdMillisMax) {
-        update.getDoneRangesList().forEach(range -> add(range.getFirst(), range.getCount(), Verdict.DONE));
+        update.getDoneRangesList().forEach(range -> add(range.getFirst(), range.getCount(), LeaseVerdict.DONE));
         add(update.getDoneList(), update.getSettlementsList(), holdMillisMax);
     }
 
     private void add(List<ByteString> done, List<io.weirlog.v1.Settlement> others, OptionalLong holdMillisMax) {
-        done.forEach(receipt -> add(receipt, 1, Verdict.DONE));
+        done.forEach(receipt -> add(receipt, 1, LeaseVerdict.DONE));
         others.forEach(one -> add(one.getReceipt(), 1, verdict(one, holdMillisMax)));
     }
 
-    void add(Receipt receipt, Verdict verdict) {
+    void add(Receipt receipt, LeaseVerdict verdict) {
         settlements.add(receipt.settle(verdict));
         sources.add(receipt);
     }
 
-    private void add(ByteString bytes, int count, Verdict verdict) {
+    private void add(ByteString bytes, int count, LeaseVerdict verdict) {
         var first = Receipt.parse(bytes)
                 .filter(parsed ->
                         parsed.queue().equals(queue) && parsed.offset().value() <= Long.MAX_VALUE - count);
@@ -89,20 +89,20 @@ final class Receipts {
         }
     }
 
-    private static Verdict verdict(io.weirlog.v1.Settlement one, OptionalLong holdMillisMax) {
+    private static LeaseVerdict verdict(io.weirlog.v1.Settlement one, OptionalLong holdMillisMax) {
         var reason = cut(one.getReason(), QueueLimits.REASON_CHARS_MAX);
         return switch (one.getOutcome()) {
-            case JOB_OUTCOME_DONE -> Verdict.DONE;
-            case JOB_OUTCOME_RELEASE -> Verdict.GIVE_BACK;
-            case JOB_OUTCOME_BURY -> new Verdict.Bury(reason);
+            case JOB_OUTCOME_DONE -> LeaseVerdict.DONE;
+            case JOB_OUTCOME_RELEASE -> LeaseVerdict.GIVE_BACK;
+            case JOB_OUTCOME_BURY -> new LeaseVerdict.Bury(reason);
             case JOB_OUTCOME_RETRY -> {
-                var retry = new Verdict.Retry(
+                var retry = new LeaseVerdict.Retry(
                         millis("duration", one.hasDuration(), one.getDuration(), 0, QueueLimits.RETRY_MILLIS_MAX),
                         reason);
-                yield one.getCrashed() ? new Verdict.Lost(retry) : retry;
+                yield one.getCrashed() ? new LeaseVerdict.Lost(retry) : retry;
             }
             case JOB_OUTCOME_EXTEND ->
-                new Verdict.Extend(
+                new LeaseVerdict.Extend(
                         leaseMillis("duration", one.hasDuration(), one.getDuration()),
                         one.hasDuration() ? OptionalLong.empty() : holdMillisMax);
             case JOB_OUTCOME_UNSPECIFIED, UNRECOGNIZED ->
@@ -145,7 +145,7 @@ final class Receipts {
             var outcome = outcomes.get(i);
             // A repeated settlement succeeds, but a worker that extends must learn that the job is no longer its own.
             var isLost = outcome == Settlement.Outcome.ALREADY_SETTLED
-                    && settlements.get(i).verdict() instanceof Verdict.Extend;
+                    && settlements.get(i).verdict() instanceof LeaseVerdict.Extend;
             if (isLost || outcome == Settlement.Outcome.STALE) {
                 refused.add(refusal(sources.get(i).toBytes(), QueueProblems.staleReceipt(queue)));
             } else if (outcome == Settlement.Outcome.PENDING) {

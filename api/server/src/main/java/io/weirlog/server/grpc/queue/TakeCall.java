@@ -2,11 +2,11 @@ package io.weirlog.server.grpc.queue;
 
 import io.grpc.Context;
 import io.grpc.Status;
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.Settlement;
-import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.grpc.OpenStreams;
@@ -187,7 +187,7 @@ final class TakeCall implements OpenStreams.OpenStream {
                     .deliver(
                             queue,
                             taken.ranges(),
-                            () -> Optional.of(new Verdict.Call(taking.call(), !context.isCancelled())),
+                            () -> Optional.of(new LeaseVerdict.Call(taking.call(), !context.isCancelled())),
                             bytesMax,
                             rights);
         } finally {

@@ -1,9 +1,9 @@
 package io.weirlog.server.grpc.queue;
 
+import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.Settlement;
-import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.server.queue.Queues;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.WorkUpdate;
@@ -112,8 +112,9 @@ final class WorkSession implements AutoCloseable {
     }
 
     private void abandon(CompletableFuture<List<LeasedRange>> leases) {
-        var givenBack = leases.thenCompose(ranges -> settle(
-                ranges.stream().map(range -> range.settle(Verdict.GIVE_BACK)).toList()));
+        var givenBack = leases.thenCompose(ranges -> settle(ranges.stream()
+                .map(range -> range.settle(LeaseVerdict.GIVE_BACK))
+                .toList()));
         abandoned = CompletableFuture.allOf(abandoned, givenBack).handle((_, _) -> null);
         stream.when(abandoned, _ -> {});
     }

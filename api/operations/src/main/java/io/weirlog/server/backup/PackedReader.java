@@ -1,0 +1,53 @@
+package io.weirlog.server.backup;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.storage.v1.CheckpointPosition;
+import io.weirlog.storage.v1.CheckpointReader;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/// An encoded group or queue. One broker holds the positions of the whole cluster, and decoded ones would take four
+/// times the heap.
+public record PackedReader(ByteString bytes) {
+    public static PackedReader of(CheckpointReader reader) {
+        return new PackedReader(reader.toByteString());
+    }
+
+    public static Map<String, PackedReader> byTitle(List<PackedReader> readers) {
+        var byTitle = new HashMap<String, PackedReader>();
+        readers.forEach(reader -> byTitle.put(ReaderSurvey.title(reader.unpack()), reader));
+        return byTitle;
+    }
+
+    /// Combines each position with this reader's position in an earlier checkpoint.
+    public PackedReader combinedWith(
+            Map<String, PackedReader> earlier,
+            BiFunction<CheckpointPosition, Optional<CheckpointPosition>, CheckpointPosition> combine) {
+        var reader = unpack();
+        var then = new HashMap<TopicPartition, CheckpointPosition>();
+        Optional.ofNullable(earlier.get(ReaderSurvey.title(reader)))
+                .ifPresent(known -> known.unpack().getPositionsList().forEach(one -> then.put(partition(one), one)));
+        var next = reader.toBuilder().clearPositions();
+        reader.getPositionsList()
+                .forEach(now -> next.addPositions(combine.apply(now, Optional.ofNullable(then.get(partition(now))))));
+        return of(next.build());
+    }
+
+    private static TopicPartition partition(CheckpointPosition position) {
+        return PartitionEnds.partition(position.getTopicId(), position.getPartition());
+    }
+
+    public CheckpointReader unpack() {
+        try {
+            return CheckpointReader.parseFrom(bytes);
+        } catch (InvalidProtocolBufferException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package io.weirlog.server.backup;
+
+import io.grpc.Channel;
+import io.grpc.Deadline;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.weirlog.internal.v1.ChangeQueueRequest;
+import io.weirlog.internal.v1.QueueCoordinatorServiceGrpc;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
+import io.weirlog.server.partition.RestoredTopics;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.storage.v1.CheckpointPosition;
+import io.weirlog.storage.v1.CheckpointReader;
+import io.weirlog.v1.DescribeQueueRequest;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.FetchOffsetsRequest;
+import io.weirlog.v1.GroupsServiceGrpc;
+import io.weirlog.v1.ListGroupsRequest;
+import io.weirlog.v1.ListQueuesRequest;
+import io.weirlog.v1.Problem;
+import io.weirlog.v1.QueueServiceGrpc;
+import io.weirlog.wire.Problems;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Collects the positions of all groups and queues for one checkpoint. A coordinator that fails does not fail the
+/// checkpoint: its groups and queues keep the positions of the previous one.
+public final class ReaderSurvey {
+    private final GroupsServiceGrpc.GroupsServiceBlockingStub groups;
+    private final QueueServiceGrpc.QueueServiceBlockingStub queues;
+    private final QueueCoordinatorServiceGrpc.QueueCoordinatorServiceBlockingStub coordinators;
+    private final Map<String, PackedReader> found = new ConcurrentSkipListMap<>();
+    private volatile Optional<String> failure = Optional.empty();
+
+    public ReaderSurvey(Channel services, Deadline deadline) {
+        groups = GroupsServiceGrpc.newBlockingStub(services).withDeadline(deadline);
+        coordinators = QueueCoordinatorServiceGrpc.newBlockingStub(services).withDeadline(deadline);
+        queues = QueueServiceGrpc.newBlockingStub(services).withDeadline(deadline);
+    }
+
+    /// Names a reader uniquely: a group and a queue may share a name.
+    public static String title(CheckpointReader reader) {
+        return (reader.hasQueueSettings() ? "queue '" : "group '") + reader.getName() + "'";
+    }
+
+    /// Blocks, and returns a reason if the result is incomplete.
+    Optional<String> run() {
+        addQueues();
+        addGroups();
+        return failure;
+    }
+
+    /// Blocks, and fails unless all coordinators answer.
+    public List<PackedReader> allQueues() {
+        addQueues();
+        ProblemException.throwIfPresent(
+                failure.map(why -> ServerProblems.unavailable(ErrorReason.ERROR_REASON_NOT_COORDINATOR, why)));
+        return List.copyOf(found.values());
+    }
+
+    private void addQueues() {
+        pages(token -> {
+            var page = queues.listQueues(ListQueuesRequest.newBuilder()
+                    .setWithGroupConfigs(true)
+                    .setPageToken(token)
+                    .build());
+            add(page.getQueuesList(), page.getProblemsList(), one -> queue(one.getQueue()));
+            return page.getNextPageToken();
+        });
+    }
+
+    private void addGroups() {
+        pages(token -> {
+            var page = groups.listGroups(
+                    ListGroupsRequest.newBuilder().setPageToken(token).build());
+            add(page.getGroupsList(), page.getProblemsList(), one -> group(one.getGroupId()));
+            return page.getNextPageToken();
+        });
+    }
+
+    /// Adds the earlier positions in deleted topics that can be restored, since coordinators drop them at once.
+    List<PackedReader> mergedWith(List<PackedReader> previous, MetadataImage image) {
+        var restorable = new HashSet<Long>();
+        RestoredTopics.deleted(image)
+                .forEach(topic -> restorable.add(RestoredTopics.fingerprint(Uuids.bytes(topic.id()))));
+        Stream.concat(image.topics().stream(), RestoredTopics.deleted(image).stream())
+                .filter(RestoredTopics::isImporting)
+                .forEach(topic -> restorable.add(RestoredTopics.sourceFingerprint(topic.id())));
+        var merged = new TreeMap<>(found);
+        for (var packed : previous) {
+            var reader = packed.unpack();
+            var now = found.get(title(reader));
+            if (now == null && failure.isPresent()) {
+                merged.put(title(reader), packed);
+            } else if (!restorable.isEmpty()) {
+                var next = now == null ? reader.toBuilder().clearPositions() : now.unpack().toBuilder();
+                int before = next.getPositionsCount();
+                var present = next.getPositionsList().stream()
+                        .map(CheckpointPosition::getTopicId)
+                        .collect(Collectors.toSet());
+                reader.getPositionsList().stream()
+                        .filter(one -> !present.contains(one.getTopicId())
+                                && restorable.contains(RestoredTopics.fingerprint(one.getTopicId())))
+                        .forEach(next::addPositions);
+                if (next.getPositionsCount() > before) {
+                    merged.put(title(reader), PackedReader.of(next.build()));
+                }
+            }
+        }
+        return List.copyOf(merged.values());
+    }
+
+    private void pages(UnaryOperator<String> page) {
+        try {
+            var token = "";
+            do {
+                token = page.apply(token);
+            } while (!token.isEmpty());
+        } catch (StatusRuntimeException e) {
+            failed(Problems.fromThrowable(e));
+        }
+    }
+
+    private <T> void add(List<T> listed, List<Problem> problems, Function<T, CheckpointReader> describe) {
+        problems.forEach(this::failed);
+        ClusterCalls.concurrently(listed, one -> {
+            try {
+                var reader = describe.apply(one);
+                found.put(title(reader), PackedReader.of(reader));
+            } catch (StatusRuntimeException e) {
+                failed(Problems.fromThrowable(e));
+            }
+            return one;
+        });
+    }
+
+    private void failed(Problem problem) {
+        if (problem.getCode() != Status.Code.NOT_FOUND.value()) {
+            failure = Optional.of(problem.getMessage());
+        }
+    }
+
+    private CheckpointReader group(String name) {
+        var reader = CheckpointReader.newBuilder().setName(name);
+        var request = FetchOffsetsRequest.newBuilder().setGroupId(name).setAnyGroupId(true);
+        for (var offset : groups.fetchOffsets(request.build()).getOffsetsList()) {
+            reader.addPositionsBuilder()
+                    .setTopicId(offset.getTopicId())
+                    .setPartition(offset.getPartition())
+                    .setOffset(offset.getNextOffset())
+                    .setNote(offset.getNote());
+        }
+        return reader.build();
+    }
+
+    private CheckpointReader queue(String name) {
+        var queue = queues.describeQueue(
+                DescribeQueueRequest.newBuilder().setQueue(name).build());
+        var reader = CheckpointReader.newBuilder()
+                .setName(name)
+                .setQueueSettings(queue.getSettings())
+                .addAllQueueTopics(queue.getSummary().getTopicsList());
+        // Only a coordinator at feature level 4 reports `gone_by` and supports this request.
+        if (queue.getSummary().getFigures().hasGoneBy()
+                && !queue.getSettings().getDeadTopic().isEmpty()) {
+            var request = ChangeQueueRequest.newBuilder()
+                    .setQueue(name)
+                    .setRequestId(Uuids.bytes(UUID.randomUUID()))
+                    .setReadConfigurers(true);
+            reader.addAllQueueConfigurers(
+                    coordinators.changeQueue(request.build()).getConfigurersList());
+        }
+        for (var partition : queue.getPartitionsList()) {
+
+            reader.addPositionsBuilder()
+                    .setTopicId(partition.getTopicId())
+                    .setPartition(partition.getPartition())
+                    .setFirstOffset(partition.getFirstOffset())
+                    .setOffset(partition.getStartOffset());
+        }
+        return reader.build();
+    }
+}

@@ -1,9 +1,0 @@
-package io.weirlog.server.explain;
-
-/// Identifies a partition by its topic's name rather than its id.
-public record PartitionName(String topic, int partition) {
-    @Override
-    public String toString() {
-        return topic + "-" + partition;
-    }
-}

@@ -1,0 +1,41 @@
+package io.weirlog.server.explain;
+
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.controller.RecoveryStatus;
+import io.weirlog.server.explain.finding.RecoveryFinding;
+import io.weirlog.server.explain.finding.Since;
+import io.weirlog.server.status.BrokerReports;
+import java.time.Instant;
+import java.util.Optional;
+
+/// Finds out what an open recovery still waits for.
+public final class RecoveryCauses {
+    private RecoveryCauses() {}
+
+    public static Optional<RecoveryFinding> of(Snapshot snapshot) {
+        var image = snapshot.image();
+        if (!image.isRecovering()) {
+            return Optional.empty();
+        }
+        var status = RecoveryStatus.of(image);
+        var since = Since.exactly(Instant.ofEpochMilli(status.recovery().cause().atMillis()));
+        return Optional.of(new RecoveryFinding(
+                Optional.of(since),
+                status.waitingFor(),
+                status.conflicts().size(),
+                resumeReason(image, snapshot.answers())));
+    }
+
+    /// Returns why `archive resume` must run now: after the recovery, readers no longer wait for unlisted records (A7).
+    public static Optional<String> resumeReason(MetadataImage image, BrokerReports.Answers answers) {
+        if (image.pausesWrites()) {
+            return Optional.of("Writes to archived topics are paused, because archive resume has not finished");
+        }
+        boolean isDue = image.isRecovering()
+                && answers.reports().stream()
+                        .map(report -> report.vitals().archive())
+                        .anyMatch(archive -> archive.getAwaitsNewerHead()
+                                || archive.getBroker().getFolderTaken());
+        return isDue ? Optional.of("The archive may have records that these metadata do not list") : Optional.empty();
+    }
+}
