@@ -6,6 +6,7 @@ import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.Polling;
 import io.weirlog.client.Backups;
 import io.weirlog.common.SafeText;
 import io.weirlog.server.status.ArchiveLosses;
@@ -13,11 +14,10 @@ import io.weirlog.v1.ArchiveLoss;
 import io.weirlog.v1.ArchiveRange;
 import io.weirlog.v1.RepairArchiveRequest;
 import io.weirlog.v1.RepairArchiveResponse;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -34,8 +34,7 @@ import picocli.CommandLine.Parameters;
         })
 final class ArchiveRepairCommand extends ClientCommand {
     private static final Pattern RANGE = Pattern.compile("(\\d{1,18})-(\\d{1,18})");
-    private static final long PAUSE_MILLIS_MIN = 20;
-    private static final long PAUSE_MILLIS_MAX = 1_000;
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
 
     @Parameters(paramLabel = "TOPIC", description = "The name of the topic.")
     private String topic = "";
@@ -108,10 +107,9 @@ final class ArchiveRepairCommand extends ClientCommand {
 
     static RepairArchiveResponse awaitEnd(Backups backups, RepairArchiveRequest request) {
         var progress = backups.repair(request);
-        for (long pauseMillis = PAUSE_MILLIS_MIN;
-                !progress.getDone();
-                pauseMillis = Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX)) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMillis));
+        var polling = Polling.slowingTo(PAUSE_MAX);
+        while (!progress.getDone()) {
+            polling.pause();
             progress = backups.repair(
                     request.toBuilder().setRequestId(progress.getRequestId()).build());
         }

@@ -4,6 +4,7 @@ import com.google.gson.JsonPrimitive;
 import io.weirlog.cli.change.Objection.Kind;
 import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.Polling;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -70,17 +70,14 @@ public final class CheckChangeCommand extends ClientCommand {
     }
 
     private List<Objection> awaitVerdict(Change change) {
-        long beginNanos = System.nanoTime();
+        var polling = Polling.every(RETRY_INTERVAL, wait);
         try (var client = bootstrap.client()) {
             for (boolean first = true; ; first = false) {
                 var objections = check(client, change, first);
-                if (force
-                        || !has(objections, Kind.TRANSIENT)
-                        || has(objections, Kind.PERMANENT)
-                        || wait.minusNanos(System.nanoTime() - beginNanos).isNegative()) {
+                if (force || !has(objections, Kind.TRANSIENT) || has(objections, Kind.PERMANENT) || polling.isOver()) {
                     return objections;
                 }
-                LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+                polling.pause();
             }
         }
     }

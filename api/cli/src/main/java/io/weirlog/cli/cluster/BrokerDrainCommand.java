@@ -4,12 +4,11 @@ import com.google.gson.JsonObject;
 import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Converters;
+import io.weirlog.cli.support.Polling;
 import io.weirlog.client.Admin;
 import io.weirlog.client.StopCheck;
 import io.weirlog.common.BrokerId;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
@@ -20,7 +19,7 @@ import picocli.CommandLine.Parameters;
         description = "Move all partition leaders off a broker, for example before you stop it, and wait until they"
                 + " have moved.")
 final class BrokerDrainCommand extends ClientCommand {
-    private static final long LOOK_MILLIS = 200;
+    private static final Duration PAUSE = Duration.ofMillis(200);
 
     @Option(names = "--cancel", description = "Cancel a drain, so that the broker can lead partitions again.")
     private boolean cancel;
@@ -63,14 +62,14 @@ final class BrokerDrainCommand extends ClientCommand {
     }
 
     private void awaitMoved(Admin admin, BrokerId broker) throws CommandFailed {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        var polling = Polling.every(PAUSE, timeout);
         int told = -1;
         while (true) {
             StopCheck check = admin.checkStop(broker);
             if (check.fenced() || (check.draining() && check.leadershipsToMove() == 0)) {
                 return;
             }
-            if (System.nanoTime() - deadlineNanos >= 0) {
+            if (polling.isOver()) {
                 throw new CommandFailed(check.leadershipsToMove() + " leaderships have not moved within "
                         + timeout.toSeconds() + " s; the drain continues, use --cancel to stop it");
             }
@@ -78,7 +77,7 @@ final class BrokerDrainCommand extends ClientCommand {
                 told = check.leadershipsToMove();
                 streams().err().println(told + " leaderships to move");
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS));
+            polling.pause();
         }
     }
 

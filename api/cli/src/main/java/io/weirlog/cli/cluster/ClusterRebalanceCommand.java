@@ -5,6 +5,7 @@ import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.LiveLine;
+import io.weirlog.cli.support.Polling;
 import io.weirlog.cli.topic.ReassignOptions;
 import io.weirlog.client.RebalanceStatus;
 import io.weirlog.client.Rebalances;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -124,12 +124,8 @@ final class ClusterRebalanceCommand extends ClientCommand {
     }
 
     private void watch(Rebalances rebalances, long id) throws CommandFailed {
-        long begunNanos = System.nanoTime();
-        long reportedNanos = begunNanos;
         try (var line = new LiveLine(streams())) {
-            for (long nowNanos = begunNanos;
-                    nowNanos - begunNanos < options.timeout().toNanos();
-                    nowNanos = System.nanoTime()) {
+            for (var polling = Polling.every(LOOK_AGAIN, options.timeout()); !polling.isOver(); polling.pause()) {
                 // The answering broker may not know the rebalance yet.
                 var known = rebalances.status().filter(last -> last.id() >= id);
                 if (known.isPresent()) {
@@ -139,13 +135,11 @@ final class ClusterRebalanceCommand extends ClientCommand {
                         finish(last, id);
                         return;
                     }
-                    line.tell(nowNanos, () -> RebalanceOutput.line(last));
-                    if (!streams().terminal() && !output.json() && nowNanos - reportedNanos >= REPORT_AGAIN.toNanos()) {
-                        reportedNanos = nowNanos;
+                    line.tell(System.nanoTime(), () -> RebalanceOutput.line(last));
+                    if (!streams().terminal() && !output.json() && polling.isTimeToReport(REPORT_AGAIN)) {
                         streams().err().println(ErrorLines.oneLine(RebalanceOutput.line(last)));
                     }
                 }
-                LockSupport.parkNanos(LOOK_AGAIN.toNanos());
             }
         } catch (WeirlogException e) {
             throw new CommandFailed(ErrorLines.describe(e) + CONTINUES, e);

@@ -1,6 +1,7 @@
 package io.weirlog.cli.cluster;
 
 import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Polling;
 import io.weirlog.cli.support.SilentBrokers;
 import io.weirlog.cli.support.Streams;
 import io.weirlog.client.DiskDescription;
@@ -9,14 +10,12 @@ import io.weirlog.common.BrokerId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Option;
 
 /// The options and the progress lines of the commands that wait for moves between disks.
 final class DiskWait {
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final Duration REPORT_AGAIN = Duration.ofSeconds(5);
 
     @Option(names = "--no-wait", description = "Start moving, and exit without waiting for the end.")
     private boolean noWait;
@@ -44,21 +43,19 @@ final class DiskWait {
     ///
     /// @return false with `--no-wait`
     boolean until(Streams streams, WeirlogClient client, BrokerId broker, Remainder remainder) throws CommandFailed {
-        long beginNanos = System.nanoTime();
-        long reportedNanos = beginNanos;
+        var polling = Polling.every(PAUSE, timeout);
         while (!noWait) {
-            LockSupport.parkNanos(LOOK_NANOS);
+            polling.pause();
             var disks = disksOf(client, broker);
             var left = disks.isEmpty() ? Optional.of("broker " + broker + " does not answer") : remainder.of(disks);
             if (left.isEmpty()) {
                 return true;
             }
-            if (timeout.minusNanos(System.nanoTime() - beginNanos).isNegative()) {
+            if (polling.isOver()) {
                 throw new CommandFailed("not finished in time, and the broker continues: " + left.get()
                         + contact(client, broker, disks));
             }
-            if (System.nanoTime() - reportedNanos >= REPORT_NANOS) {
-                reportedNanos = System.nanoTime();
+            if (polling.isTimeToReport(REPORT_AGAIN)) {
                 streams.report(left.get() + contact(client, broker, disks));
             }
         }

@@ -3,6 +3,7 @@ package io.weirlog.cli.conformance;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
+import io.weirlog.cli.support.Polling;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.CreateTopicRequest;
@@ -10,8 +11,6 @@ import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.PartitionLeader;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /// Sends requests to each broker individually. An ordinary client would pick any broker.
 final class BrokerCalls implements AutoCloseable {
@@ -36,13 +35,13 @@ final class BrokerCalls implements AutoCloseable {
     /// Waits until every broker knows the topic and its leaders. Until then, a broker may correctly report an unknown
     /// topic.
     void awaitTopic(String topic, int partitions) {
-        var until = System.nanoTime() + KNOWN.toNanos();
+        var polling = Polling.every(Duration.ofMillis(10), KNOWN);
         for (var channel : channels) {
             while (!knows(channel, topic, partitions)) {
-                if (System.nanoTime() - until >= 0) {
+                if (polling.isOver()) {
                     throw new IllegalStateException("not all brokers know of topic " + topic);
                 }
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+                polling.pause();
             }
         }
     }

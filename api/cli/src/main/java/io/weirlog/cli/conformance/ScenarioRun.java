@@ -7,13 +7,12 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.Polling;
 import io.weirlog.client.WeirlogException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /// Runs one scenario with one driver.
@@ -83,7 +82,7 @@ final class ScenarioRun {
     }
 
     private void ask(Step.Ask ask) throws StepFailed, UnsupportedByDriver, DriverBroken, InterruptedException {
-        var until = System.nanoTime() + ask.within().toNanos();
+        var polling = Polling.every(Duration.ofMillis(20), ask.within());
         while (true) {
             var arguments = template.expand(ask.arguments()).getAsJsonObject();
             var answer = driver.ask(ask.command(), arguments, deadline(arguments));
@@ -92,10 +91,10 @@ final class ScenarioRun {
             if (wrong.isEmpty()) {
                 return;
             }
-            if (System.nanoTime() - until >= 0) {
+            if (polling.isOver()) {
                 throw new StepFailed(wrong.get());
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+            polling.pause();
         }
     }
 
@@ -273,13 +272,13 @@ final class ScenarioRun {
     }
 
     private static void await(BooleanSupplier condition, String what) throws StepFailed {
-        var until = System.nanoTime() + CLUSTER_CHANGE.toNanos();
+        var polling = Polling.every(Duration.ofMillis(50), CLUSTER_CHANGE);
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - until >= 0) {
+            if (polling.isOver()) {
                 throw new StepFailed(
                         "the cluster: timed out after " + CLUSTER_CHANGE.toSeconds() + " s waiting until " + what);
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+            polling.pause();
         }
     }
 }

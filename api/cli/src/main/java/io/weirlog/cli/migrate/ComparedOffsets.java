@@ -1,23 +1,23 @@
 package io.weirlog.cli.migrate;
 
+import io.weirlog.cli.support.Polling;
 import io.weirlog.client.GroupPosition;
 import io.weirlog.client.Groups;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.v1.ErrorReason;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /// Records how far each copy has been compared with its original. The marks are a group's committed offsets in Weirlog,
 /// so the next run can start on any machine. Each offset's note holds the original topic's id.
 final class ComparedOffsets {
     static final String GROUP = "weirlog-migrate";
 
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration PAUSE = Duration.ofMillis(50);
 
     private final Groups groups;
     private final String group;
@@ -72,10 +72,10 @@ final class ComparedOffsets {
     }
 
     private void put(Map<PartitionRef, GroupPosition> marks) throws MigrationFailed {
-        var deadlineNanos = System.nanoTime() + PATIENCE_NANOS;
+        var polling = Polling.every(PAUSE, PATIENCE);
         var refused = groups.commit(group, marks).values();
-        while (refused.stream().anyMatch(ComparedOffsets::isNotKnownYet) && System.nanoTime() - deadlineNanos < 0) {
-            LockSupport.parkNanos(PAUSE_NANOS);
+        while (refused.stream().anyMatch(ComparedOffsets::isNotKnownYet) && !polling.isOver()) {
+            polling.pause();
             refused = groups.commit(group, marks).values();
         }
         var why = refused.stream().findFirst();

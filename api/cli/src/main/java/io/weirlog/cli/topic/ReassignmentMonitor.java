@@ -3,6 +3,7 @@ package io.weirlog.cli.topic;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.cli.support.OutputOption;
+import io.weirlog.cli.support.Polling;
 import io.weirlog.cli.support.Progress;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.cli.support.Streams;
@@ -18,13 +19,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /// Polls reassignments and reports their progress until they finish. It tolerates broker failures while one broker
 /// answers.
 final class ReassignmentMonitor {
-    private static final long LOOK_MILLIS = 500;
+    private static final Duration PAUSE = Duration.ofMillis(500);
     private static final long TELL_MILLIS = 5_000;
     private static final long OUTAGE_SECONDS_MAX = 60;
     private static final String AGAIN =
@@ -46,9 +46,9 @@ final class ReassignmentMonitor {
 
     /// @throws CommandFailed if the timeout expires, no broker answers, or a partition ends with other replicas
     void watch(Map<PartitionRef, List<BrokerId>> targets) throws CommandFailed {
-        long beginNanos = System.nanoTime();
-        long answeredNanos = beginNanos;
-        long toldNanos = beginNanos - TimeUnit.MILLISECONDS.toNanos(TELL_MILLIS);
+        var polling = Polling.every(PAUSE, timeout);
+        long answeredNanos = System.nanoTime();
+        long toldNanos = answeredNanos - TimeUnit.MILLISECONDS.toNanos(TELL_MILLIS);
         long bytesAtFirst = 0;
         Progress bar = null;
         try {
@@ -80,10 +80,10 @@ final class ReassignmentMonitor {
                                 + ErrorLines.describe(e) + AGAIN);
                     }
                 }
-                if (nowNanos - beginNanos >= timeout.toNanos()) {
+                if (polling.isOver()) {
                     throw new CommandFailed("not finished within " + timeout.toSeconds() + " s" + AGAIN);
                 }
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS));
+                polling.pause();
             }
         } finally {
             if (bar != null) {

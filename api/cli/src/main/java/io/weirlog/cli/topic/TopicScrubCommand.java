@@ -5,6 +5,7 @@ import com.google.gson.JsonPrimitive;
 import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.Polling;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.cli.support.SilentBrokers;
 import io.weirlog.client.ScrubProgress;
@@ -12,11 +13,10 @@ import io.weirlog.client.TopicScrub;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.Units;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
@@ -29,8 +29,7 @@ import picocli.CommandLine.Parameters;
             "Exits with 1 if batches are damaged, or a replica could not be read."
         })
 final class TopicScrubCommand extends ClientCommand {
-    private static final long PAUSE_MILLIS_MIN = 20;
-    private static final long PAUSE_MILLIS_MAX = 5_000;
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
 
     @Parameters(paramLabel = "NAME", description = "The name of the topic.")
     private String name = "";
@@ -51,17 +50,16 @@ final class TopicScrubCommand extends ClientCommand {
     }
 
     private ScrubProgress awaitEnd(TopicScrub scrub) {
-        var pauseMillis = PAUSE_MILLIS_MIN;
+        var polling = Polling.slowingTo(PAUSE_MAX);
         var progress = scrub.poll();
         while (!progress.done()) {
-            if (pauseMillis == PAUSE_MILLIS_MAX && !output.json()) {
+            if (polling.isSlowest() && !output.json()) {
                 var left = progress.brokers().stream()
                         .mapToInt(ScrubProgress.AtBroker::replicasLeft)
                         .sum();
                 streams().err().println(read(progress) + "; " + Quantities.count(left, "replica") + " left");
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMillis));
-            pauseMillis = Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX);
+            polling.pause();
             progress = scrub.poll();
         }
         return progress;
