@@ -16,7 +16,7 @@ public final class AvroOutline {
 
     public static Outline of(String text) throws SchemaException {
         var outline = new AvroOutline();
-        outline.visit(JsonText.schema(text), "");
+        outline.visit(AvroJson.schema(text), "");
         // A simple name also finds a type without a namespace.
         outline.used.removeIf(name -> outline.defined.contains(name) || outline.defined.contains(Names.simple(name)));
         return new Outline(List.copyOf(outline.defined), List.copyOf(outline.used));

@@ -28,7 +28,7 @@ public final class AvroSchema implements ParsedSchema {
         this.types = types;
         meaning = Meaning.of(SchemaFormat.AVRO, FlatForm.of(types, text, texts));
         canonical = text.toString();
-        normalized = JsonText.normalized(text).toString();
+        normalized = AvroJson.normalized(text).toString();
         // Either text may be stored, and must parse again.
         SchemaSource.of(canonical).checkSize();
         SchemaSource.of(normalized).checkSize();
@@ -90,7 +90,7 @@ public final class AvroSchema implements ParsedSchema {
             throw new SchemaException("only Protobuf schemas have messages, and this schema is Avro");
         }
         try {
-            return new RecordEncoder(types).encode(JsonText.record(json), allowed.contains(Leniency.ROUND_FRACTIONS));
+            return new RecordEncoder(types).encode(AvroJson.record(json), allowed.contains(Leniency.ROUND_FRACTIONS));
         } catch (Refusal e) {
             throw e.at(types.rootName());
         }

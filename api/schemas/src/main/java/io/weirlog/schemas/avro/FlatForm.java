@@ -29,7 +29,7 @@ final class FlatForm {
                 parts.add(definition(types, type, Objects.requireNonNull(texts.get(type.getFullName()))));
             }
         }
-        return parts.stream().map(part -> JsonText.normalized(part).toString()).toList();
+        return parts.stream().map(part -> AvroJson.normalized(part).toString()).toList();
     }
 
     private static JsonNode definition(Types types, Schema type, ObjectNode text) {

@@ -29,9 +29,9 @@ public final class Inlining {
     public static String of(String text, List<String> references) throws SchemaException {
         var inlining = new Inlining();
         for (var reference : references) {
-            inlining.collect(JsonText.schema(reference), "");
+            inlining.collect(AvroJson.schema(reference), "");
         }
-        return inlining.type(JsonText.schema(text), "", 0).toString();
+        return inlining.type(AvroJson.schema(text), "", 0).toString();
     }
 
     private static String fullName(JsonNode definition, String space) {

@@ -59,12 +59,12 @@ final class TypeParser {
 
     Parsed parse(String text) throws SchemaException {
         definedInText.clear();
-        var json = JsonText.schema(text);
+        var json = AvroJson.schema(text);
         ahead = new Definitions(json);
         var root = type(json, "", "the schema");
         if (ahead.anyMoved()) {
             // The moved definitions may nest more deeply than a text can.
-            var _ = JsonText.schema(root.text().toString());
+            var _ = AvroJson.schema(root.text().toString());
         }
         return root;
     }
@@ -136,7 +136,7 @@ final class TypeParser {
     private static Parsed annotated(JsonNode node, String kind) {
         var schema = primitive(kind);
         LogicalValues.annotate(schema, node);
-        return new Parsed(schema, withProperties(object().put("type", kind), node, JsonText.keysOf(kind)));
+        return new Parsed(schema, withProperties(object().put("type", kind), node, AvroJson.keysOf(kind)));
     }
 
     private Parsed container(JsonNode node, String kind, String key, String space, String place)
@@ -146,7 +146,7 @@ final class TypeParser {
         text.set(key, inner.text());
         return new Parsed(
                 kind.equals("array") ? Schema.createArray(inner.schema()) : Schema.createMap(inner.schema()),
-                withProperties(text, node, JsonText.keysOf(kind)));
+                withProperties(text, node, AvroJson.keysOf(kind)));
     }
 
     private Parsed union(JsonNode node, String space, String place) throws SchemaException {
@@ -189,7 +189,7 @@ final class TypeParser {
             case "fixed" -> fixed(node, name, text);
             default -> record(node, name, text);
         };
-        withProperties(text, node, JsonText.keysOf(kind));
+        withProperties(text, node, AvroJson.keysOf(kind));
         for (var alias :
                 aliases.stream().map(a -> Names.full(a, space)).distinct().toList()) {
             schema.addAlias(Names.simple(alias), Names.space(alias));
@@ -269,7 +269,7 @@ final class TypeParser {
             field.addAlias(alias);
             text.withArrayProperty("aliases").add(alias);
         }
-        withProperties(text, node, JsonText.FIELD_KEYS);
+        withProperties(text, node, AvroJson.FIELD_KEYS);
         return field;
     }
 

@@ -175,7 +175,7 @@ class AvroPairsTest {
             return;
         }
         var again = schema.decode(ByteBuffer.wrap(schema.encode(shown, Optional.empty())), CHARS_MAX);
-        assertEquals(JsonText.record(shown), JsonText.record(again));
+        assertEquals(AvroJson.record(shown), AvroJson.record(again));
         add("damaged records shown");
     }
 }

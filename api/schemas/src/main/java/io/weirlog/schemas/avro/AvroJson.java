@@ -23,7 +23,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Reads the JSON of schemas and records within the limits, and sorts it.
-final class JsonText {
+final class AvroJson {
     static final List<String> FIELD_KEYS = List.of("name", "type", "doc", "default", "order", "aliases");
 
     /// A value has at most a name, a beginning and an end.
@@ -33,7 +33,7 @@ final class JsonText {
     private static final ObjectMapper SCHEMAS =
             mapper(new JsonFactoryBuilder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS));
 
-    private JsonText() {}
+    private AvroJson() {}
 
     private static ObjectMapper mapper(JsonFactoryBuilder factory) {
         var limits = StreamReadConstraints.builder()
