@@ -3,10 +3,9 @@ package io.weirlog.cli.cluster;
 import com.google.gson.JsonObject;
 import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.Columns;
-import io.weirlog.cli.support.Json;
-import io.weirlog.cli.support.TextTable;
 import io.weirlog.client.BrokerDescription;
 import io.weirlog.client.ClusterDescription;
+import io.weirlog.client.ControllerNode;
 import io.weirlog.common.BrokerId;
 import java.util.HashMap;
 import java.util.Map;
@@ -41,24 +40,21 @@ final class ClusterInfoCommand extends ClientCommand {
                 .column("VERSION", "version", broker -> Optional.ofNullable(versions.get(broker.id())));
     }
 
+    private static Columns<ControllerNode> controllers(ClusterDescription cluster, Map<BrokerId, String> versions) {
+        return new Columns<ControllerNode>()
+                .column("CONTROLLER", "node_id", ControllerNode::node)
+                .column("ADDRESS", "address", ControllerNode::address)
+                .textOnly("STATE", one -> cluster.activeController().equals(Optional.of(one.node())) ? "active" : "-")
+                .column("VERSION", "version", one -> Optional.ofNullable(versions.get(one.node())));
+    }
+
     private static String text(ClusterDescription cluster, Set<BrokerId> cordoned, Map<BrokerId, String> versions) {
-        var controllers = new TextTable("CONTROLLER", "ADDRESS", "STATE", "VERSION");
-        cluster.controllers()
-                .forEach(controller -> controllers.row(
-                        controller.node(),
-                        controller.address(),
-                        cluster.activeController()
-                                        .filter(controller.node()::equals)
-                                        .isPresent()
-                                ? "active"
-                                : "-",
-                        versions.getOrDefault(controller.node(), "-")));
         return String.join(
                 System.lineSeparator(),
                 "cluster " + cluster.clusterId() + ", as node " + cluster.node() + " of version " + cluster.version()
                         + " sees it; it works at feature level " + cluster.featureLevel(),
                 "",
-                controllers.toString(),
+                controllers(cluster, versions).table(cluster.controllers()),
                 "",
                 brokers(cordoned, versions).table(cluster.brokers()));
     }
@@ -70,13 +66,7 @@ final class ClusterInfoCommand extends ClientCommand {
         json.addProperty("version", cluster.version());
         json.addProperty("feature_level", cluster.featureLevel());
         cluster.activeController().map(BrokerId::value).ifPresent(id -> json.addProperty("active_controller_id", id));
-        json.add("controllers", Json.array(cluster.controllers(), controller -> {
-            var entry = new JsonObject();
-            entry.addProperty("node_id", controller.node().value());
-            entry.addProperty("address", controller.address());
-            entry.addProperty("version", versions.get(controller.node()));
-            return entry;
-        }));
+        json.add("controllers", controllers(cluster, versions).array(cluster.controllers()));
         json.add("brokers", brokers(cordoned, versions).array(cluster.brokers()));
         return json;
     }

@@ -2,6 +2,7 @@ package io.weirlog.cli.cluster;
 
 import com.google.gson.JsonObject;
 import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.cli.support.Json;
@@ -31,6 +32,21 @@ import picocli.CommandLine.Parameters;
                 + " and no KEY, show all keys of that node.")
 final class ConfigGetCommand extends ClientCommand {
     private static final int CONCURRENT_MAX = 16;
+    private static final String NOTHING_STORED =
+            "nothing is set at run time; name a key or --broker to see the values in effect";
+    private static final Columns<Stored> STORED = new Columns<Stored>()
+            .column("KEY", "key", Stored::key)
+            .jsonIfPresent("node_id", Stored::node)
+            .column("VALUE", "value", Stored::value)
+            .textOnly(
+                    "SET ON",
+                    one -> ConfigTarget.text(one.node())
+                            + until(one.expiry())
+                            + one.ignored()
+                                    .map(reason -> "; ignored: " + reason)
+                                    .orElse(""))
+            .jsonIfPresent("expire_time", Stored::expiry)
+            .jsonIfPresent("ignored_reason", Stored::ignored);
 
     @Parameters(
             paramLabel = "KEY",
@@ -49,7 +65,7 @@ final class ConfigGetCommand extends ClientCommand {
         try (var client = bootstrap.client()) {
             if (key.isEmpty() && target.node().isEmpty()) {
                 var stored = client.settings().describe().stored();
-                print(() -> storedText(stored), () -> Json.array(stored, ConfigGetCommand::storedJson));
+                print(() -> stored.isEmpty() ? NOTHING_STORED : STORED.table(stored), () -> STORED.array(stored));
                 return ExitCode.OK;
             }
             var nodes = target.node()
@@ -121,28 +137,6 @@ final class ConfigGetCommand extends ClientCommand {
         });
         json.addProperty("hidden", setting.hidden());
         json.addProperty("scope", word(setting.scope()));
-        return json;
-    }
-
-    private static String storedText(List<Stored> stored) {
-        var table = new TextTable("KEY", "VALUE", "SET ON");
-        stored.forEach(one -> table.row(
-                one.key(),
-                one.value(),
-                ConfigTarget.text(one.node())
-                        + until(one.expiry())
-                        + one.ignored().map(reason -> "; ignored: " + reason).orElse("")));
-        return stored.isEmpty()
-                ? "nothing is set at run time; name a key or --broker to see the values in effect"
-                : table.toString();
-    }
-
-    private static JsonObject storedJson(Stored stored) {
-        var json = Json.object("key", stored.key());
-        stored.node().ifPresent(node -> json.addProperty("node_id", node.value()));
-        json.addProperty("value", stored.value());
-        stored.expiry().ifPresent(time -> json.addProperty("expire_time", time.toString()));
-        stored.ignored().ifPresent(reason -> json.addProperty("ignored_reason", reason));
         return json;
     }
 

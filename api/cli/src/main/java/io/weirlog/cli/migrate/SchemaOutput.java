@@ -1,33 +1,35 @@
 package io.weirlog.cli.migrate;
 
 import com.google.gson.JsonObject;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.cli.support.Streams;
-import io.weirlog.cli.support.TextTable;
 import java.util.List;
 
 /// The table, the JSON and the remarks of a registry's move.
 record SchemaOutput(SchemaMigration.Result result, boolean dryRun) {
+    private Columns<SubjectMove> columns() {
+        return new Columns<SubjectMove>()
+                .column("SUBJECT", "subject", SubjectMove::name)
+                .column("VERSIONS", "versions", one -> one.source.versions().size())
+                .column(
+                        dryRun ? "TO COPY" : "COPIED",
+                        dryRun ? "versions_to_copy" : "versions_copied",
+                        one -> one.copied)
+                .column("COMPARED", "versions_compared", one -> one.compared)
+                .column("STATE", "state", one -> one.state(dryRun))
+                .jsonOnly("problems", one -> one.problems)
+                .jsonOnly("notes", one -> one.notes);
+    }
+
     String table() {
-        var table = new TextTable("SUBJECT", "VERSIONS", dryRun ? "TO COPY" : "COPIED", "COMPARED", "STATE");
-        result.subjects()
-                .forEach(one -> table.row(
-                        one.name(), one.source.versions().size(), one.copied, one.compared, one.state(dryRun)));
-        return table + "\n\nNew schemas in Weirlog get ids from " + Quantities.number(result.nextIdMin()) + ".";
+        return columns().table(result.subjects()) + "\n\nNew schemas in Weirlog get ids from "
+                + Quantities.number(result.nextIdMin()) + ".";
     }
 
     JsonObject json() {
-        var json = Json.object("subjects", Json.array(result.subjects(), subject -> {
-            var one = Json.object("subject", subject.name());
-            one.addProperty("versions", subject.source.versions().size());
-            one.addProperty(dryRun ? "versions_to_copy" : "versions_copied", subject.copied);
-            one.addProperty("versions_compared", subject.compared);
-            one.addProperty("state", subject.state(dryRun));
-            one.add("problems", Json.strings(subject.problems));
-            one.add("notes", Json.strings(subject.notes));
-            return one;
-        }));
+        var json = Json.object("subjects", columns().array(result.subjects()));
         json.addProperty("next_id_min", result.nextIdMin());
         json.add("problems", Json.strings(result.problems()));
         json.add("notes", Json.strings(result.notes()));

@@ -1,13 +1,12 @@
 package io.weirlog.cli.topic;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.OutputOption;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.cli.support.Streams;
-import io.weirlog.cli.support.TextTable;
 import io.weirlog.client.OngoingMove;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ReplicaMove;
@@ -92,7 +91,19 @@ public final class Reassigner {
         var ongoing = ongoing(chosen);
         var sizes = ReplicaSizes.ask(
                 client, ongoing.stream().map(OngoingMove::partition).toList());
-        output.print(streams.out(), () -> text(ongoing, sizes), () -> json(ongoing, sizes));
+        var columns = new Columns<OngoingMove>()
+                .partition(OngoingMove::partition)
+                .column("ADDING", "adding", OngoingMove::adding, Reassigner::brokers)
+                .column("REMOVING", "removing", OngoingMove::removing, Reassigner::brokers)
+                .column(
+                        "LEFT TO COPY",
+                        "bytes_left",
+                        move -> sizes.missingBytes(move.partition(), move.adding()),
+                        Units::showSize);
+        output.print(
+                streams.out(),
+                () -> ongoing.isEmpty() ? "nothing is being moved" : columns.table(ongoing),
+                () -> columns.array(ongoing));
         return ExitCode.OK;
     }
 
@@ -137,55 +148,29 @@ public final class Reassigner {
         return bytes.values().stream().mapToLong(Long::longValue).sum();
     }
 
+    private static Columns<ReplicaMove> planColumns(ReplicaSizes sizes) {
+        return new Columns<ReplicaMove>()
+                .partition(ReplicaMove::partition)
+                .column("FROM", "from", ReplicaMove::current, Reassigner::brokers)
+                .column("TO", "to", ReplicaMove::target, Reassigner::brokers)
+                .column("TO COPY", "bytes_to_copy", move -> bytes(move, sizes), Units::showSize);
+    }
+
     private static String planText(List<ReplicaMove> plan, ReplicaSizes sizes) {
-        var table = new TextTable("PARTITION", "FROM", "TO", "TO COPY");
-        plan.forEach(move -> table.row(
-                move.partition(), brokers(move.current()), brokers(move.target()), Units.showSize(bytes(move, sizes))));
         var bytes = bytes(plan, sizes);
         var time = sizes.time(bytes)
                 .map(duration -> ", at least " + Quantities.seconds(duration) + " as throttled")
                 .orElse(", at full speed: the brokers have no throttle");
-        return table + System.lineSeparator() + Quantities.count(plan.size(), "partition") + ", "
-                + Units.showSize(sum(bytes)) + " to copy" + time;
+        return planColumns(sizes).table(plan) + System.lineSeparator() + Quantities.count(plan.size(), "partition")
+                + ", " + Units.showSize(sum(bytes)) + " to copy" + time;
     }
 
     private static JsonObject planJson(List<ReplicaMove> plan, ReplicaSizes sizes) {
-        var moves = Json.array(plan, move -> {
-            var json = Json.partition(move.partition());
-            json.add("from", Json.ids(move.current()));
-            json.add("to", Json.ids(move.target()));
-            json.addProperty("bytes_to_copy", bytes(move, sizes));
-            return json;
-        });
         var bytes = bytes(plan, sizes);
-        var json = new JsonObject();
-        json.add("moves", moves);
+        var json = Json.object("moves", planColumns(sizes).array(plan));
         json.addProperty("bytes_to_copy", sum(bytes));
         sizes.time(bytes).ifPresent(time -> json.addProperty("seconds_min", time.toMillis() / 1_000.0));
         return json;
-    }
-
-    private static String text(List<OngoingMove> ongoing, ReplicaSizes sizes) {
-        if (ongoing.isEmpty()) {
-            return "nothing is being moved";
-        }
-        var table = new TextTable("PARTITION", "ADDING", "REMOVING", "LEFT TO COPY");
-        ongoing.forEach(move -> table.row(
-                move.partition(),
-                brokers(move.adding()),
-                brokers(move.removing()),
-                Units.showSize(sizes.missingBytes(move.partition(), move.adding()))));
-        return table.toString();
-    }
-
-    private static JsonArray json(List<OngoingMove> ongoing, ReplicaSizes sizes) {
-        return Json.array(ongoing, move -> {
-            var json = Json.partition(move.partition());
-            json.add("adding", Json.ids(move.adding()));
-            json.add("removing", Json.ids(move.removing()));
-            json.addProperty("bytes_left", sizes.missingBytes(move.partition(), move.adding()));
-            return json;
-        });
     }
 
     private static String brokers(List<BrokerId> brokers) {
