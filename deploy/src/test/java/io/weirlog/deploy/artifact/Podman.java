@@ -113,11 +113,6 @@ final class Podman implements AutoCloseable {
         return run("inspect", container, "--format", template).getLast();
     }
 
-    /// Where this machine reaches a container.
-    String address(String container) throws InterruptedException {
-        return inspect(container, "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}");
-    }
-
     String logs(String container) throws InterruptedException {
         return String.join("\n", run("logs", container));
     }

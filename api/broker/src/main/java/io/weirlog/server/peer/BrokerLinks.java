@@ -282,13 +282,6 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
         return millis == null ? OptionalLong.empty() : OptionalLong.of(millis);
     }
 
-    /// Returns the time since any other broker was heard, as above; empty if none is measured.
-    public synchronized OptionalLong silenceMillis() {
-        return watch.silences(nowMillis()).values().stream()
-                .mapToLong(Long::longValue)
-                .min();
-    }
-
     /// Whether the broker's host refused the last probe's connection: the network works, but the process is gone.
     public synchronized boolean refuses(BrokerId other) {
         return watch.error(other).filter(error -> error.contains(REFUSED)).isPresent();
