@@ -7,6 +7,7 @@ import io.grpc.stub.StreamObserver;
 import io.weirlog.testing.Await;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
+import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -43,6 +44,15 @@ public final class StreamProbe<T> implements StreamObserver<T> {
         return switch (event) {
             case Event.Message<T>(var message) -> message;
             case Event.Failed<T>(var failure) -> fail("the stream failed", failure);
+            case Event.Completed<T>() -> fail("the stream completed");
+        };
+    }
+
+    /// Returns the next message, or empty if the stream fails instead.
+    public Optional<T> nextUnlessFailed() throws InterruptedException {
+        return switch (Await.next(events)) {
+            case Event.Message<T>(var message) -> Optional.of(message);
+            case Event.Failed<T> _ -> Optional.empty();
             case Event.Completed<T>() -> fail("the stream completed");
         };
     }

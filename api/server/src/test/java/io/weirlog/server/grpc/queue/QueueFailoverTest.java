@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.server.InternalTopics;
@@ -19,6 +20,7 @@ import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestLinks;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.v1.ControlQueueRequest;
+import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ElectLeadersRequest;
 import io.weirlog.v1.ElectionKind;
@@ -28,9 +30,10 @@ import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.ListQueuesRequest;
 import io.weirlog.v1.PartitionRef;
 import io.weirlog.v1.QueueServiceGrpc;
-import io.weirlog.v1.QueueSettings;
+import io.weirlog.v1.QueueTopic;
 import io.weirlog.v1.Replicas;
 import io.weirlog.v1.WorkResponse;
+import io.weirlog.v1.WorkUpdate;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
@@ -56,6 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class QueueFailoverTest {
     private static final String NAME = "jobs";
+    private static final String STREAMED = "streamed";
     private static final long PACE_NANOS = 50_000_000;
 
     @TempDir
@@ -85,7 +89,7 @@ class QueueFailoverTest {
                             .getProblem()
                             .getReason());
 
-            int coordinator = create(cluster, settings()).coordinator();
+            int coordinator = at(cluster, 1).create(settings()).coordinator();
             int other = coordinator % 3 + 1;
             var queue = at(cluster, other);
             cluster.node(1).append(NAME, 0, "done", "held");
@@ -119,7 +123,7 @@ class QueueFailoverTest {
                 topic.addReplicas(Replicas.newBuilder().addBrokerIds(id));
             }
             cluster.startAll().node(1).admin().createTopic(topic.build());
-            create(cluster, settings());
+            at(cluster, 1).create(settings());
             int coordinator = at(cluster, 1).coordinator();
             int stopping = coordinator == 2 ? 3 : 2;
             var queue = at(cluster, coordinator);
@@ -145,24 +149,10 @@ class QueueFailoverTest {
         }
     }
 
-    /// A busy machine may need longer to open `__queues` than one call waits.
-    private static TestQueue create(TestCluster cluster, QueueSettings.Builder settings) {
-        var queue = at(cluster, 1);
-        await(() -> {
-            try {
-                queue.create(settings);
-                return true;
-            } catch (StatusRuntimeException e) {
-                return e.getStatus().getCode() == Status.Code.ALREADY_EXISTS;
-            }
-        });
-        return queue;
-    }
-
     @Test
     void aPauseSuspectsAndTheBooksOutliveTheirCoordinator() throws Exception {
         try (var cluster = TestCluster.ofThree(folder, NAME, 1)) {
-            int coordinator = create(cluster, settings().clearBackoff()).coordinator();
+            int coordinator = at(cluster, 1).create(settings().clearBackoff()).coordinator();
             var queue = at(cluster, coordinator % 3 + 1);
             cluster.node(1).append(NAME, 0, "crashed", "dropped", "sound", "marked", "last");
             queue.take(queue.request().setMaxJobs(2).setLease(ProtoTimes.duration(1)));
@@ -192,20 +182,36 @@ class QueueFailoverTest {
         }
     }
 
+    /// Two workers call Take, and two use streams. Each pair has its own queue of the same topic.
     @Test
-    void aRollingRestartDeliversNoJobTwice() throws Exception {
+    void aRollingRestartDeliversNoJobTwiceAndStrandsNoLeaseOfAStream() throws Exception {
         try (var cluster = TestCluster.ofThree(folder, NAME, 3);
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            create(cluster, settings());
+            at(cluster, 1)
+                    .create(settings())
+                    .stub()
+                    .createQueue(CreateQueueRequest.newBuilder()
+                            .setQueue(STREAMED)
+                            .addTopics(QueueTopic.newBuilder().setTopic(NAME))
+                            .setSettings(settings())
+                            .build());
             for (int partition = 0; partition < 3; partition++) {
                 cluster.node(1)
                         .append(NAME, partition, Collections.nCopies(50_000, "").toArray(String[]::new));
             }
             var brokers = new CopyOnWriteArrayList<>(List.of(at(cluster, 1), at(cluster, 2), at(cluster, 3)));
             var handled = new ConcurrentLinkedQueue<String>();
+            var streamed = new ConcurrentLinkedQueue<String>();
             var stop = new AtomicBoolean();
             var workers = IntStream.range(0, 4)
-                    .mapToObj(_ -> threads.submit(() -> work(brokers, handled, stop)))
+                    .mapToObj(number -> threads.submit(() -> {
+                        if (number < 2) {
+                            work(brokers, handled, stop);
+                        } else {
+                            stream(brokers, number, streamed, stop);
+                        }
+                        return null;
+                    }))
                     .toList();
             try {
                 for (int id = 1; id <= 3; id++) {
@@ -215,7 +221,9 @@ class QueueFailoverTest {
                     cluster.start(id);
                     brokers.set(id - 1, at(cluster, id));
                     int before = handled.size();
-                    await(() -> handled.size() > before + 50
+                    int streamedBefore = streamed.size();
+                    await(() -> handled.size() > before + 25
+                            && streamed.size() > streamedBefore + 25
                             && isInSync(cluster, NAME)
                             && isInSync(cluster, InternalTopics.QUEUES));
                 }
@@ -225,13 +233,62 @@ class QueueFailoverTest {
             for (var worker : workers) {
                 worker.get();
             }
-            assertEquals(handled.size(), Set.copyOf(handled).size());
-            var figures = at(cluster, 1).figures();
-            assertEquals(handled.size(), figures.getDone());
-            assertEquals(150_000 - handled.size(), figures.getReady() + figures.getLeased(), figures::toString);
-            // A new coordinator cannot take back a lease of its predecessor that has reached no worker, so that lease
-            // runs out. Each stop can do this to the one take of each worker.
-            assertTrue(figures.getLeased() <= 3L * workers.size(), figures::toString);
+            assertDoneOnce(at(cluster, 1), handled);
+            var resumed = new TestQueue(cluster.node(1).channel, STREAMED);
+            assertDoneOnce(resumed, streamed);
+            assertEquals(0, resumed.figures().getLeased());
+            // Take has no resume token, so a lease that reached no worker runs out if the coordinator has changed.
+            // Each stop can do this to the one call of each worker.
+            assertTrue(at(cluster, 1).figures().getLeased() <= 3 * 2);
+        }
+    }
+
+    private static void assertDoneOnce(TestQueue queue, Collection<String> handled) {
+        assertEquals(handled.size(), Set.copyOf(handled).size());
+        var figures = queue.figures();
+        assertEquals(handled.size(), figures.getDone());
+        assertEquals(150_000 - handled.size(), figures.getReady() + figures.getLeased(), figures::toString);
+    }
+
+    /// Works on one job at a time. When its stream ends, it resumes at the next broker, and settles its job there.
+    private void stream(List<TestQueue> brokers, int first, Collection<String> handled, AtomicBoolean stop)
+            throws InterruptedException {
+        var token = ByteString.EMPTY;
+        var held = WorkUpdate.newBuilder();
+        for (int streams = first, failures = 0; ; streams++) {
+            var queue = new TestQueue(brokers.get(streams % brokers.size()).channel(), STREAMED);
+            try (var worker = new TestWorker(queue, TestWorker.credit(0).setResumeToken(token))) {
+                for (var next = worker.responses.nextUnlessFailed();
+                        next.isPresent() && !next.get().hasDraining();
+                        next = worker.responses.nextUnlessFailed()) {
+                    var response = next.get();
+                    token = response.getResumeToken().isEmpty() ? token : response.getResumeToken();
+                    for (var job : response.getJobs().getJobsList()) {
+                        handled.add(job.getPartition() + "@" + job.getRecord().getOffset());
+                        held.addDone(job.getReceipt());
+                    }
+                    if (held.getDoneCount() > 0 && (response.hasInitial() || response.hasJobs())) {
+                        worker.send(held.setUpdateId(held.getUpdateId() + 1));
+                    } else if (response.hasInitial()
+                            || (response.hasSettled() && response.getSettled().getUpdateId() == held.getUpdateId())) {
+                        assertEquals(List.of(), response.getSettled().getRefusedList());
+                        held.clearDone();
+                        failures = 0;
+                        if (stop.get()) {
+                            return;
+                        }
+                        pace();
+                        worker.send(WorkUpdate.newBuilder().setCredit(1));
+                    }
+                }
+            }
+            assertTrue(++failures < 10, "ten streams in a row have ended early");
+        }
+    }
+
+    private void pace() {
+        if (!brokerIsStopping) {
+            LockSupport.parkNanos(PACE_NANOS);
         }
     }
 
@@ -240,9 +297,7 @@ class QueueFailoverTest {
         List<Job> jobs = List.of();
         var id = UUID.randomUUID();
         for (int calls = 0, failures = 0; !stop.get() || failures > 0; calls++) {
-            if (!brokerIsStopping) {
-                LockSupport.parkNanos(PACE_NANOS);
-            }
+            pace();
             var queue = brokers.get(calls % brokers.size());
             try {
                 var taken = queue.stub()
@@ -282,7 +337,7 @@ class QueueFailoverTest {
                             .build());
             node.append(NAME, 0, "kept");
             cluster.stop(3);
-            var queue = create(cluster, settings());
+            var queue = at(cluster, 1).create(settings());
             // The queue's own state must stay writable when only broker 1 is left.
             node.client().admin().alterTopic(InternalTopics.QUEUES, Map.of("min.insync.replicas", "1"), Set.of());
             node.append(NAME, 0, "lost");
@@ -316,7 +371,7 @@ class QueueFailoverTest {
         try (var cluster = new TestCluster(folder, 2, 1).with(RequestKeys.RELAY_MAX_IN_FLIGHT, "2")) {
             cluster.start(1, 2);
             cluster.node(1).create(NAME, 1);
-            int coordinator = create(cluster, settings()).coordinator();
+            int coordinator = at(cluster, 1).create(settings()).coordinator();
             var near = at(cluster, coordinator);
             var far = at(cluster, 3 - coordinator);
             cluster.node(1).append(NAME, 0, "alone", "with a take");
