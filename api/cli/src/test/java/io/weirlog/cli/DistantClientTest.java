@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.config.NodeKeys;
-import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.NodeSetup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -14,6 +14,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -42,12 +43,12 @@ class DistantClientTest {
 
     @Test
     void bothDirectionsOutgrowTheirFirstWindow(@TempDir Path folder) throws Exception {
-        try (var nodes = new TestCluster(folder, 1, 1)
+        try (var node = NodeSetup.in(folder)
                         .with(NodeKeys.CLIENT_ADVERTISED_HOST, HOST)
-                        .startAll();
-                var listener = new ServerSocket(nodes.node(1).clientPort(), 1, InetAddress.getByName(HOST));
+                        .start();
+                var listener = new ServerSocket(node.clientPort(), 1, InetAddress.getByName(HOST));
                 var client = WeirlogClient.connect(HOST + ":" + listener.getLocalPort())) {
-            nodes.createTopic("t", 12);
+            node.createTopic("t", 12, Map.of());
             Thread.ofPlatform().daemon().start(() -> accept(listener));
             var producer = client.producer();
             var value = "v".repeat(100 << 10);

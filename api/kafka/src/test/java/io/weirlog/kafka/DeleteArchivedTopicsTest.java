@@ -38,11 +38,10 @@ class DeleteArchivedTopicsTest {
         // A request works on 32 topics at a time, so the last ones follow a failed upload.
         var names = IntStream.range(0, ATTEMPTS + 33).mapToObj(n -> "t" + n).toList();
         var configs = Map.of("remote.storage.enable", "true", "segment.index.bytes", "1024");
-        try (var cluster = KafkaSetup.cluster(folder, 1)
+        try (var node = KafkaSetup.in(folder.resolve("data"))
                         .with(ArchiveKeys.ARCHIVE_URL, store.toString())
-                        .startAll();
-                var admin = Admins.of(cluster.node(1))) {
-            var node = cluster.node(1);
+                        .start();
+                var admin = Admins.of(node)) {
             admin.createTopics(names.stream()
                             .map(name -> new NewTopic(name, 1, (short) 1).configs(configs))
                             .toList())

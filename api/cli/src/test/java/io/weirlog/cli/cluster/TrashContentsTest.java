@@ -13,9 +13,10 @@ import io.weirlog.cli.Console;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
+import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.config.StorageKeys;
-import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,16 +47,14 @@ import org.junit.jupiter.api.io.TempDir;
 class TrashContentsTest extends CommandsBase {
     private static final int RECORDS = 10;
 
-    private TestCluster cluster;
     private TestNode node;
 
     @BeforeAll
-    void start(@TempDir Path folder) {
-        cluster = new TestCluster(folder, 1, 1)
+    void start(@TempDir Path folder) throws NodeStartException {
+        node = NodeSetup.in(folder.resolve("node-1"))
                 .with(ArchiveKeys.ARCHIVE_URL, folder.resolve("store").toString())
                 .with(StorageKeys.LOG_CLEANER_BACKOFF_MS, "20")
-                .startAll();
-        node = cluster.node(1);
+                .start();
         node.create("brief", 1, Map.of("retention.ms", "30"));
         node.write("brief", 0, 0, RECORDS);
         node.create("archived", 1, Map.of("remote.storage.enable", "true"));
@@ -66,7 +65,7 @@ class TrashContentsTest extends CommandsBase {
 
     @AfterAll
     void stop() {
-        cluster.close();
+        node.close();
     }
 
     @Override
