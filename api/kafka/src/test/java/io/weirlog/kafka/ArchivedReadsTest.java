@@ -123,6 +123,7 @@ class ArchivedReadsTest {
         admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(2, 3))).configs(configs)))
                 .all()
                 .get();
+        cluster.awaitServing();
     }
 
     /// Writes three transactions of ten records, and aborts the second. Record 35 has the latest time.
@@ -171,7 +172,6 @@ class ArchivedReadsTest {
     /// Creates a topic whose records only the store has, and no cache.
     private static List<String> cold(String topic, int count) throws Exception {
         create(topic, true);
-        await(() -> !fetch(1, request(topic, 0)).hasProblem());
         var values = KafkaClients.write(cluster.node(1), topic, 1, 0, count);
         assertEquals(count, awaitArchived(topic));
         // The follower would upload a lost object again.
@@ -422,7 +422,6 @@ class ArchivedReadsTest {
         var away = Files.move(object, store.resolveSibling("hung"));
         assertEquals(0, new ProcessBuilder("mkfifo", object.toString()).start().waitFor());
         create("warm", false);
-        await(() -> !fetch(1, request("warm", 0)).hasProblem());
         KafkaClients.write(cluster.node(1), "warm", 1, 0, 1);
         try (var consumer = KafkaClients.consumer(cluster.node(1), Map.of())) {
             consumer.assign(List.of(new TopicPartition("hung", 0), new TopicPartition("warm", 0)));

@@ -57,14 +57,9 @@ class ClusterTest {
     }
 
     @BeforeEach
-    void createTopic(TestInfo test) throws IOException {
+    void createTopic(TestInfo test) {
         topicName = test.getTestMethod().orElseThrow().getName();
         cluster.createTopic(topicName, 1);
-        for (var id = 1; id <= BROKERS; id++) {
-            try (var client = Wire.to(cluster.node(id))) {
-                await(() -> Samples.fetched(client, topicName).errorCode() != Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
-            }
-        }
     }
 
     private MetadataResponsePartition partition(Wire client, int partition) throws IOException {

@@ -485,10 +485,6 @@ class ConsoleOverHttpTest {
 
         // Others that have a topic's name in theirs, and come before it in the alphabet, do not hide it.
         cluster.node(1).createTopic("a-busy-one", 1, Map.of());
-        // A creation waits only for the brokers that lead the topic.
-        await(() -> post(2, "/v1/AdminService/DescribeTopic", "{\"name\": \"a-busy-one\"}")
-                        .statusCode()
-                == 200);
         var named = ok(post(2, "/v1/AdminService/MeasureTopics", "{\"name_contains\": \"Busy\", \"page_size\": 2}"));
         assertEquals(List.of("a-busy-one", "busy"), texts(named, "topics", "topic"));
         var exact = ok(post(2, "/v1/AdminService/MeasureTopics", "{\"name_contains\": \"busy\", \"page_size\": 1}"));

@@ -10,7 +10,6 @@ import static io.weirlog.server.fixture.SomeRequests.quotaRequest;
 import static io.weirlog.server.fixture.SomeRequests.readerOf;
 import static io.weirlog.server.fixture.SomeRequests.recordOfSize;
 import static io.weirlog.server.fixture.SomeRequests.topicRequest;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -35,7 +34,6 @@ import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
-import io.weirlog.v1.ListQuotasRequest;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.ProduceAppend;
 import io.weirlog.v1.ProduceRequest;
@@ -96,17 +94,10 @@ class LimitedClientsTest {
 
     /// Both nodes know it when this returns.
     private void alter(AlterQuotaRequest request) {
-        var index = AccessServiceGrpc.newBlockingStub(leader.channel)
+        var _ = AccessServiceGrpc.newBlockingStub(leader.channel)
                 .withDeadlineAfter(20, TimeUnit.SECONDS)
-                .alterQuota(request)
-                .getMetadataIndex();
-        for (var node : new TestNode[] {leader, other}) {
-            await(() -> AccessServiceGrpc.newBlockingStub(node.channel)
-                            .withDeadlineAfter(20, TimeUnit.SECONDS)
-                            .listQuotas(ListQuotasRequest.getDefaultInstance())
-                            .getMetadataIndex()
-                    >= index);
-        }
+                .alterQuota(request);
+        cluster.awaitServing();
     }
 
     /// A client that makes single calls, and what the last answer told it.

@@ -281,11 +281,9 @@ class UndoTest extends CommandsBase {
         }
     }
 
-    /// A node that has just returned may not be registered yet.
     private void create(String topic) {
-        await(() -> run("topic create " + topic + " -p " + PARTITIONS + " -r 3 --if-not-exists")
-                        .code()
-                == 0);
+        var created = run("topic create " + topic + " -p " + PARTITIONS + " -r 3");
+        assertEquals(0, created.code(), created::toString);
     }
 
     /// Returns the records as `consume` prints them.

@@ -110,12 +110,7 @@ class BackupDrillsTest extends LocalDrill {
             operator.run("produce");
 
             // Each command may reach another broker, which waits only a second for the newest metadata.
-            for (int id = 1; id <= 3; id++) {
-                var backups = nodes.node(id).client().backups();
-                await(
-                        "broker " + id + " knows of the deletion",
-                        () -> backups.list().getDeletedTopicsCount() == 1);
-            }
+            nodes.awaitServing();
             operator.awaitSuccessfulStep("archive list", INVOICES);
             var declined = operator.improvise("archive restore invoices").toString();
             assertContains(declined, "planned");

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import io.weirlog.client.BrokerDescription;
 import io.weirlog.client.ControllerDescription;
 import io.weirlog.client.Isolation;
 import io.weirlog.client.NewTopic;
@@ -98,7 +97,6 @@ class FirstStartDrillsTest extends LocalDrill {
         assertContains(operator.run("cluster info"), "test-cluster");
         restartWithList(1);
         nodes.start(2, 3);
-        awaitThreeBrokers();
 
         assertEquals(2, operator.improvise("topic alter -r 3").code());
         assertEquals(2, operator.improvise("topic alter orders --all -r 3").code());
@@ -240,19 +238,6 @@ class FirstStartDrillsTest extends LocalDrill {
             return true;
         } catch (BindException _) {
             return false;
-        }
-    }
-
-    /// Any node may plan a move, and it uses only the brokers that its own metadata show in service.
-    private void awaitThreeBrokers() {
-        for (int id = 1; id <= 3; id++) {
-            var admin = nodes.node(id).client().admin();
-            await(
-                    "node " + id + " knows three brokers in service",
-                    () -> admin.describeCluster().brokers().stream()
-                                    .filter(Predicate.not(BrokerDescription::fenced))
-                                    .count()
-                            == 3);
         }
     }
 

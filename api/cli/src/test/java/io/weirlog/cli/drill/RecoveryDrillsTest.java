@@ -99,12 +99,11 @@ class RecoveryDrillsTest extends LocalDrill {
 
         resumeArchive(ORDERS);
         endRecovery();
+        nodes.awaitServing();
         for (int broker : List.of(1, 2, 3)) {
             var admin = nodes.node(broker).client().admin();
             for (var topic : List.of(ORDERS, "other")) {
-                await(
-                        "broker " + broker + " lists " + topic,
-                        () -> admin.listTopics().toString().contains("name=" + topic));
+                assertContains(admin.listTopics().toString(), "name=" + topic);
             }
         }
         topics.assertContinues(ORDERS, 0, 3);
