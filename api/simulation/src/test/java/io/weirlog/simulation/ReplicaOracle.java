@@ -136,7 +136,7 @@ final class ReplicaOracle {
                     checkInSync(copy.id());
                 }
             }
-            case PartitionView.Failed(var message) -> {
+            case PartitionView.Failed(var _, var message) -> {
                 cluster.world.count("partition out of service");
                 noteFinalWatermark(copy, formerHost, former);
                 check(

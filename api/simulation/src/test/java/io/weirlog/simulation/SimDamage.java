@@ -186,7 +186,7 @@ final class SimDamage implements Activity {
                                         .flatMap(life ->
                                                 life.view(backup.replica().id()))
                                         .orElse(null)
-                                instanceof PartitionView.Failed(var message)
+                                instanceof PartitionView.Failed(var _, var message)
                         && message.contains("damaged"));
     }
 

@@ -282,7 +282,7 @@ final class SimLosses implements Activity {
         return harmed.stream()
                 .filter(each -> each.node() == node)
                 .filter(each ->
-                        view(node, each.replica().id()).orElse(null) instanceof PartitionView.Failed(var message)
+                        view(node, each.replica().id()).orElse(null) instanceof PartitionView.Failed(var _, var message)
                                 && message.contains("damaged"));
     }
 

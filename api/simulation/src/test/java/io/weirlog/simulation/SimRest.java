@@ -74,10 +74,10 @@ final class SimRest {
                 .flatMap(life -> MetadataImage.of(metadata.latest()).topics().stream()
                         .flatMap(topic -> IntStream.range(0, topic.partitions().size())
                                 .mapToObj(number -> life.view(new TopicPartition(topic.id(), number)))))
-                .flatMap(view ->
-                        view.orElse(null) instanceof PartitionView.Failed(var message) && !message.contains("room")
-                                ? Stream.of("a replica on " + node + " is out of service: " + message)
-                                : Stream.empty());
+                .flatMap(view -> view.orElse(null) instanceof PartitionView.Failed(var _, var message)
+                                && !message.contains("room")
+                        ? Stream.of("a replica on " + node + " is out of service: " + message)
+                        : Stream.empty());
     }
 
     /// Where nobody wants anything and nothing fails, nobody proposes, connects or tries again.

@@ -58,7 +58,7 @@ final class AppendTurn {
         return switch (published.current()) {
             case PartitionView.Opening _, PartitionView.Following _ -> new AppendRefusal.NotLeader();
             case PartitionView.Leading leading -> throw new IllegalStateException("refused while leading " + leading);
-            case PartitionView.Failed(var message) -> new AppendRefusal.StorageFailed(message);
+            case PartitionView.Failed(var _, var message) -> new AppendRefusal.StorageFailed(message);
             case PartitionView.Closed() -> new AppendRefusal.ShuttingDown();
         };
     }

@@ -37,7 +37,7 @@ public sealed interface DeletionResult {
     static DeletionResult withoutLeader(PartitionView view) {
         return switch (view) {
             case PartitionView.Opening _, PartitionView.Leading _, PartitionView.Following _ -> new NotLeader();
-            case PartitionView.Failed(var message) -> new StorageFailed(message);
+            case PartitionView.Failed(var _, var message) -> new StorageFailed(message);
             case PartitionView.Closed() -> new ShuttingDown();
         };
     }

@@ -11,6 +11,7 @@ import io.weirlog.replication.core.RepairMachine.Effect;
 import io.weirlog.replication.core.RepairMachine.Outage;
 import io.weirlog.replication.core.RoomWait;
 import io.weirlog.replication.core.Standing;
+import io.weirlog.replication.partition.PartitionView.Failed.Cause;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -173,7 +174,7 @@ public final class DiskFailureHandler {
         // This includes a replica that waits for room, which would otherwise wait for ever.
         if (isThere.isPresent() && (!published.isFailed() || awaitsRoom) && !published.isClosed()) {
             awaitsRoom = false;
-            host.stop(PartitionView.Failed.DIRECTORY_FAILED);
+            host.stop(Cause.DIRECTORY, PartitionView.Failed.DIRECTORY_FAILED);
         }
     }
 
@@ -182,7 +183,7 @@ public final class DiskFailureHandler {
         LOG.warn("{} is offline: {}", host.name(), message);
         awaitsRoom = true;
         machine.roomWait().begun(neededBytes, services.nowMillis());
-        host.stop(message);
+        host.stop(Cause.NO_ROOM, message);
     }
 
     /// Handles an I/O failure of the log. A write that failed for lack of room is recoverable.
@@ -211,7 +212,7 @@ public final class DiskFailureHandler {
             return;
         }
         LOG.error("{} takes no more writes: its log failed (L6)", host.name(), failure);
-        host.stop(PartitionView.Failed.WRITE_FAILED);
+        host.stop(Cause.DIRECTORY, PartitionView.Failed.WRITE_FAILED);
         services.failures().failed(failed, failure);
     }
 

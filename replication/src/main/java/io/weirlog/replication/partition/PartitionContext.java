@@ -20,6 +20,9 @@ interface PartitionContext {
     /// Takes the partition out of service. Appends that await an acknowledgement get an unknown outcome.
     void stop(String message);
 
+    /// Does the same for a cause on which others act.
+    void stop(PartitionView.Failed.Cause cause, String message);
+
     /// A write or sync of the log has failed.
     void storageFailed(IOException failure);
 

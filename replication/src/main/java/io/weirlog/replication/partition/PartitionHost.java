@@ -290,15 +290,20 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         }
     }
 
-    /// Takes the partition out of service. A released partition stays closed.
     @Override
     public void stop(String message) {
+        stop(PartitionView.Failed.Cause.OTHER, message);
+    }
+
+    /// Takes the partition out of service. A released partition stays closed.
+    @Override
+    public void stop(PartitionView.Failed.Cause cause, String message) {
         if (published.isClosed()) {
             return;
         }
         shard.current().ticks().wake(this);
         roles.end(AppendResult.UnknownCause.STORAGE_FAILED, message);
-        published.publish(new PartitionView.Failed(message));
+        published.publish(new PartitionView.Failed(cause, message));
         turn.refuse();
         signalIfSettled();
         diskFailures.leaveIfFailed();

@@ -86,7 +86,15 @@ public sealed interface PartitionView {
     }
 
     /// The partition is offline until an operator or a restart repairs it, or its full disk has room again.
-    record Failed(String message) implements PartitionView {
+    record Failed(Cause cause, String message) implements PartitionView {
+        public enum Cause {
+            /// The disk is full. The replica resumes by itself once there is room.
+            NO_ROOM,
+            /// The replica has failed together with its data directory.
+            DIRECTORY,
+            OTHER
+        }
+
         /// The messages of replicas that fail with their data directory. Clients see them, so they name no path.
         public static final String WRITE_FAILED = "the log failed and takes no more writes until the node restarts";
 
@@ -97,7 +105,7 @@ public sealed interface PartitionView {
 
         /// Returns whether the only problem is a full disk.
         public boolean awaitsRoom() {
-            return message.endsWith(UNTIL_ROOM);
+            return cause == Cause.NO_ROOM;
         }
     }
 

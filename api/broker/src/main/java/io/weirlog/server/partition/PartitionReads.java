@@ -153,7 +153,7 @@ public final class PartitionReads {
                     ProvisionalResult.surely(readFollower(follower, read));
                 case PartitionView.Following _, PartitionView.Closed _ -> refused(new ReadRefusal.NotLeader());
                 case PartitionView.Opening _ -> refused(new ReadRefusal.Loading());
-                case PartitionView.Failed(var message) ->
+                case PartitionView.Failed(var _, var message) ->
                     refused(unlessLedElsewhere(read.id(), new ReadRefusal.StorageFailed(message)));
             };
         } catch (LogClosedException e) {
@@ -264,7 +264,7 @@ public final class PartitionReads {
                     ProvisionalResult.surely(search(follower, lookup).outcome());
                 case PartitionView.Following _, PartitionView.Closed _ -> unlisted(new ReadRefusal.NotLeader());
                 case PartitionView.Opening _ -> unlisted(new ReadRefusal.Loading());
-                case PartitionView.Failed(var message) ->
+                case PartitionView.Failed(var _, var message) ->
                     unlisted(unlessLedElsewhere(id, new ReadRefusal.StorageFailed(message)));
             };
         } catch (NotCachedException miss) {

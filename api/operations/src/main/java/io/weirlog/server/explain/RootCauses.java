@@ -2,20 +2,19 @@ package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.explain.finding.ClusterFinding;
 import io.weirlog.server.explain.finding.Finding;
 import io.weirlog.server.explain.finding.PartitionFinding;
 import io.weirlog.server.explain.finding.PartitionFinding.ReplicaTrouble;
 import io.weirlog.server.explain.finding.PartitionName;
 import io.weirlog.server.explain.finding.RecoveryFinding;
+import io.weirlog.server.status.ReportedWords;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Traces findings to the broker, link, disk or recovery that causes them. Of several causes, the first counts.
@@ -98,11 +97,13 @@ final class RootCauses {
     private Optional<Finding> ofDisk(BrokerId broker, ReplicaTrouble trouble) {
         return switch (trouble) {
             // A replica can fail while its directory works, so compare the paths. `directory` is "path: reason".
-            case ReplicaTrouble.Failed(var message) ->
+            case ReplicaTrouble.Failed(var message, var withDirectory) ->
                 first(
                         failed,
                         one -> one.broker().equals(broker)
-                                && blames(message, one.directory().split(": ", 2)[0]));
+                                && (withDirectory
+                                        || ReportedWords.nameDirectory(
+                                                message, one.directory().split(": ", 2)[0])));
             case ReplicaTrouble.DiskFull _ -> first(full, one -> one.broker().equals(broker));
             case ReplicaTrouble.Behind _,
                     ReplicaTrouble.Opening _,
@@ -110,16 +111,6 @@ final class RootCauses {
                     ReplicaTrouble.Unknown _ -> late(broker);
             case ReplicaTrouble.OutOfService _, ReplicaTrouble.Silent _, ReplicaTrouble.Demoted _ -> Optional.empty();
         };
-    }
-
-    /// Returns whether the message blames the replica's directory, or names this one or a file in it.
-    /// `/disk1` is only a prefix of `/disk10`.
-    private static boolean blames(String message, String directory) {
-        return message.contains(PartitionView.Failed.WRITE_FAILED)
-                || message.contains(PartitionView.Failed.DIRECTORY_FAILED)
-                || Pattern.compile("(?<![\\w./-])" + Pattern.quote(directory) + "(?![\\w.-])")
-                        .matcher(message)
-                        .find();
     }
 
     private static <F extends Finding> Optional<Finding> first(List<F> findings, Predicate<F> condition) {

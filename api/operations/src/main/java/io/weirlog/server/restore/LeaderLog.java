@@ -2,7 +2,6 @@ package io.weirlog.server.restore;
 
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.LogTier;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.server.Positions;
@@ -11,6 +10,7 @@ import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.backup.ClusterCalls;
 import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.status.ReportedWords;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.ErrorReason;
@@ -129,7 +129,7 @@ record LeaderLog(ClusterCalls calls, String topic, TopicPartition id) {
 
     private static boolean isBeforeLog(Problem problem) {
         return problem.getReason() == ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE
-                || problem.getMessage().contains(LogTier.NEWER_HEAD_AWAITED);
+                || ReportedWords.awaitNewerHead(problem.getMessage());
     }
 
     static Optional<ByteBuffer> batchAt(ByteBuffer bytes, long offset) throws MalformedBatchException {

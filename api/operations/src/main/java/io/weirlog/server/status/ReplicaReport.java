@@ -32,7 +32,9 @@ public record ReplicaReport(
         OPENING,
         /// The disk has free space again.
         ROOM,
-        /// An operator intervenes.
+        /// An operator repairs the data directory, with which the replica has failed.
+        DIRECTORY,
+        /// An operator intervenes in another way.
         REPAIR
     }
 

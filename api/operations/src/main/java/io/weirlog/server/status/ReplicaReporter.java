@@ -85,10 +85,17 @@ public final class ReplicaReporter {
 
     private static Optional<Outage> outage(PartitionView view) {
         return switch (view) {
-            case PartitionView.Failed failed ->
-                Optional.of(new Outage(failed.awaitsRoom() ? End.ROOM : End.REPAIR, failed.message()));
+            case PartitionView.Failed failed -> Optional.of(new Outage(end(failed.cause()), failed.message()));
             case PartitionView.Opening _ -> Optional.of(new Outage(End.OPENING, "its log is being opened"));
             case PartitionView.Leading _, PartitionView.Following _, PartitionView.Closed _ -> Optional.empty();
+        };
+    }
+
+    private static End end(PartitionView.Failed.Cause cause) {
+        return switch (cause) {
+            case NO_ROOM -> End.ROOM;
+            case DIRECTORY -> End.DIRECTORY;
+            case OTHER -> End.REPAIR;
         };
     }
 

@@ -31,11 +31,12 @@ final class ReplicaReports {
                 .setDirectory(report.directory().orElse(""));
         report.outage()
                 .ifPresent(outage -> message.setFailure(outage.message())
+                        .setDirectoryFailed(outage.end() == End.DIRECTORY)
                         .setOutage(
                                 switch (outage.end()) {
                                     case OPENING -> OutageKind.OUTAGE_KIND_OPENING;
                                     case ROOM -> OutageKind.OUTAGE_KIND_FULL;
-                                    case REPAIR -> OutageKind.OUTAGE_KIND_UNSPECIFIED;
+                                    case DIRECTORY, REPAIR -> OutageKind.OUTAGE_KIND_UNSPECIFIED;
                                 }));
         report.lags()
                 .forEach((follower, lag) -> message.addLags(FollowerLag.newBuilder()
@@ -72,7 +73,7 @@ final class ReplicaReports {
 
     static ReplicaReport read(ReplicaState message) {
         return new ReplicaReport(
-                text(message.getFailure()).map(text -> new Outage(end(message.getOutage()), text)),
+                text(message.getFailure()).map(text -> new Outage(end(message), text)),
                 text(message.getDirectory()),
                 message.getLagsList().stream()
                         .filter(lag -> lag.getBrokerId() >= 0)
@@ -92,11 +93,14 @@ final class ReplicaReports {
                                 .toList()));
     }
 
-    private static End end(OutageKind kind) {
-        return switch (kind) {
+    private static End end(ReplicaState message) {
+        return switch (message.getOutage()) {
             case OUTAGE_KIND_OPENING -> End.OPENING;
             case OUTAGE_KIND_FULL -> End.ROOM;
-            case OUTAGE_KIND_UNSPECIFIED, UNRECOGNIZED -> End.REPAIR;
+            case OUTAGE_KIND_UNSPECIFIED, UNRECOGNIZED ->
+                message.getDirectoryFailed() || ReportedWords.blameOwnDirectory(message.getFailure())
+                        ? End.DIRECTORY
+                        : End.REPAIR;
         };
     }
 

@@ -131,7 +131,7 @@ class ReplicaTroubleTest {
     /// The controllers leave the leadership where the records are.
     @Test
     void theOnlyReplicaIsOnALostDisk() {
-        scene.becomes(Optional.of(ONE), ONE).says(ONE, out(End.REPAIR, "its data directory has failed"));
+        scene.becomes(Optional.of(ONE), ONE).says(ONE, out(End.DIRECTORY, "its data directory has failed"));
         var told = found().getFirst();
         assertTrue(told.what().contains("its leader, broker 1, does not serve it"), told::what);
         assertEquals("The replica is offline: its data directory has failed", told.cause());

@@ -98,12 +98,13 @@ class RootCausesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "its data directory has failed, true",
-        "/disk1/orders-0/0.log: Input/output error, true",
-        "/disk10/orders-0/0.log is damaged, false",
-        "/mnt/disk1/orders-0/0.log is damaged, false"
+        "any words, true, true",
+        "any words, false, false",
+        "/disk1/orders-0/0.log: Input/output error, false, true",
+        "/disk10/orders-0/0.log is damaged, false, false",
+        "/mnt/disk1/orders-0/0.log is damaged, false, false"
     })
-    void aFailedDiskExplainsOnlyItsOwnReplicas(String message, boolean explained) {
+    void aFailedDiskExplainsOnlyItsOwnReplicas(String message, boolean withDirectory, boolean explained) {
         var snapshot = scene.snapshot();
         var disk = new ClusterFinding.DirectoryFailed(
                 TWO, "/disk1: Input/output error", Optional.empty(), Optional.empty());
@@ -112,7 +113,7 @@ class RootCausesTest {
                 TWO,
                 false,
                 Optional.empty(),
-                new PartitionFinding.ReplicaTrouble.Failed(message));
+                new PartitionFinding.ReplicaTrouble.Failed(message, withDirectory));
         assertEquals(
                 explained,
                 new RootCauses(snapshot.image(), List.of(disk, replica))

@@ -18,12 +18,13 @@ import org.slf4j.LoggerFactory;
 final class IsolationWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IsolationWatch.class);
     private static final Duration INTERVAL = Duration.ofMillis(500);
-    private static final String CUT_OFF = "is cut off: it hears no other node";
+
+    private record Trouble(Isolation.State state, String why) {}
 
     private final BrokerContext broker;
     private final Isolation isolation;
     private final ScheduledFuture<?> looks;
-    private volatile Optional<String> problem = Optional.empty();
+    private volatile Optional<Trouble> problem = Optional.empty();
 
     IsolationWatch(BrokerContext broker) {
         this.broker = broker;
@@ -35,23 +36,25 @@ final class IsolationWatch implements AutoCloseable {
     /// keep unless the cluster has the safe defaults (ADR 73).
     Optional<String> problem() {
         boolean mayLeave = SafeDefaults.isOn(broker.topics.image().state());
-        return problem.filter(why -> mayLeave || !why.equals(CUT_OFF));
+        return problem.filter(one -> mayLeave || one.state() != Isolation.State.CUT_OFF)
+                .map(Trouble::why);
     }
 
     private void look() {
         var finding = isolation.step(sight(broker.topics.image()));
         broker.relay.giveUp(finding.unreachable());
-        var now = describe(finding);
+        var now = describe(finding).map(why -> new Trouble(finding.state(), why));
         if (!now.equals(problem)) {
             problem = now;
             broker.verdicts.cutOff(finding.state() == Isolation.State.CUT_OFF);
             now.ifPresentOrElse(
-                    why -> LOG.warn("this broker {}. It sends waiting clients to other brokers", why),
+                    one -> LOG.warn("this broker {}. It sends waiting clients to other brokers", one.why()),
                     () -> LOG.info("this broker no longer sends waiting clients to other brokers"));
         }
         // A demoted broker may still lead partitions, so it ends only the calls that it forwards.
         if (now.isPresent() && finding.state() != Isolation.State.DEMOTED) {
-            broker.streams.interrupt(ServerProblems.isolated(broker.identity.nodeId(), now.get()));
+            broker.streams.interrupt(
+                    ServerProblems.isolated(broker.identity.nodeId(), now.get().why()));
         }
     }
 
@@ -61,7 +64,7 @@ final class IsolationWatch implements AutoCloseable {
             case CONNECTED -> Optional.empty();
             case DEMOTED -> Optional.of("is demoted, and " + others);
             case STRANDED -> Optional.of("is fenced, and " + others);
-            case CUT_OFF -> Optional.of(CUT_OFF);
+            case CUT_OFF -> Optional.of("is cut off: it hears no other node");
         };
     }
 

@@ -181,7 +181,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
             case PartitionView.Leading _, PartitionView.Following _, PartitionView.Opening _ -> {
                 var _ = after(OPEN_CHECK_MILLIS, this::loadWhenLeading);
             }
-            case PartitionView.Failed(var message) -> end(message);
+            case PartitionView.Failed(var _, var message) -> end(message);
             case PartitionView.Closed() -> end("the partition is closed");
         }
     }

@@ -72,7 +72,8 @@ public sealed interface PartitionFinding extends Finding {
         /// The replica has no fault of its own, but no leader to fetch from.
         record Leaderless() implements ReplicaTrouble {}
 
-        record Failed(String message) implements ReplicaTrouble {}
+        /// @param withDirectory whether the replica has failed together with its data directory
+        record Failed(String message, boolean withDirectory) implements ReplicaTrouble {}
 
         /// @param message how full the disk is
         record DiskFull(String message) implements ReplicaTrouble {}

@@ -7,6 +7,7 @@ import io.weirlog.server.config.Units;
 import io.weirlog.server.explain.finding.ClusterFinding;
 import io.weirlog.server.peer.Contact;
 import io.weirlog.server.status.EmptyControllers;
+import io.weirlog.server.status.ReportedWords;
 import io.weirlog.server.status.Vitals;
 import io.weirlog.v1.FindingKind;
 import java.time.Duration;
@@ -201,7 +202,7 @@ public final class ClusterTexts {
     private static FindingText failed(BrokerId broker, String pathAndReason) {
         var parts = pathAndReason.split(": ", 2);
         var reason = parts.length > 1 ? parts[1] : "a read or write has failed";
-        var remedy = reason.startsWith(DirectoryAdvice.JOURNAL_NOT_REPLAYED)
+        var remedy = ReportedWords.blameJournal(reason)
                 ? KEEP_THE_JOURNAL
                 : "Check the kernel log for disk errors. Repair or replace the disk, and restart the broker: it"
                         + " fetches the records that other replicas have. Or move its partitions to other brokers."

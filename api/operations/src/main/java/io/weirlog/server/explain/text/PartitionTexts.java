@@ -2,12 +2,12 @@ package io.weirlog.server.explain.text;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.controller.LogEnd;
-import io.weirlog.replication.directory.DirectoryAdvice;
 import io.weirlog.server.explain.finding.PartitionFinding;
 import io.weirlog.server.explain.finding.PartitionFinding.ReplicaTrouble;
 import io.weirlog.server.explain.finding.PartitionName;
 import io.weirlog.server.metrics.SlowestAppends.Slowest;
 import io.weirlog.server.peer.Contact;
+import io.weirlog.server.status.ReportedWords;
 import io.weirlog.v1.FindingKind;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -162,7 +162,7 @@ public final class PartitionTexts {
             case ReplicaTrouble.Silent(var contacts) -> "The broker does not answer" + Contact.suffix(contacts) + ".";
             case ReplicaTrouble.Demoted() -> "The broker is demoted: it is slow, or at one end of a broken link.";
             case ReplicaTrouble.Opening() -> "Its log is being opened.";
-            case ReplicaTrouble.Failed(var message) -> "The replica is offline: " + message;
+            case ReplicaTrouble.Failed(var message, var _) -> "The replica is offline: " + message;
             case ReplicaTrouble.DiskFull(var message) -> message;
             case ReplicaTrouble.Behind(var lag) ->
                 "It is " + FindingTexts.count(lag.records(), "record") + " behind, and has not been caught up for "
@@ -179,14 +179,14 @@ public final class PartitionTexts {
             case ReplicaTrouble.Demoted() -> "Repair the broker's links. The replica then rejoins automatically.";
             case ReplicaTrouble.Opening() ->
                 "Wait. After a crash, the log's tail is recovered. If that takes long, the disk is slow.";
-            case ReplicaTrouble.Failed(var message)
-            when message.contains(DirectoryAdvice.JOURNAL_NOT_REPLAYED) -> ClusterTexts.KEEP_THE_JOURNAL;
+            case ReplicaTrouble.Failed(var message, var _)
+            when ReportedWords.blameJournal(message) -> ClusterTexts.KEEP_THE_JOURNAL;
             // A failed replica keeps the leadership if no other replica can take over.
-            case ReplicaTrouble.Failed(var _)
+            case ReplicaTrouble.Failed _
             when leads ->
                 "Keep the disk: it may have the only copy of acknowledged records. Look for the reason in the"
                         + " broker's log, remove it, and restart the broker.";
-            case ReplicaTrouble.Failed(var _) ->
+            case ReplicaTrouble.Failed _ ->
                 "Look for the reason in the broker's log. If the disk is broken, replace it. Then restart the"
                         + " broker: it fetches the missing records from the other replicas.";
             case ReplicaTrouble.DiskFull(var _) -> "Free disk space. Replication then resumes automatically.";
