@@ -3,6 +3,7 @@ package io.weirlog.cli;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.constructors;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -26,10 +27,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -429,6 +432,42 @@ class ArchitectureTest {
                 .byClassesThat()
                 .belongToAnyOf(MemoryPlan.class, RequestMemory.class)
                 .check(WEIRLOG);
+    }
+
+    /// A node reads the time of day from its `ClusterClock`, which corrects a wrong clock of the machine (ADR 74).
+    /// Clients, commands and the runner of tests have no such clock.
+    @Test
+    void nodesReadTheMachinesTimeOnlyWhereTheyMust() {
+        var exempt = Set.of(
+                // These build the corrected clock, and compare the machines' clocks.
+                "ReplicationClock",
+                "LiveConfig",
+                "ClockWatch",
+                "NodeApi",
+                // A record's timestamp may fit either clock.
+                "BatchAppends",
+                // The JDK checks certificates by the machine's clock.
+                "NodeTls",
+                "TlsKeys",
+                // It compares the time with a file's.
+                "QuorumMeters",
+                // The header `Date` shows the machine's time, as log messages do.
+                "HttpConnection",
+                // It works on the files of a stopped node.
+                "SoleVoter");
+        var reading = Pattern.compile("java\\.lang\\.System\\.currentTimeMillis\\(.*"
+                + "|java\\.time\\.\\w+\\.(now|system\\w*|tick\\w+)\\((java\\.time\\.ZoneId)?\\)"
+                + "|java\\.util\\.(Date\\.<init>\\(\\)|Calendar\\.getInstance.*)"
+                + "|.*\\.(ReplicationClock|Time)\\.SYSTEM");
+        var readers = WEIRLOG.stream()
+                .filter(not(resideInAnyPackage(
+                        "io.weirlog.client..", "io.weirlog.cli..", "io.weirlog.kafka.migrate", "io.weirlog.pool")))
+                .filter(one -> one.getAccessesFromSelf().stream()
+                        .anyMatch(access -> reading.matcher(access.getTarget().getFullName())
+                                .matches()))
+                .map(one -> one.getName().replaceAll(".*\\.|\\$.*", ""))
+                .collect(Collectors.toCollection(TreeSet::new));
+        assertEquals(new TreeSet<>(exempt), readers);
     }
 
     @Test

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
-import io.weirlog.kafka.network.KafkaListener;
 import io.weirlog.server.fixture.LogLines;
 import io.weirlog.server.request.Throttle;
 import java.io.IOException;
@@ -45,7 +44,7 @@ class ManyConnectionsTest {
         var count = affordable();
         var crowd = new ArrayList<Wire>();
         try (var log = LogLines.collect();
-                var port = new OpenPort(Throttle.NONE, KafkaListener.Timing.SYSTEM, count + 1);
+                var port = new OpenPort(Throttle.NONE, OpenPort.REAL_TIME, count + 1);
                 var other = port.connect()) {
             assertServed(other);
             var bytesBefore = usedBytes();

@@ -37,6 +37,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -46,6 +47,9 @@ import java.util.concurrent.TimeUnit;
 
 /// A port without a node behind it, for tests of connections.
 final class OpenPort implements AutoCloseable {
+    public static final KafkaListener.Timing REAL_TIME =
+            new KafkaListener.Timing(ReplicationClock.SYSTEM, KafkaListener.Timing.CHECK_INTERVAL);
+
     static final int REQUEST_BYTES_MAX = 1 << 20;
 
     private final MultiThreadIoEventLoopGroup network = new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
@@ -60,7 +64,7 @@ final class OpenPort implements AutoCloseable {
     }
 
     OpenPort(Throttle throttle, StubHandler... rows) throws IOException {
-        this(throttle, KafkaListener.Timing.SYSTEM, 1000, rows);
+        this(throttle, REAL_TIME, 1000, rows);
     }
 
     OpenPort(Throttle throttle, KafkaListener.Timing timing, int connectionsMax, StubHandler... rows)
@@ -80,7 +84,7 @@ final class OpenPort implements AutoCloseable {
                 Authorizer.OPEN,
                 AuthMode.OFF);
         var requests = new RequestMonitor(
-                new BrokerId(1), NodeConfig.embedded(Path.of("unused")).limits(), registry);
+                new BrokerId(1), NodeConfig.embedded(Path.of("unused")).limits(), registry, InstantSource.system());
         listener = new KafkaListener(
                 new ServerBootstrap().group(network).channel(NioServerSocketChannel.class),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -96,7 +100,7 @@ final class OpenPort implements AutoCloseable {
                                 () -> AccessImage.EMPTY,
                                 ReplicationClock.SYSTEM)),
                 new KafkaListener.Limits(
-                        new ClientConnections(limits, registry),
+                        new ClientConnections(limits, registry, InstantSource.system()),
                         new ConnectionQuotas(() -> CapacityQuotas.EMPTY, new UserMeters(registry)),
                         memory,
                         appends,

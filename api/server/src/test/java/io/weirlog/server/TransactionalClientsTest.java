@@ -51,6 +51,7 @@ import io.weirlog.v1.StartPosition;
 import io.weirlog.wire.BufferSource;
 import io.weirlog.wire.DataPlane;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -106,7 +107,8 @@ class TransactionalClientsTest {
                 led.settings,
                 led.appends(memory, 1L << 40, transactions),
                 new ProducerIds(LedPartition.SELF, nobody, () -> 0, false),
-                new RequestMonitor(LedPartition.SELF, facts.limits(), new SimpleMeterRegistry()),
+                new RequestMonitor(
+                        LedPartition.SELF, facts.limits(), new SimpleMeterRegistry(), InstantSource.system()),
                 Optional.empty(),
                 methods);
         server = Loopback.serve(consumers.definition(Optional.empty()), producers.definition());

@@ -139,7 +139,7 @@ final class SimArchive implements Activity {
 
     private void sweep(SimLife life, MetadataImage floor) {
         try {
-            new ArchiveSweeper(store, life.client(), life.feed()::image).sweep(floor, Set.of());
+            new ArchiveSweeper(store, life.client(), life.feed()::image, life::wallMillis).sweep(floor, Set.of());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

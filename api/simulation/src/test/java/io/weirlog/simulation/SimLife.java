@@ -326,7 +326,11 @@ final class SimLife extends SimHost {
                 .limit(SimRaft.VOTERS)
                 .forEach(voter -> voters.put(voter.id(), new Endpoint(voter.toString(), 7172)));
         control = Optional.of(new MetadataPort(
-                SimConfigs.withDefaultTimers(number()), own, voters, new SimExecutor(this, Integer.MAX_VALUE)));
+                SimConfigs.withDefaultTimers(number()),
+                own,
+                voters,
+                new SimExecutor(this, Integer.MAX_VALUE),
+                clock()));
         if (own.isVoter()) {
             own.apply(raft.position(this));
         }

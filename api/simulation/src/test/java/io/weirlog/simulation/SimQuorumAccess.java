@@ -38,7 +38,7 @@ final class SimQuorumAccess implements BrokerMetadata {
         this.cluster = life.cluster;
         this.life = life;
         this.identity = new NodeIdentity("simulated", life.id(), life.feed()::image);
-        this.config = new LiveConfig(config);
+        this.config = new LiveConfig(config, life.clock());
         this.controllers = new Controllers(life.id(), Map.of(), Optional.empty());
         var _ = this.config.follow(life.feed());
         var _ = connections.follow(life.feed());

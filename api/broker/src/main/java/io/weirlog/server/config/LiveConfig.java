@@ -2,7 +2,8 @@ package io.weirlog.server.config;
 
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.image.SettingImage;
-import java.time.InstantSource;
+import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.server.clock.ClusterClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,7 @@ public final class LiveConfig {
             CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS, Thread::startVirtualThread);
 
     private final NodeConfig started;
-    private final InstantSource clock;
+    private final ClusterClock clock;
     private volatile State state;
 
     // This object's lock guards these fields, and makes watchers see the changes in order.
@@ -34,18 +35,24 @@ public final class LiveConfig {
     private record State(ConfigLayers layers, NodeConfig config) {}
 
     public LiveConfig(NodeConfig started) {
-        this(started, InstantSource.system());
+        this(started, ReplicationClock.SYSTEM);
     }
 
-    LiveConfig(NodeConfig started, InstantSource clock) {
+    public LiveConfig(NodeConfig started, ReplicationClock machine) {
         this.started = started;
-        this.clock = clock;
+        this.clock = new ClusterClock(machine);
         this.state = new State(new ConfigLayers(started.settings(), List.of()), started);
     }
 
     /// Returns the node's own configuration, without any value from the metadata.
     public NodeConfig started() {
         return started;
+    }
+
+    /// Returns the clock of the whole node. It lives here because temporary values, which expire by it, are its first
+    /// users.
+    public ClusterClock clock() {
+        return clock;
     }
 
     public NodeConfig current() {

@@ -14,6 +14,7 @@ import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.peer.NodeIdentity;
 import java.nio.ByteBuffer;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -22,7 +23,8 @@ import java.util.function.Supplier;
 /// Rejects running nodes whose metadata history has diverged from this controller's (M5).
 ///
 /// @param newestIndex completes only on the active controller, once a majority has confirmed that it is up to date
-record CallerHistories(NodeIdentity identity, Supplier<CompletableFuture<Long>> newestIndex, Submitter quorum) {
+record CallerHistories(
+        NodeIdentity identity, Supplier<CompletableFuture<Long>> newestIndex, Submitter quorum, InstantSource clock) {
 
     /// A caller that is ahead is accepted, because a follower can apply an entry before the active controller does.
     boolean knowsEraOf(Caller caller) {
@@ -78,7 +80,7 @@ record CallerHistories(NodeIdentity identity, Supplier<CompletableFuture<Long>> 
             // The broker opens the recovery at its next start if this attempt fails.
             var seen = HistoryPosition.parse(caller.getHistoryPosition()).orElseThrow();
             if (seen.origin() == identity.metadata().get().history().origin()) {
-                var open = new HistoryRequest.Open(Optional.of(seen), System.currentTimeMillis());
+                var open = new HistoryRequest.Open(Optional.of(seen), clock.millis());
                 var _ = quorum.submit(
                         CommandCodec.encode(new MetadataCommand.AlterHistory(Uuids.newRequestId(), open)));
             }

@@ -179,6 +179,10 @@ public final class Controller implements Submitter, AutoCloseable {
 
     /// Makes one attempt to append a command to the log. A registration that would replace a live broker is refused
     /// first. Cancelling a drain is deferred if the broker cannot serve.
+    InstantSource clock() {
+        return clock;
+    }
+
     @Override
     public CompletableFuture<Submission> submit(byte[] command) {
         MetadataCommand decoded;

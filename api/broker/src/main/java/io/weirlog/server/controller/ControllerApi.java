@@ -52,7 +52,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
         this.controller = controller;
         this.router = router;
         this.feeds = feeds;
-        this.histories = new CallerHistories(identity, newestIndex, controller);
+        this.histories = new CallerHistories(identity, newestIndex, controller, controller.clock());
         this.newestIndex = newestIndex;
     }
 

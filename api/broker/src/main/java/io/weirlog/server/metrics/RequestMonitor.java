@@ -12,6 +12,7 @@ import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.QueueServiceGrpc;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -29,10 +30,11 @@ public final class RequestMonitor implements AutoCloseable {
     private final RequestMeters.Method produce;
     private final SlowRequests slow;
     private final UserMeters users;
-    private final SlowestAppends slowest = new SlowestAppends();
+    private final SlowestAppends slowest;
     private final AppendLatencies latencies = new AppendLatencies();
 
-    public RequestMonitor(BrokerId node, NodeConfig.Limits limits, MeterRegistry registry) {
+    public RequestMonitor(BrokerId node, NodeConfig.Limits limits, MeterRegistry registry, InstantSource clock) {
+        this.slowest = new SlowestAppends(clock);
         this.meters = new RequestMeters(registry);
         this.produce = meters.method(PRODUCE);
         this.slow = new SlowRequests(node, limits.slowRequestMillis());

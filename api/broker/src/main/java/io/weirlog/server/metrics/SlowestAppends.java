@@ -4,6 +4,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.server.request.RequestOrigin;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,11 @@ public final class SlowestAppends {
     private static final int PARTITIONS_MAX = 10_000;
 
     private final Map<TopicPartition, Noted> noted = new ConcurrentHashMap<>();
+    private final InstantSource clock;
+
+    SlowestAppends(InstantSource clock) {
+        this.clock = clock;
+    }
 
     /// @param client the client's display name; empty if the caller may not see it
     /// @param queue see [AppendTimes] for the stages
@@ -49,7 +55,7 @@ public final class SlowestAppends {
             noted.clear();
         }
         var slowest = new Slowest(
-                Instant.now(),
+                clock.instant(),
                 origin.client().toString(),
                 Duration.ofNanos(append.nanos(AppendStage.QUEUE)),
                 Duration.ofNanos(append.nanos(AppendStage.APPEND)),

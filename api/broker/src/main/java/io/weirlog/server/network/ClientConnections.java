@@ -23,6 +23,7 @@ import io.weirlog.v1.SettingsServiceGrpc;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,7 +62,7 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
     private final AddressShares addresses;
     private final MeterSet meters;
     private final AtomicInteger open = new AtomicInteger();
-    private final ConnectedClients clients = new ConnectedClients();
+    private final ConnectedClients clients;
     /// The refused connections that are still open, with the limit that each exceeded.
     private final Map<SocketAddress, String> told = new ConcurrentHashMap<>();
 
@@ -69,7 +70,8 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
     private final Counter refusedByNode;
     private final Counter refusedByAddress;
 
-    public ClientConnections(NodeConfig.ClientLimits limits, MeterRegistry registry) {
+    public ClientConnections(NodeConfig.ClientLimits limits, MeterRegistry registry, InstantSource clock) {
+        this.clients = new ConnectedClients(clock);
         this.configured = limits;
         this.limits = limits;
         this.settingsOnly = new AddressShares(limits.connectionsPerAddressMax());

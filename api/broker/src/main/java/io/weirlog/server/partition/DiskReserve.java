@@ -8,6 +8,7 @@ import io.weirlog.server.Timers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,7 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
 
     private volatile long reserveBytes;
     private final MeterSet meters;
+    private final InstantSource clock;
     private final ToLongFunction<Path> usableBytes;
     private final List<Directory> directories;
     private final ScheduledExecutorService executor;
@@ -77,7 +79,12 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
     /// @param folders the data directories
     /// @param usableBytes returns the free space of the disk under a folder
     public DiskReserve(
-            List<Path> folders, long reserveBytes, MeterRegistry registry, ToLongFunction<Path> usableBytes) {
+            List<Path> folders,
+            long reserveBytes,
+            MeterRegistry registry,
+            ToLongFunction<Path> usableBytes,
+            InstantSource clock) {
+        this.clock = clock;
         this.reserveBytes = reserveBytes;
         this.meters = new MeterSet(registry);
         this.usableBytes = usableBytes;
@@ -117,7 +124,7 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
             directory.roomy = freeBytes > Math.max(0, RESUME_BYTES_MIN - reserveBytes);
             boolean full = freeBytes <= 0;
             if (full != directory.full) {
-                directory.fullSince = directory.measured ? Optional.of(Instant.now()) : Optional.empty();
+                directory.fullSince = directory.measured ? Optional.of(clock.instant()) : Optional.empty();
                 directory.full = full;
                 report(directory);
             }

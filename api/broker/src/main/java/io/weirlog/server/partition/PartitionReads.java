@@ -327,4 +327,9 @@ public final class PartitionReads {
                 ? OptionalLong.of(leader.highWatermark().value())
                 : OptionalLong.empty();
     }
+
+    /// Returns the node's time, from which the ages of records count.
+    public long nowMillis() {
+        return partitions.clock().wallMillis();
+    }
 }

@@ -6,6 +6,7 @@ import io.weirlog.replication.append.AppendResult;
 import io.weirlog.v1.Problem;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,6 +20,11 @@ public final class RefusedAppends {
     private static final int PARTITIONS_MAX = 10_000;
 
     private final Map<TopicPartition, Noted> noted = new ConcurrentHashMap<>();
+    private final InstantSource clock;
+
+    public RefusedAppends(InstantSource clock) {
+        this.clock = clock;
+    }
 
     private record Noted(long count, long firstMillis, long lastMillis, AppendResult last) {}
 
@@ -34,7 +40,7 @@ public final class RefusedAppends {
         if (noted.size() >= PARTITIONS_MAX && !noted.containsKey(id)) {
             noted.clear();
         }
-        var nowMillis = System.currentTimeMillis();
+        var nowMillis = clock.millis();
         noted.compute(
                 id,
                 (_, known) -> known == null || nowMillis - known.lastMillis() > GAP_MILLIS_MAX
@@ -55,7 +61,7 @@ public final class RefusedAppends {
     /// Returns the refusals of the last minutes.
     public Optional<Refusals> of(TopicLookup topics, String topic, TopicPartition id) {
         return Optional.ofNullable(noted.get(id))
-                .filter(one -> System.currentTimeMillis() - one.lastMillis() <= GAP_MILLIS_MAX)
+                .filter(one -> clock.millis() - one.lastMillis() <= GAP_MILLIS_MAX)
                 .flatMap(one -> problem(topics, topic, id, one.last())
                         .map(problem -> new Refusals(
                                 one.count(),

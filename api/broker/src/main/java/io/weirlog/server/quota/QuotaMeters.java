@@ -10,6 +10,7 @@ import io.weirlog.server.MeterSet;
 import io.weirlog.server.metrics.UserMeters;
 import io.weirlog.server.request.ClientIdentity;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -25,13 +26,15 @@ final class QuotaMeters implements AutoCloseable {
     private static final Duration QUIET = Duration.ofMinutes(1);
 
     private final MeterSet meters;
+    private final InstantSource clock;
     private final UserMeters users;
     private final RecentThrottles recent = new RecentThrottles();
     private final Map<QuotaKey, Timer> delays = new EnumMap<>(QuotaKey.class);
     private final Map<QuotaKey, Counter> refusals = new EnumMap<>(QuotaKey.class);
     private final LogRateLimiter logLimiter = new LogRateLimiter(1, QUIET);
 
-    QuotaMeters(MeterRegistry registry, UserMeters users) {
+    QuotaMeters(MeterRegistry registry, UserMeters users, InstantSource clock) {
+        this.clock = clock;
         this.users = users;
         this.meters = new MeterSet(registry);
         for (var key : QuotaKey.values()) {
@@ -65,7 +68,7 @@ final class QuotaMeters implements AutoCloseable {
 
     void delayed(ClientIdentity client, QuotaKey key, long owedNanos, long nowNanos) {
         users.of(client).throttled(owedNanos);
-        recent.delayed(client, tag(key), TimeUnit.NANOSECONDS.toMillis(owedNanos), System.currentTimeMillis());
+        recent.delayed(client, tag(key), TimeUnit.NANOSECONDS.toMillis(owedNanos), clock.millis());
         var delay = delays.get(key);
         if (delay != null) {
             delay.record(owedNanos, TimeUnit.NANOSECONDS);
@@ -84,7 +87,7 @@ final class QuotaMeters implements AutoCloseable {
     }
 
     List<ThrottledClient> throttled() {
-        return recent.list(System.currentTimeMillis());
+        return recent.list(clock.millis());
     }
 
     void refused(QuotaKey key) {

@@ -15,6 +15,7 @@ import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.request.Throttle;
 import io.weirlog.server.request.Turn;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,10 +64,11 @@ public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
             LongSupplier nanoTime,
             MeterRegistry registry,
             UserMeters users,
-            Waiting waiting) {
+            Waiting waiting,
+            InstantSource clock) {
         this.access = access;
         this.nanoTime = nanoTime;
-        this.meters = new QuotaMeters(registry, users);
+        this.meters = new QuotaMeters(registry, users, clock);
         this.forgottenNanos = new AtomicLong(nanoTime.getAsLong());
         this.turns = new TurnQueues(this::account, nanoTime, meters, waiting);
     }

@@ -3,6 +3,7 @@ package io.weirlog.server.request;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -17,10 +18,15 @@ public final class ConnectedClients {
     private static final int USERS_PER_CONNECTION_MAX = 1_000;
 
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+    private final InstantSource clock;
+
+    public ConnectedClients(InstantSource clock) {
+        this.clock = clock;
+    }
 
     /// One connection, and what is known of the client at its other end.
     public final class Connection {
-        private final Instant since = Instant.now();
+        private final Instant since = clock.instant();
         private final AtomicReference<ClientIdentity> client;
         private final boolean encrypted;
         /// The actions that release this connection's slot in each user's connection quota, by user.

@@ -27,7 +27,7 @@ import io.weirlog.v1.UserSummary;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Collection;
@@ -47,9 +47,10 @@ public final class AccessTranslation {
 
     private AccessTranslation() {}
 
-    public static Map<ScramMechanism, ScramCredential> credentials(List<PasswordVerifier> verifiers) {
+    public static Map<ScramMechanism, ScramCredential> credentials(
+            List<PasswordVerifier> verifiers, InstantSource clock) {
         var credentials = new EnumMap<ScramMechanism, ScramCredential>(ScramMechanism.class);
-        var now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+        var now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
         for (var verifier : verifiers) {
             var mechanism = mechanism(verifier.getMechanism());
             var credential = new ScramCredential(

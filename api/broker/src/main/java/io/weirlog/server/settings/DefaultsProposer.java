@@ -11,9 +11,10 @@ import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.config.ClusterDefaults;
 import io.weirlog.server.config.ConfigLayers;
-import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.TopicKeys;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,7 @@ public final class DefaultsProposer implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final Map<String, String> own;
+    private final InstantSource clock;
     private final MetadataFeed feed;
     private final Supplier<CompletableFuture<Void>> caughtUp;
     private final MetadataClient client;
@@ -45,21 +47,25 @@ public final class DefaultsProposer implements AutoCloseable {
     ///
     /// @param caughtUp completes once the feed has all acknowledged changes
     public static Optional<DefaultsProposer> start(
-            NodeConfig config, MetadataFeed feed, Supplier<CompletableFuture<Void>> caughtUp, MetadataClient client) {
-        var layers = ConfigLayers.ofNode(config, List.of(), 0);
+            LiveConfig config, MetadataFeed feed, Supplier<CompletableFuture<Void>> caughtUp, MetadataClient client) {
+        var layers = ConfigLayers.ofNode(config.started(), List.of(), 0);
         var own = new TreeMap<String, String>();
         layers.find(TopicKeys.CLUSTER_DEFAULTS)
                 .filter(ClusterDefaults.SAFE::equals)
                 .ifPresent(_ -> own.put(SafeDefaults.KEY, SafeDefaults.SAFE));
         layers.find(TopicKeys.TRASH_KEEP_MS).ifPresent(millis -> own.put(TrashRules.KEEP_KEY, millis.toString()));
-        return own.isEmpty() ? Optional.empty() : Optional.of(new DefaultsProposer(own, feed, caughtUp, client));
+        return own.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new DefaultsProposer(own, feed, caughtUp, client, config.clock()));
     }
 
     private DefaultsProposer(
             Map<String, String> own,
             MetadataFeed feed,
             Supplier<CompletableFuture<Void>> caughtUp,
-            MetadataClient client) {
+            MetadataClient client,
+            InstantSource clock) {
+        this.clock = clock;
         this.own = own;
         this.feed = feed;
         this.caughtUp = caughtUp;
@@ -79,12 +85,7 @@ public final class DefaultsProposer implements AutoCloseable {
             var due = due(state);
             if (!due.isEmpty()) {
                 var command = new MetadataCommand.AlterSettings(
-                        Uuids.newRequestId(),
-                        Optional.empty(),
-                        due,
-                        Set.of(),
-                        OptionalLong.empty(),
-                        System.currentTimeMillis());
+                        Uuids.newRequestId(), Optional.empty(), due, Set.of(), OptionalLong.empty(), clock.millis());
                 if (client.propose(command).join() instanceof MetadataReply.Rejected(var _, var message)) {
                     LOG.warn("{} could not be stored: {}", due.keySet(), message);
                 } else {

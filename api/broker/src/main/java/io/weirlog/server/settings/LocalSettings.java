@@ -51,7 +51,8 @@ public final class LocalSettings {
 
     CheckSettingsResponse check(AlterSettingsRequest request) {
         var state = image.get().state();
-        var change = SettingMessages.command(Uuids.newRequestId(), request, System.currentTimeMillis());
+        var change = SettingMessages.command(
+                Uuids.newRequestId(), request, config.clock().millis());
         return CheckSettingsResponse.newBuilder()
                 .addAllProblems(SettingChecks.ofBroker(
                         config.started(),

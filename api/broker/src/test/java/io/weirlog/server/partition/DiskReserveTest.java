@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +28,11 @@ class DiskReserveTest {
         var registry = new SimpleMeterRegistry();
         var left = new AtomicLong(RESERVE + 1);
         try (var reserve = new DiskReserve(
-                List.of(FILLING, ROOMY), RESERVE, registry, folder -> folder.equals(FILLING) ? left.get() : 1L << 40)) {
+                List.of(FILLING, ROOMY),
+                RESERVE,
+                registry,
+                folder -> folder.equals(FILLING) ? left.get() : 1L << 40,
+                InstantSource.system())) {
             assertFalse(reserve.anyIsFull() || reserve.isFull(FILLING.resolve("lines-0")));
             left.set(RESERVE);
             awaitFull(reserve, true);
@@ -47,8 +52,8 @@ class DiskReserveTest {
     @Test
     void aDiskIsFullSinceItWasSeenToFill() throws InterruptedException {
         var left = new AtomicLong(RESERVE);
-        try (var reserve =
-                new DiskReserve(List.of(FILLING), RESERVE, new SimpleMeterRegistry(), folder -> left.get())) {
+        try (var reserve = new DiskReserve(
+                List.of(FILLING), RESERVE, new SimpleMeterRegistry(), folder -> left.get(), InstantSource.system())) {
             assertEquals(Map.of(FILLING, Optional.empty()), reserve.fullFolders());
             left.set(RESERVE + 1);
             awaitFull(reserve, false);
@@ -66,7 +71,8 @@ class DiskReserveTest {
         var reserve = 64L << 20;
         var left = new AtomicLong(reserve / 2 + 1);
         var lines = FILLING.resolve("lines-0");
-        try (var room = new DiskReserve(List.of(FILLING), reserve, new SimpleMeterRegistry(), folder -> left.get())) {
+        try (var room = new DiskReserve(
+                List.of(FILLING), reserve, new SimpleMeterRegistry(), folder -> left.get(), InstantSource.system())) {
             assertTrue(room.isFull(lines) && room.mayFollow(lines) && !room.mayResume(lines));
             assertTrue(room.mayWrite(lines, 0));
             assertFalse(room.mayWrite(lines, 1));
@@ -89,7 +95,8 @@ class DiskReserveTest {
             }
             return measurements.get() > 2 ? 0 : 1L << 40;
         };
-        try (var reserve = new DiskReserve(List.of(FILLING), RESERVE, new SimpleMeterRegistry(), disk)) {
+        try (var reserve =
+                new DiskReserve(List.of(FILLING), RESERVE, new SimpleMeterRegistry(), disk, InstantSource.system())) {
             awaitFull(reserve, true);
         }
     }
@@ -97,7 +104,8 @@ class DiskReserveTest {
     /// Without a reserve too a replica that comes back finds room for more than a moment.
     @Test
     void whoeverComesBackFindsRoom() {
-        try (var room = new DiskReserve(List.of(FILLING), 0, new SimpleMeterRegistry(), folder -> 1)) {
+        try (var room =
+                new DiskReserve(List.of(FILLING), 0, new SimpleMeterRegistry(), folder -> 1, InstantSource.system())) {
             assertTrue(!room.isFull(FILLING) && room.mayFollow(FILLING));
             assertFalse(room.mayResume(FILLING));
         }

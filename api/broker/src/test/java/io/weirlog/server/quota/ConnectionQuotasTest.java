@@ -15,6 +15,7 @@ import io.weirlog.server.metrics.UserMeters;
 import io.weirlog.server.quota.ConnectionQuotas.Admission;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ConnectedClients;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -73,7 +74,7 @@ class ConnectionQuotasTest {
 
     @Test
     void aConnectionGivesItsPlacesBackAndKeepsNoneAfterItsEnd() {
-        var connection = new ConnectedClients().enter(user("ann"), false);
+        var connection = new ConnectedClients(InstantSource.system()).enter(user("ann"), false);
         assertTrue(connection.keep("ann", admitted("ann", connection)));
         assertTrue(connection.keep("bob", admitted("bob", connection)));
         connection.leave();

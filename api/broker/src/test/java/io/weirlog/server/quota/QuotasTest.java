@@ -18,6 +18,7 @@ import io.weirlog.server.metrics.UserMeters;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestMemory;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,8 @@ class QuotasTest {
             () -> nowNanos,
             registry,
             new UserMeters(new SimpleMeterRegistry()),
-            new Quotas.Waiting(Timers.named("unused"), Runnable::run, new RequestMemory(0, 0)));
+            new Quotas.Waiting(Timers.named("unused"), Runnable::run, new RequestMemory(0, 0)),
+            InstantSource.system());
 
     @AfterEach
     void close() {

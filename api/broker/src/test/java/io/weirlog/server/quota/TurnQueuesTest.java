@@ -11,6 +11,7 @@ import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.request.Throttle.Use;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +40,7 @@ class TurnQueuesTest {
             var queues = new TurnQueues(
                     (_, _) -> Optional.of(rate),
                     nowNanos::get,
-                    new QuotaMeters(registry, new UserMeters(registry)),
+                    new QuotaMeters(registry, new UserMeters(registry), InstantSource.system()),
                     new Quotas.Waiting(timer, failsOnce, new RequestMemory(0, 0)));
             var client = ClientIdentity.at("client", Optional.empty());
             var uses = List.of(new Use(QuotaKey.REQUESTS_PER_SECOND, 1));
@@ -66,7 +67,7 @@ class TurnQueuesTest {
             var queues = new TurnQueues(
                     (_, _) -> Optional.ofNullable(accounts.poll()),
                     () -> 0,
-                    new QuotaMeters(registry, new UserMeters(registry)),
+                    new QuotaMeters(registry, new UserMeters(registry), InstantSource.system()),
                     new Quotas.Waiting(timer, Runnable::run, new RequestMemory(0, 0)));
             var client = ClientIdentity.at("client", Optional.empty());
             assertTrue(queues.take(client, List.of(new Use(QuotaKey.REQUESTS_PER_SECOND, 1)))

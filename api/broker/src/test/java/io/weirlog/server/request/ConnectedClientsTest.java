@@ -4,12 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ConnectedClientsTest {
-    private final ConnectedClients clients = new ConnectedClients();
+    private final ConnectedClients clients = new ConnectedClients(InstantSource.system());
 
     private static ClientIdentity from(String listener, int port) {
         return ClientIdentity.at(listener, Optional.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));

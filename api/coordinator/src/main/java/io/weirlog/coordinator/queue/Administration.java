@@ -47,7 +47,7 @@ final class Administration {
             var hint =
                     existing.meta().settings().isOfConsumerGroup() ? ": it stores the configs of a consumer group" : "";
             return existing.meta().applied(create.request()).isPresent()
-                    ? Descriptions.describe(existing, topics)
+                    ? Descriptions.describe(existing, topics, changes)
                     : new QueueReply.Refused(
                             QueueError.QUEUE_EXISTS, "queue '%s' already exists%s".formatted(create.queue(), hint));
         }
@@ -75,7 +75,7 @@ final class Administration {
         queues.put(queue.name(), queue);
         queue.store(meta.remembering(create.request(), 0), changes);
         Subscriptions.configure(queue, added, topics, create.offsets(), changes);
-        return Descriptions.describe(queue, topics);
+        return Descriptions.describe(queue, topics, changes);
     }
 
     QueueReply alter(WorkQueue queue, QueueRequest.Alter alter, Topics topics, Changes changes) {
@@ -84,7 +84,7 @@ final class Administration {
                 ? before
                 : alter.change().apply(before);
         if (after.equals(before)) {
-            return Descriptions.describe(queue, topics);
+            return Descriptions.describe(queue, topics, changes);
         }
         var problem = RequestChecks.problem(after);
         if (problem.isPresent()) {
@@ -115,7 +115,7 @@ final class Administration {
             queue.sources().forEach(source -> queue.feed().restart(source, changes));
         }
         queue.settling().review(changes);
-        return Descriptions.describe(queue, topics);
+        return Descriptions.describe(queue, topics, changes);
     }
 
     /// Returns the extra memory for the new settings. Removing a partition that has no cursor yet frees nothing.
@@ -135,7 +135,7 @@ final class Administration {
     /// Writes all cursors in one part, so a seek happens in all of its partitions or in none.
     QueueReply seek(WorkQueue queue, QueueRequest.Seek seek, Topics topics, Changes changes) {
         if (queue.meta().applied(seek.request()).isPresent()) {
-            return Descriptions.describe(queue, topics);
+            return Descriptions.describe(queue, topics, changes);
         }
         var unknown = seek.starts().keySet().stream()
                 .filter(partition -> queue.source(partition).isEmpty())
@@ -172,7 +172,7 @@ final class Administration {
             queue.slots().freeVoid(source.slots(), changes);
             queue.pages().removeVoid(source, 0, changes);
         }
-        return Descriptions.describe(queue, topics);
+        return Descriptions.describe(queue, topics, changes);
     }
 
     /// @param deleted receives the queue after it has lost all its slots

@@ -21,17 +21,18 @@ final class Descriptions {
 
     private Descriptions() {}
 
-    static QueueReply describe(WorkQueue queue, Topics topics) {
-        return describe(queue, topics, Optional.empty());
+    static QueueReply describe(WorkQueue queue, Topics topics, Changes changes) {
+        return describe(queue, topics, Optional.empty(), changes);
     }
 
-    static QueueReply describe(WorkQueue queue, Topics topics, Optional<JobList.Query> jobs) {
+    static QueueReply describe(WorkQueue queue, Topics topics, Optional<JobList.Query> jobs, Changes changes) {
         return new QueueReply.Described(
-                description(queue, topics, holders(queue), hotKey(queue, topics)),
+                description(queue, topics, holders(queue), hotKey(queue, topics), changes),
                 jobs.map(query -> JobListing.list(queue, query, topics)));
     }
 
-    static QueueReply list(NavigableMap<String, WorkQueue> queues, QueueRequest.ListQueues list, Topics topics) {
+    static QueueReply list(
+            NavigableMap<String, WorkQueue> queues, QueueRequest.ListQueues list, Topics topics, Changes changes) {
         var rest = list.after()
                 .map(name -> queues.tailMap(name, false))
                 .orElse(queues)
@@ -41,7 +42,7 @@ final class Descriptions {
         while (rest.hasNext() && page.size() < list.countMax()) {
             var queue = rest.next();
             if (list.withGroupConfigs() || !queue.meta().settings().isOfConsumerGroup()) {
-                page.add(description(queue, topics, List.of(), Optional.empty()));
+                page.add(description(queue, topics, List.of(), Optional.empty(), changes));
             }
         }
         return new QueueReply.Listed(page, rest.hasNext());
@@ -56,7 +57,8 @@ final class Descriptions {
             WorkQueue queue,
             Topics topics,
             List<QueueDescription.Holder> holders,
-            Optional<QueueDescription.HotKey> hotKey) {
+            Optional<QueueDescription.HotKey> hotKey,
+            Changes changes) {
         var meta = queue.meta();
         var partitions = queue.sources().stream()
                 .map(source -> partition(queue, source, topics))
@@ -90,7 +92,8 @@ final class Descriptions {
                 limit,
                 holders,
                 hotKey,
-                queue.obstacles().present());
+                queue.obstacles().present(),
+                changes.wallMillis());
     }
 
     private static QueueDescription.Partition partition(WorkQueue queue, Source source, Topics topics) {

@@ -174,7 +174,8 @@ public final class QueueMachine {
             }
             case QueueRequest.Delete delete ->
                 changes.reply(number, administration.delete(delete, this::forget, changes));
-            case QueueRequest.ListQueues list -> changes.reply(number, Descriptions.list(queues, list, topics));
+            case QueueRequest.ListQueues list ->
+                changes.reply(number, Descriptions.list(queues, list, topics, changes));
             case QueueRequest.Offered(var demand, var offer) -> {
                 queue(demand.queue()).ifPresent(queue -> {
                     queue.feed().offered(demand, offer, changes);
@@ -214,7 +215,7 @@ public final class QueueMachine {
             }
             case QueueRequest.Hold hold -> changes.reply(number, receipts.hold(queue, hold, changes));
             case QueueRequest.Describe(var _, var jobs) ->
-                changes.reply(number, Descriptions.describe(queue, topics, jobs));
+                changes.reply(number, Descriptions.describe(queue, topics, jobs, changes));
             case QueueRequest.DescribeLosses(var name, var topic) ->
                 changes.reply(number, losses.describe(name, topic));
             case QueueRequest.Alter alter -> changes.reply(number, administration.alter(queue, alter, topics, changes));

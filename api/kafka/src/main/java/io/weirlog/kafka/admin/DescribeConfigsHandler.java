@@ -100,8 +100,7 @@ public final class DescribeConfigsHandler
             case BROKER ->
                 name.isEmpty()
                         ? KafkaBrokerConfigs.describeCluster(
-                                broker.liveConfig().started(),
-                                topics.image().state().settings())
+                                broker.liveConfig(), topics.image().state().settings())
                         : ofBroker(name);
             case BROKER_LOGGER -> {
                 checkIsThis(name);

@@ -18,6 +18,7 @@ import io.weirlog.server.config.ConfigOrigin;
 import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.KeyRules;
+import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.RequestKeys;
@@ -62,9 +63,12 @@ final class KafkaBrokerConfigs {
     }
 
     /// Returns the values that are set for the whole cluster.
-    static List<DescribeConfigsResourceResult> describeCluster(NodeConfig started, List<SettingImage> stored) {
+    static List<DescribeConfigsResourceResult> describeCluster(LiveConfig live, List<SettingImage> stored) {
         var ofCluster = stored.stream().filter(one -> one.node().isEmpty()).toList();
-        return describe(ConfigLayers.ofNode(started, ofCluster, System.currentTimeMillis()), MetadataImage.EMPTY)
+        return describe(
+                        ConfigLayers.ofNode(
+                                live.started(), ofCluster, live.clock().millis()),
+                        MetadataImage.EMPTY)
                 .stream()
                 .filter(one -> one.configSource() == ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG.id())
                 .map(one -> one.setSynonyms(List.of(one.synonyms().getFirst())))

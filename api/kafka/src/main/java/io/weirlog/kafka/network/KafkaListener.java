@@ -104,13 +104,13 @@ public final class KafkaListener implements ClientListener {
                     broker.bounds().appends(),
                     RequestSizes.of(broker.config().limits()),
                     broker.bounds().throttle(),
-                    new Timing(broker.dependencies().clock(), Timing.SYSTEM.checkInterval()));
+                    new Timing(broker.dependencies().clock(), Timing.CHECK_INTERVAL));
         }
     }
 
     /// @param checkInterval how often each connection checks its time limits; real time, whatever the clock says
     public record Timing(ReplicationClock clock, Duration checkInterval) {
-        public static final Timing SYSTEM = new Timing(ReplicationClock.SYSTEM, Duration.ofSeconds(5));
+        public static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
     }
 
     /// @throws IOException if the address cannot be listened on

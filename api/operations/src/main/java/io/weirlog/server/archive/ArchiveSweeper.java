@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,11 +45,15 @@ public final class ArchiveSweeper {
     private final ObjectStore store;
     private final MetadataClient metadata;
     private final Supplier<MetadataImage> image;
+    private final LongSupplier trustedMillis;
 
     /// The absent brokers that stopped the last sweep.
     private volatile List<BrokerImage> awaited = List.of();
 
-    public ArchiveSweeper(ObjectStore store, MetadataClient metadata, Supplier<MetadataImage> image) {
+    /// @param trustedMillis the time by which objects expire; it does not jump ahead with the wall clock
+    public ArchiveSweeper(
+            ObjectStore store, MetadataClient metadata, Supplier<MetadataImage> image, LongSupplier trustedMillis) {
+        this.trustedMillis = trustedMillis;
         this.store = store;
         this.metadata = metadata;
         this.image = image;
@@ -72,7 +77,9 @@ public final class ArchiveSweeper {
         forgetDeletedTopics(floor, current);
         // The current heads are protected too, in case the controllers were restored from an older copy.
         var sweep = new Sweep(
-                List.of(Heads.of(floor), Heads.of(current)), Recovered.of(current), new SharedObjects(floor, current));
+                List.of(Heads.of(floor), Heads.of(current)),
+                Recovered.of(current, trustedMillis.getAsLong()),
+                new SharedObjects(floor, current));
         var swept = floor.state().archives().sweptPrefixes().stream()
                 .filter(prefix -> !sparedPrefixes.contains(prefix))
                 .toList();
@@ -143,10 +150,9 @@ public final class ArchiveSweeper {
     /// Protects the objects from before a recovery until their topic's `retention.ms` has passed since the recovery
     /// began. No head refers to a lost history's uploads, so they look expired, but they may be the only copy.
     private record Recovered(long versionsEnd, Set<String> archiveIds) {
-        static Recovered of(MetadataImage image) {
+        static Recovered of(MetadataImage image, long nowMillis) {
             var history = image.history();
-            long ageMillis =
-                    System.currentTimeMillis() - history.recovery().cause().atMillis();
+            long ageMillis = nowMillis - history.recovery().cause().atMillis();
             return new Recovered(
                     history.skipped(),
                     image.topics().stream()

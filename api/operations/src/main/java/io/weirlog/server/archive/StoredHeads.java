@@ -11,10 +11,11 @@ public final class StoredHeads {
     private StoredHeads() {}
 
     /// Returns empty if the manifest lists no record from `startMin` on.
-    public static Optional<ArchiveHead> of(String manifestKey, Offset startMin, long version, Manifest.Source source)
+    public static Optional<ArchiveHead> of(
+            String manifestKey, Offset startMin, long version, Manifest.Source source, long nowMillis)
             throws IOException {
         var manifest = source.read(manifestKey);
-        long nowMillis = System.currentTimeMillis();
+
         return ArchiveRetention.NONE
                 .apply(manifest, startMin, nowMillis, source)
                 .map(kept -> {

@@ -12,6 +12,7 @@ import io.weirlog.server.peer.TopicOpenings;
 import io.weirlog.server.schema.SchemaArchiver;
 import io.weirlog.v1.WriteResponse;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -37,6 +38,10 @@ public record BackupContext(
     public record Delays(
             BiFunction<UUID, List<DelayedBatch>, CompletableFuture<WriteResponse>> put,
             Function<MetadataImage, Optional<DelayedCensus>> census) {}
+
+    public InstantSource clock() {
+        return ownership.clock();
+    }
 
     public MetadataImage image() {
         return topics.image();

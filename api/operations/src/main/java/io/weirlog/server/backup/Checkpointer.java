@@ -48,7 +48,7 @@ public final class Checkpointer implements AutoCloseable {
     /// The oldest checkpoint, once all earlier ones are deleted (A4). The sweeper's thread takes it.
     private final AtomicReference<Optional<CheckpointKey>> floor = new AtomicReference<>(Optional.empty());
 
-    private volatile long currentMillis = System.currentTimeMillis();
+    private volatile long currentMillis;
 
     /// Only the sweeper thread uses this field.
     private long nextSweepNanos = System.nanoTime();
@@ -64,6 +64,7 @@ public final class Checkpointer implements AutoCloseable {
         this.trustedMillis = trustedMillis;
         this.context = context;
         this.sweep = sweep;
+        currentMillis = context.clock().millis();
         intervalMillis = context.config().checkpointInterval().toMillis();
         var _ = Scheduler.every(Duration.ofMillis(intervalMillis), writer, "archive-checkpoint", this::tick);
         var _ = Scheduler.every(Duration.ofMillis(intervalMillis), sweeper, "archive-sweep", this::sweepIfDue);
@@ -71,7 +72,7 @@ public final class Checkpointer implements AutoCloseable {
 
     /// Returns for how long this broker has been a candidate without seeing a new checkpoint.
     public double ageSeconds() {
-        return Math.max(0, System.currentTimeMillis() - currentMillis) / 1e3;
+        return Math.max(0, context.clock().millis() - currentMillis) / 1e3;
     }
 
     private void tick() {
@@ -83,7 +84,7 @@ public final class Checkpointer implements AutoCloseable {
                 .toList()
                 .indexOf(context.topics().self());
         if (rank < 0 || image.archivePrefix().isEmpty()) {
-            currentMillis = System.currentTimeMillis();
+            currentMillis = context.clock().millis();
             return;
         }
         try {
@@ -91,7 +92,7 @@ public final class Checkpointer implements AutoCloseable {
             if (!keys.isEmpty()) {
                 currentMillis = keys.getLast().millis();
             }
-            if (rank == 0 || System.currentTimeMillis() - currentMillis > (rank + 1) * intervalMillis) {
+            if (rank == 0 || context.clock().millis() - currentMillis > (rank + 1) * intervalMillis) {
                 context.ownership().check();
                 var written = upload(context, keys, Optional.empty(), briefEffort(context));
                 var all = Stream.concat(keys.stream(), Stream.of(written.key()))
@@ -139,13 +140,14 @@ public final class Checkpointer implements AutoCloseable {
                 .setCheckpointIntervalMillis(intervalMillis)
                 .setSchemas(savedSchemas(context, backup));
         if (previous.isPresent()) {
-            PinnedCheckpoints.addTo(body, backup, previous.get(), keys, image);
+            PinnedCheckpoints.addTo(
+                    body, backup, previous.get(), keys, image, context.clock().millis());
         }
         // The time precedes the scan, so that a slow writer's checkpoint sorts before a flush with later jobs.
         var key = CheckpointKey.of(
                 backup.name(),
                 image.index(),
-                System.currentTimeMillis(),
+                context.clock().millis(),
                 ThreadLocalRandom.current().nextInt());
         var copied = delaysOf.filter(one -> one.key().text().startsWith(CheckpointKey.folder(backup.name())))
                 .or(() -> previous)

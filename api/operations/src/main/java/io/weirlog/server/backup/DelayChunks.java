@@ -26,13 +26,11 @@ public record DelayChunks(BackupFolder backup) {
     }
 
     /// @param parcels at least one, in the order of their offsets
-    CheckpointChunk put(List<CopiedParcel> parcels, long metadataIndex) throws IOException {
+    CheckpointChunk put(List<CopiedParcel> parcels, long metadataIndex, long nowMillis) throws IOException {
         var bytes = CopiedParcels.newBuilder().addAllParcels(parcels).build().toByteArray();
         var key = folder()
                 + CheckpointKey.name(
-                        metadataIndex,
-                        System.currentTimeMillis(),
-                        ThreadLocalRandom.current().nextInt());
+                        metadataIndex, nowMillis, ThreadLocalRandom.current().nextInt());
         backup.store().put(key, ObjectStore.Body.of(bytes));
         return CheckpointChunk.newBuilder()
                 .setKey(key)

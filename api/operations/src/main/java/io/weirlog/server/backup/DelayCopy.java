@@ -15,6 +15,7 @@ import io.weirlog.storage.v1.CheckpointStepTopic;
 import io.weirlog.storage.v1.CopiedParcel;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -34,6 +35,7 @@ final class DelayCopy {
     private static final int TAIL_BYTES_MAX = 64 << 10;
 
     private final DelayChunks chunks;
+    private final InstantSource clock;
     private final MetadataImage image;
     private final CheckpointDelays earlier;
     private final List<CheckpointStep.Builder> steps = new ArrayList<>();
@@ -45,7 +47,9 @@ final class DelayCopy {
     /// @param patience how long it goes on after a failure
     record Effort(Supplier<Deadline> deadline, Duration patience) {}
 
-    private DelayCopy(DelayChunks chunks, MetadataImage image, CheckpointDelays earlier) throws IOException {
+    private DelayCopy(DelayChunks chunks, MetadataImage image, CheckpointDelays earlier, InstantSource clock)
+            throws IOException {
+        this.clock = clock;
         this.chunks = chunks;
         this.image = image;
         this.earlier = earlier;
@@ -64,7 +68,7 @@ final class DelayCopy {
         var earlier = previous.getTopicId().equals(id) ? previous : CheckpointDelays.getDefaultInstance();
         var next = earlier.toBuilder().setTopicId(id).clearProblem();
         if (Feature.DELAYS_IN_BACKUPS.isIn(image.featureLevel())) {
-            var copy = new DelayCopy(new DelayChunks(backup), image, earlier);
+            var copy = new DelayCopy(new DelayChunks(backup), image, earlier, context.clock());
             for (int step = 0; step < topic.get().partitions().size(); step++) {
                 copy.steps.add(copy.resumed(copy.earlier(step)));
             }
@@ -120,7 +124,7 @@ final class DelayCopy {
             }
         }
         if (tail.stream().mapToLong(CopiedParcel::getSerializedSize).sum() > TAIL_BYTES_MAX) {
-            step.addChunks(chunks.put(tail, image.index()));
+            step.addChunks(chunks.put(tail, image.index(), clock.millis()));
             tail.clear();
         }
         step.clearTail().addAllTail(tail).clearTopics();

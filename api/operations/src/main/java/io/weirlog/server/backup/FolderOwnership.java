@@ -272,4 +272,8 @@ public final class FolderOwnership {
                     : new StoreException(StoreException.Kind.RETRIABLE, from + " did not answer", e);
         }
     }
+
+    InstantSource clock() {
+        return ports.clock();
+    }
 }

@@ -78,7 +78,7 @@ public final class MarkWatch {
     }
 
     private boolean isIdle(String user) throws IOException {
-        long sinceMillis = System.currentTimeMillis() - ownership.keepMillis();
+        long sinceMillis = ownership.clock().millis() - ownership.keepMillis();
         return new BackupFolder(store, user).checkpoints().stream().allMatch(key -> key.millis() < sinceMillis);
     }
 }

@@ -38,7 +38,8 @@ final class PinnedCheckpoints {
             BackupFolder backup,
             Checkpoint previous,
             List<CheckpointKey> keys,
-            MetadataImage image)
+            MetadataImage image,
+            long nowMillis)
             throws IOException {
         var landmarks = new TreeMap<String, CheckpointLandmark>();
         var late = newest(keys.subList(0, keys.indexOf(previous.key())), COMPARED_MAX / 2).stream()
@@ -54,7 +55,7 @@ final class PinnedCheckpoints {
                 collect(checkpoint.get(), successor::image, successor.key().millis(), landmarks);
             }
         }
-        collect(previous, () -> image, System.currentTimeMillis(), landmarks);
+        collect(previous, () -> image, nowMillis, landmarks);
         landmarks.keySet().retainAll(keys.stream().map(CheckpointKey::text).collect(Collectors.toSet()));
         landmarks.values().stream()
                 .collect(Collectors.partitioningBy(CheckpointLandmark::getConfigsChanged))

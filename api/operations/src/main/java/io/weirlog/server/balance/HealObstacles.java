@@ -45,7 +45,7 @@ public final class HealObstacles {
             return CompletableFuture.completedFuture(Map.of());
         }
         var outOfSyncSince = times.get();
-        var due = Instant.now().minusMillis(settings.deadBrokerMillis());
+        var due = config.clock().instant().minusMillis(settings.deadBrokerMillis());
         var overdue = ReplicaId.outOfSync(image)
                 .filter(replica -> outOfSyncSince.test(replica, due))
                 .toList();

@@ -81,7 +81,8 @@ public final class Rebalancer implements AutoCloseable {
         var survey = machine.needsSurvey(image, settings, nowMillis)
                 ? brokers.survey(image, broker -> machine.needsDetails(image, broker))
                 : Survey.NONE;
-        var input = new BalanceMachine.Input(image, survey, settings, nowMillis, System.currentTimeMillis());
+        var input = new BalanceMachine.Input(
+                image, survey, settings, nowMillis, config.clock().millis());
         for (var effect : machine.step(input)) {
             switch (effect) {
                 case Effect.Place(var placements) ->

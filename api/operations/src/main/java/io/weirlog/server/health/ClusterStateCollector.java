@@ -11,6 +11,7 @@ import io.weirlog.server.partition.StorageQuotas;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.status.BrokerReports;
 import io.weirlog.server.status.NodeReports;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +35,8 @@ public record ClusterStateCollector(
         FlappingReplicas flapping,
         TroubleTimes times,
         StorageQuotas quotas,
-        HealObstacles healing) {
+        HealObstacles healing,
+        InstantSource clock) {
     /// Takes a snapshot, and always completes normally. The metadata are read after the reports have arrived, so a
     /// silent broker may be fenced and its partitions may have new leaders by then.
     ///

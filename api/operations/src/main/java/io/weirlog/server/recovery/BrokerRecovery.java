@@ -104,7 +104,7 @@ public final class BrokerRecovery implements MetadataListener {
                         "the metadata went back: this broker has followed another history, up to index {}. It reports its {} logs for a recovery (M5)",
                         seen.get().index(),
                         logs.size());
-                propose(new HistoryRequest.Open(seen, System.currentTimeMillis()));
+                propose(new HistoryRequest.Open(seen, partitions.clock().wallMillis()));
             } else if (!image.isRecovering()) {
                 return true;
             }

@@ -115,7 +115,7 @@ final class Adoption {
         var its = new BackupFolder(context.store(), user);
         if (its.equals(context.own())
                 || its.newest(its.checkpoints(), _ -> {})
-                        .filter(newest -> newest.isRecent(System.currentTimeMillis()))
+                        .filter(newest -> newest.isRecent(context.clock().millis()))
                         .isPresent()) {
             throw RestoreProblems.refused(
                     "the cluster " + user + " may still run: stop it, and wait for five checkpoint intervals");
@@ -145,7 +145,7 @@ final class Adoption {
             objections.add("no checkpoint shows its topics");
             return;
         }
-        if (newest.get().isRecent(System.currentTimeMillis())) {
+        if (newest.get().isRecent(context.clock().millis())) {
             objections.add(
                     "its cluster wrote a checkpoint at " + newest.get().key().time() + " and may still run");
         }

@@ -88,7 +88,9 @@ public final class ArchivedBatches {
                 .toList();
         if (point.at().isEmpty()) {
             for (int number : numbers) {
-                LaterUploads.head(folder, image, source, number).ifPresent(head -> later.put(number, head));
+                LaterUploads.head(
+                                folder, image, source, number, checkpoint.key().millis())
+                        .ifPresent(head -> later.put(number, head));
             }
         }
         if (source.archive().heads().isEmpty() && later.isEmpty()) {
@@ -102,7 +104,16 @@ public final class ArchivedBatches {
                 read(
                         store,
                         number,
-                        objects(draft(store, source, number, head.get()), number, notes, visitor),
+                        objects(
+                                draft(
+                                        store,
+                                        source,
+                                        number,
+                                        head.get(),
+                                        checkpoint.key().millis()),
+                                number,
+                                notes,
+                                visitor),
                         head.get().start(),
                         visitor);
             }
@@ -112,7 +123,16 @@ public final class ArchivedBatches {
                 read(
                         store,
                         number,
-                        objects(draft(store, source, number, rest), number, notes, visitor),
+                        objects(
+                                draft(
+                                        store,
+                                        source,
+                                        number,
+                                        rest,
+                                        checkpoint.key().millis()),
+                                number,
+                                notes,
+                                visitor),
                         rest.start(),
                         visitor);
             }
@@ -128,13 +148,13 @@ public final class ArchivedBatches {
         return draft.objects();
     }
 
-    static ManifestDraft draft(ObjectStore store, TopicImage topic, int partition, ArchiveHead head)
+    static ManifestDraft draft(ObjectStore store, TopicImage topic, int partition, ArchiveHead head, long nowMillis)
             throws IOException {
         return ManifestDraft.open(
                 store,
                 head,
                 TopicConfigs.effective(topic.configs()).isCompacted(),
-                System.currentTimeMillis(),
+                nowMillis,
                 Provenances.of(topic, partition, Optional.empty()));
     }
 

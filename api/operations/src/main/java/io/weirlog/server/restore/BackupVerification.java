@@ -138,7 +138,8 @@ public final class BackupVerification {
             var check = new ArchiveCheck(folder.store(), depth, this);
             check.run(head, offsets);
             if (!unlisted.isEmpty()) {
-                var draft = ArchivedBatches.draft(folder.store(), topic, partition.partition(), head);
+                var draft =
+                        ArchivedBatches.draft(folder.store(), topic, partition.partition(), head, checkpoint.millis());
                 for (var hole : draft.holes()) {
                     holes.add(hole.offsets());
                     report(false, "", hole.offsets(), hole.problem());

@@ -26,7 +26,8 @@ final class LaterUploads {
     private LaterUploads() {}
 
     /// Returns the head of a partition's newest sound manifest that ends after the checkpoint's head.
-    static Optional<ArchiveHead> head(BackupFolder backup, MetadataImage checkpoint, TopicImage topic, int partition)
+    static Optional<ArchiveHead> head(
+            BackupFolder backup, MetadataImage checkpoint, TopicImage topic, int partition, long nowMillis)
             throws IOException {
         if (!TopicConfigs.effective(topic.configs()).isArchived()) {
             return Optional.empty();
@@ -40,7 +41,11 @@ final class LaterUploads {
             }
             try {
                 var head = StoredHeads.of(
-                                key.in(path), known.start(), key.version(), Manifest.Source.of(backup.store()))
+                                key.in(path),
+                                known.start(),
+                                key.version(),
+                                Manifest.Source.of(backup.store()),
+                                nowMillis)
                         .filter(found -> found.end().isAfter(known.end()));
                 if (head.isPresent()) {
                     return head;
@@ -56,7 +61,7 @@ final class LaterUploads {
 
     /// Notes the later uploads of the topics that are still to be created, and adds them if the request says so.
     static List<TopicPlan> offer(
-            ClusterCalls calls, RestoreSource source, List<TopicPlan> plans, Consumer<String> notes) {
+            ClusterCalls calls, RestoreSource source, List<TopicPlan> plans, Consumer<String> notes, long nowMillis) {
         if (source.isOwn() || source.request().hasAt()) {
             return plans;
         }
@@ -68,7 +73,8 @@ final class LaterUploads {
                 .toList();
         var heads = ClusterCalls.concurrently(
                 parts,
-                part -> calls.retry(() -> head(source.backup(), source.image(), part.topic(), part.partition())));
+                part -> calls.retry(
+                        () -> head(source.backup(), source.image(), part.topic(), part.partition(), nowMillis)));
         var names = new ArrayList<String>();
         var extended = new HashMap<TopicId, TopicImage>();
         for (int i = 0; i < parts.size(); i++) {

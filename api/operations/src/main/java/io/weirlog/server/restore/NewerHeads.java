@@ -38,7 +38,7 @@ import java.util.TreeSet;
 /// lists only committed records, even if no head has ever named it.
 ///
 /// @param other the other history's newest checkpoint, which tells what that history has deleted
-record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, MetadataImage other) {
+record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, MetadataImage other, long nowMillis) {
     /// The number of manifests to try, because failed uploads and damage can hide the last committed one.
     private static final int CANDIDATES = 8;
 
@@ -119,7 +119,7 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
     /// Whether the own head cannot be rebuilt. A repair in the other history copies objects, and its sweep then deletes
     /// the originals.
     boolean isSwept(ArchiveHead own) throws IOException {
-        return !ManifestDraft.open(folder.store(), own, false, System.currentTimeMillis())
+        return !ManifestDraft.open(folder.store(), own, false, nowMillis)
                 .holes()
                 .isEmpty();
     }
@@ -150,7 +150,7 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
 
     Optional<ArchiveHead> read(String key, Offset start, long version) throws IOException {
         try {
-            return StoredHeads.of(key, start, version, source())
+            return StoredHeads.of(key, start, version, source(), nowMillis)
                     .filter(head -> head.lastEpoch().isPresent());
         } catch (IOException e) {
             if (!Loss.isCause(e)) {

@@ -84,19 +84,19 @@ record NextFolder(BackupFolder old, MetadataImage image, String name) {
                 .toList();
         var calls = search.calls();
         if (ClusterCalls.concurrently(
-                        ids, id -> calls.retry(() -> rebuild(id, Optional.ofNullable(heads.get(id)), search.other())))
+                        ids, id -> calls.retry(() -> rebuild(id, Optional.ofNullable(heads.get(id)), search)))
                 .contains(true)) {
-            var rebuilt = new NewerHeads(new BackupFolder(old.store(), name), calls, image, search.other());
+            var rebuilt = new NewerHeads(
+                    new BackupFolder(old.store(), name), calls, image, search.other(), search.nowMillis());
             rebuilt.continuingLogs(rebuilt.find(Long.MAX_VALUE)).forEach(head -> heads.put(head.id(), head));
         }
         return List.copyOf(heads.values());
     }
 
-    private boolean rebuild(TopicPartition id, Optional<NewerHeads.Found> found, MetadataImage other)
-            throws IOException {
+    private boolean rebuild(TopicPartition id, Optional<NewerHeads.Found> found, NewerHeads search) throws IOException {
         var topic = image.topic(id.topicId()).orElseThrow();
         var known = found.map(NewerHeads.Found::head).or(() -> image.archiveHead(id));
-        var start = Stream.concat(known.stream(), other.archiveHead(id).stream())
+        var start = Stream.concat(known.stream(), search.other().archiveHead(id).stream())
                 .map(ArchiveHead::start)
                 .max(Offset::compareTo)
                 .orElse(Offset.ZERO);
@@ -109,7 +109,7 @@ record NextFolder(BackupFolder old, MetadataImage image, String name) {
         if (lost.isEmpty()) {
             return false;
         }
-        var draft = ManifestDraft.open(old.store(), lost.get(), false, System.currentTimeMillis());
+        var draft = ManifestDraft.open(old.store(), lost.get(), false, search.nowMillis());
         if (!draft.holes().isEmpty()) {
             LOG.warn(
                     "{}-{}: the other history's records up to offset {} stay in {}, because their manifest and the offsets {} are lost",

@@ -49,10 +49,11 @@ final class PartitionCheck {
     private int objectsRead;
 
     /// Rebuilds a lost manifest, and compares its objects with the listing.
-    PartitionCheck(ObjectStore store, TopicImage topic, int partition, ArchiveHead head) throws IOException {
+    PartitionCheck(ObjectStore store, TopicImage topic, int partition, ArchiveHead head, long nowMillis)
+            throws IOException {
         this.store = store;
         this.head = head;
-        draft = ArchivedBatches.draft(store, topic, partition, head);
+        draft = ArchivedBatches.draft(store, topic, partition, head, nowMillis);
         objects = draft.objects();
         draft.holes().forEach(this::lost);
         new ArchiveCheck(store, ArchiveCheck.Depth.LISTING, this::lost).run(draft);

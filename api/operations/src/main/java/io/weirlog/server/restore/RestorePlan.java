@@ -41,7 +41,8 @@ record RestorePlan(
             throws IOException {
         var image = context.newestImage();
         var source = RestoreSource.find(context.find(request.getBackup()), image, request, notes);
-        if (!source.isOwn() && source.checkpoint().orElseThrow().isRecent(System.currentTimeMillis())) {
+        if (!source.isOwn()
+                && source.checkpoint().orElseThrow().isRecent(context.clock().millis())) {
             notes.accept(
                     "that cluster may still run: version 0.3.0 would then delete objects that the restored topics use, as its retention says");
         }
@@ -50,7 +51,9 @@ record RestorePlan(
                 .toList();
         requireOneTime(source, image, plans);
         noteFormerTopics(source, image, notes);
-        var topics = LaterUploads.offer(calls, source, plans, notes).stream()
+        var topics = LaterUploads.offer(
+                        calls, source, plans, notes, context.clock().millis())
+                .stream()
                 .map(plan -> new TopicRestore(context, calls, plan))
                 .toList();
         var readers = source.checkpoint()

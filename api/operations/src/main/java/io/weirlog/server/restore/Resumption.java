@@ -57,7 +57,7 @@ final class Resumption {
         boolean isTaken = ownership.conflict().isPresent() || isTakenForAnyBroker();
         var newest = old.newest(old.checkpoints(), _ -> {});
         var other = isTaken && newest.isPresent() ? newest.get().image() : MetadataImage.EMPTY;
-        var search = new NewerHeads(old, calls, image, other);
+        var search = new NewerHeads(old, calls, image, other, context.clock().millis());
         // Search even without a conflict: a history lost before its next note or checkpoint leaves only uploads.
         var heads = search.find(isTaken ? Long.MAX_VALUE : image.history().skipped());
         var next = NextFolder.of(old, image);
@@ -155,7 +155,8 @@ final class Resumption {
     /// may not know their retention settings.
     private void openRecovery(long seenIndex) {
         calls.propose(new MetadataCommand.AlterHistory(
-                Uuids.newRequestId(), HistoryRequest.Open.forNewerHeads(seenIndex, System.currentTimeMillis())));
+                Uuids.newRequestId(),
+                HistoryRequest.Open.forNewerHeads(seenIndex, context.clock().millis())));
     }
 
     private void propose(ArchiveRequest request) {

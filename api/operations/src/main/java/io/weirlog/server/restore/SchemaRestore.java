@@ -81,7 +81,7 @@ record SchemaRestore(
         var request = RestoreSchemasRequest.newBuilder().setAcceptDamage(true);
         var former = new Former(
                 Math.max(other.state().nextSchemaId(), context.image().state().nextSchemaId()),
-                System.currentTimeMillis(),
+                context.clock().millis(),
                 0);
         return planned(context, adds ? withBackup(request, old) : request, Optional.of(former));
     }
@@ -165,7 +165,7 @@ record SchemaRestore(
         long nextId = Math.max(known.nextId(), plan.getNextId());
         boolean isPast =
                 ownNextId >= Math.max(nextId + IdRules.SCHEMA_ID_MARGIN, IdRules.schemaIdAfter(0, known.millis()));
-        long jump = IdRules.schemaIdAfter(nextId, System.currentTimeMillis()) + known.lead();
+        long jump = IdRules.schemaIdAfter(nextId, context.clock().millis()) + known.lead();
         return isPast ? 0 : Math.min(jump, IdRules.SCHEMA_IDS_END);
     }
 

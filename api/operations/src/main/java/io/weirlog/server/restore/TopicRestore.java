@@ -211,7 +211,8 @@ final class TopicRestore implements ReaderRestore.Target {
     }
 
     private PartitionCheck check(int partition, ArchiveHead head) {
-        return calls.retry(() -> new PartitionCheck(context.store(), plan.source(), partition, head));
+        return calls.retry(() -> new PartitionCheck(
+                context.store(), plan.source(), partition, head, context.clock().millis()));
     }
 
     private void describe(int partition, PartitionCheck check) {
@@ -220,8 +221,11 @@ final class TopicRestore implements ReaderRestore.Target {
                         .get(new TopicPartition(plan.source().id(), partition)))
                 .filter(end -> end != PartitionEnds.UNKNOWN)
                 .map(Offset::new);
-        partitions.put(
-                check.describe(partition, RetentionLimits.of(plan.configs()), writtenEnd, System.currentTimeMillis()));
+        partitions.put(check.describe(
+                partition,
+                RetentionLimits.of(plan.configs()),
+                writtenEnd,
+                context.clock().millis()));
         if (check.wasRebuilt()) {
             rebuilt = true;
         }

@@ -2,7 +2,7 @@ package io.weirlog.server.status;
 
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.scheduler.Scheduler;
-import io.weirlog.server.ClusterClock;
+import io.weirlog.server.clock.ClusterClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

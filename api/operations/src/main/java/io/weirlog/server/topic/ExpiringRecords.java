@@ -54,7 +54,7 @@ public record ExpiringRecords(
                     && partitions.view(new TopicPartition(id, partition)).orElse(null)
                             instanceof PartitionView.Leading leader) {
                 try {
-                    sum = sum(sum, count(leader, config, System.currentTimeMillis()));
+                    sum = sum(sum, count(leader, config, partitions.clock().wallMillis()));
                 } catch (IOException | LogClosedException e) {
                     LOG.debug("the records of {}-{} cannot be counted", topic.name(), partition, e);
                 }

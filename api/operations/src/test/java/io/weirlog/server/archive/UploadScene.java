@@ -191,7 +191,7 @@ final class UploadScene implements ReplicationClock {
     }
 
     ArchiveSweeper sweeper() {
-        return new ArchiveSweeper(store, this::propose, this::image);
+        return new ArchiveSweeper(store, this::propose, this::image, System::currentTimeMillis);
     }
 
     /// Appends one batch for each `key=value`, or `key` alone for a tombstone.

@@ -51,10 +51,12 @@ class PartitionCheckTest {
         var contents =
                 new ArchiveHead.Contents(lostManifest, current.sizeBytes(), 0, current.end(), current.sizeBytes(), 0);
         var head = new ArchiveHead(Offset.ZERO, current.end(), Optional.of(EPOCH), 3, Optional.of(contents));
-        assertEquals(List.of(current), new PartitionCheck(store, topic, 0, head).soundObjects(false));
+        assertEquals(
+                List.of(current),
+                new PartitionCheck(store, topic, 0, head, System.currentTimeMillis()).soundObjects(false));
 
         store.delete(current.key());
-        var check = new PartitionCheck(store, topic, 0, head);
+        var check = new PartitionCheck(store, topic, 0, head, System.currentTimeMillis());
         assertTrue(check.hasLosses());
         assertEquals(List.of(), check.soundObjects(false));
     }

@@ -124,7 +124,7 @@ final class AdminServices implements BrokerPart {
         if (archive.isEmpty()) {
             return Optional.empty();
         }
-        var devices = broker.storage.devices();
+
         var metadata = broker.metadata.requests();
         var context = new BackupContext(
                 archive.get().config(),
@@ -137,8 +137,8 @@ final class AdminServices implements BrokerPart {
                 archive.get().schemas(),
                 delays);
         var sweeper = archive.get().sweeper();
-        var checkpointer =
-                broker.resources.opened(new Checkpointer(context, sweeper::sweep, devices.clock()::trustedMillis));
+        var checkpointer = broker.resources.opened(
+                new Checkpointer(context, sweeper::sweep, broker.partitions.clock()::trustedMillis));
         Gauge.builder("weirlog.archive.checkpoint.age", checkpointer, Checkpointer::ageSeconds)
                 .baseUnit("seconds")
                 .description("The age of the archive's newest checkpoint, on the brokers that may write one")

@@ -4,9 +4,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.metadata.controller.LinkTimes;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.BuildInfo;
-import io.weirlog.server.ClusterClock;
 import io.weirlog.server.NodeFacts;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.clock.ClusterClock;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.grpc.auth.AccessControl;
@@ -22,7 +22,6 @@ import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.peer.TopicOpenings;
 import io.weirlog.server.peer.Verdicts;
 import io.weirlog.server.relay.Relay;
-import java.time.InstantSource;
 import java.util.concurrent.ExecutorService;
 
 /// The objects that all parts of a broker share.
@@ -54,7 +53,7 @@ final class BrokerContext {
     final TopicOpenings openings;
     final BrokerFanOut fanOut;
     final BrokerLinks links;
-    final RecentMetrics history = new RecentMetrics(InstantSource.system());
+    final RecentMetrics history;
 
     BrokerContext(
             NodeIdentity identity,
@@ -72,8 +71,9 @@ final class BrokerContext {
         registry = dependencies.registry();
         access = dependencies.access();
         memory = dependencies.memory();
-        clock = dependencies.clock();
-        storage = resources.opened(new BrokerStorage(config, identity, metadata, devices, clock, registry));
+        clock = metadata.liveConfig().clock();
+        history = new RecentMetrics(clock);
+        storage = resources.opened(new BrokerStorage(config, identity, metadata, devices, registry));
         storageSubscription = resources.opened(new ResourceStack());
         partitions = storage.partitions();
         settings = new TopicSettings(config.logs().producerExpiration());
@@ -82,7 +82,7 @@ final class BrokerContext {
         verdicts = new Verdicts(streams::later);
         facts = new NodeFacts(identity.clusterId(), config.nodeId(), BuildInfo.VERSION, config.limits());
         topics = new TopicLookup(metadata.feed(), config.nodeId(), metadata::caughtUp, executor);
-        monitor = resources.opened(new RequestMonitor(config.nodeId(), config.limits(), registry));
+        monitor = resources.opened(new RequestMonitor(config.nodeId(), config.limits(), registry, clock));
         relay = resources.opened(new Relay(
                 identity,
                 metadata.tls(),

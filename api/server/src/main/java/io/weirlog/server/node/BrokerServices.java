@@ -5,7 +5,6 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.common.BrokerEpoch;
-import io.weirlog.server.ClusterClock;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.backup.BackupContext;
 import io.weirlog.server.grpc.auth.AccessControl;
@@ -38,12 +37,7 @@ final class BrokerServices implements AutoCloseable {
 
     /// @param executor runs blocking tasks
     record Dependencies(
-            ExecutorService executor,
-            MeterRegistry registry,
-            AccessControl access,
-            NodeApi node,
-            MemoryPlan memory,
-            ClusterClock clock) {}
+            ExecutorService executor, MeterRegistry registry, AccessControl access, NodeApi node, MemoryPlan memory) {}
 
     BrokerServices(NodeIdentity identity, BrokerMetadata metadata, BrokerDevices devices, Dependencies dependencies)
             throws NodeStartException {

@@ -8,7 +8,6 @@ import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.ReplicaManagerConfig;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.partition.ArchiveGuard;
-import io.weirlog.server.ClusterClock;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.node.directory.BrokerDirectory;
@@ -52,21 +51,21 @@ final class BrokerStorage implements AutoCloseable {
             NodeIdentity identity,
             BrokerMetadata metadata,
             BrokerDevices devices,
-            ClusterClock cluster,
             MeterRegistry registry)
             throws NodeStartException {
         this.self = config.nodeId();
         this.metadata = metadata;
         this.devices = devices;
         var logs = config.logs();
-        var clock = cluster.limiting(devices.clock());
+        var clock = metadata.liveConfig().clock().limiting(devices.clock());
         try {
             isrController = resources.opened(new MetadataIsrController(config.nodeId(), metadata.client()));
             reserve = resources.opened(new DiskReserve(
                     devices.directories().stream().map(DataDirectory::path).toList(),
                     logs.diskReserveBytes(),
                     registry,
-                    this::usableBytes));
+                    this::usableBytes,
+                    metadata.liveConfig().clock()));
             partitions = resources.opened(devices.openPartitions(
                     new ReplicaManagerConfig(
                             devices.directories(),

@@ -28,7 +28,7 @@ final class DataServices implements BrokerPart {
     /// Bounds the answers that clients have not read yet.
     final RequestMemory unread;
     final StorageQuotas storageQuotas = new StorageQuotas();
-    final RefusedAppends refused = new RefusedAppends();
+    final RefusedAppends refused;
     final ProducerIds producerIds;
     final MarkerRoutes markers;
     final TransactionServices transactions;
@@ -40,6 +40,7 @@ final class DataServices implements BrokerPart {
 
     DataServices(BrokerContext broker) {
         this.broker = broker;
+        refused = new RefusedAppends(broker.clock);
         var config = broker.config;
         var authorizer = broker.access.authorizer();
         memory = broker.memory.of(Pool.APPEND);

@@ -122,7 +122,7 @@ public final class Node implements AutoCloseable {
             offered.add(api::definition);
             internal = resources.opened(listen(config, memory, tls, offered, executor));
             metadata.listening(new Endpoint(ownHost, internal.port()));
-            var clock = metadata.clock();
+            var clock = metadata.liveConfig().clock();
             var control = resources.opened(AccessControl.open(
                     config.network().auth(), tokens, metadata.feed(), clock, meters.registry(), executor));
             access.set(Optional.of(control));
@@ -133,7 +133,7 @@ public final class Node implements AutoCloseable {
                             directory.cleanStop(),
                             metadata,
                             meters,
-                            new BrokerServices.Dependencies(executor, meters.registry(), control, api, memory, clock),
+                            new BrokerServices.Dependencies(executor, meters.registry(), control, api, memory),
                             protocols)))
                     : Optional.empty();
             broker.ifPresent(part -> {
@@ -181,7 +181,7 @@ public final class Node implements AutoCloseable {
     private void watchClock(NodeReports nodes) {
         var timer = Timers.named("weirlog-clock-watch");
         resources.opened((AutoCloseable) timer::shutdownNow);
-        resources.opened(new ClockWatch(metadata.clock(), nodes, metadata.feed()::image, timer));
+        resources.opened(new ClockWatch(metadata.liveConfig().clock(), nodes, metadata.feed()::image, timer));
     }
 
     /// Interrupts the remaining tasks after a short wait, because the parts they could wait for are already closed.

@@ -34,7 +34,6 @@ import io.weirlog.server.store.ClusterMarker;
 import io.weirlog.server.store.GuardedStore;
 import io.weirlog.server.store.MeteredStore;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -91,19 +90,19 @@ final class NodeArchive implements AutoCloseable {
             throw new NodeStartException(
                     "cannot use archive.url " + config.location().url() + ": " + e.getMessage(), e);
         }
-        metered = new MeteredStore(devices.store(), registry, InstantSource.system());
-        var marker = new ClusterMarker(
-                metered, clusterId, metadata.feed()::image, metadata.client(), InstantSource.system());
+        var clock = metadata.liveConfig().clock();
+        metered = new MeteredStore(devices.store(), registry, clock);
+        var marker = new ClusterMarker(metered, clusterId, metadata.feed()::image, metadata.client(), clock);
         ownership = new FolderOwnership(
-                new FolderOwnership.Ports(
-                        metered, marker, metadata.feed()::image, metadata::caughtUp, InstantSource.system()),
+                new FolderOwnership.Ports(metered, marker, metadata.feed()::image, metadata::caughtUp, clock),
                 self,
                 config.keep(),
                 config.checkpointInterval());
         store = new GuardedStore(
                 metered, marker, ownership::require, config.location() instanceof StoreLocation.Folder);
         marks = new MarkWatch(store, ownership, metadata.feed()::image, config.verifyInterval());
-        sweeper = new ArchiveSweeper(store, metadata.requests(), metadata.feed()::image);
+        sweeper = new ArchiveSweeper(
+                store, metadata.requests(), metadata.feed()::image, clock.limiting(machine.clock())::trustedMillis);
         probes = owned(Timers.named("weirlog-archive-probe"));
         timer = owned(Timers.named("weirlog-archive"));
         uploads = pool("weirlog-upload-", config.uploadThreads());

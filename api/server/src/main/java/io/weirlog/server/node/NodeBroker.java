@@ -96,7 +96,8 @@ final class NodeBroker implements AutoCloseable {
         this.metadata = metadata;
         this.cleanStop = cleanStop;
         var registry = meters.registry();
-        this.devices = resources.opened(new SystemDevices(config, identity, metadata, dependencies.clock()));
+        this.devices = resources.opened(new SystemDevices(
+                config, identity, metadata, metadata.liveConfig().clock()));
         try {
             this.services = resources.opened(new BrokerServices(identity, metadata, devices, dependencies));
             var context = services.context;

@@ -13,8 +13,6 @@ import io.weirlog.metadata.controller.BrokerLiveness;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.metadata.quorum.ProposingClient;
-import io.weirlog.replication.execution.ReplicationClock;
-import io.weirlog.server.ClusterClock;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.balance.BalanceCalls;
 import io.weirlog.server.balance.Rebalancer;
@@ -84,7 +82,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     private final DiskWatchdog disks;
     private final Ballast ballast;
     private final ResourceStack resources = new ResourceStack();
-    private final ClusterClock clock = new ClusterClock(ReplicationClock.SYSTEM);
+
     private final UUID incarnation = UUID.randomUUID();
     private final Optional<MetadataQuorum> quorum;
     private final NodeConnections connections;
@@ -155,7 +153,8 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
                 resources.opened(new ProposingClient(router, PROPOSAL_MAX, executor, controllers::outage)),
                 waiters,
                 () -> feed.image().featureLevel());
-        defaults = DefaultsProposer.start(config, feed, newest::reached, client).map(resources::opened);
+        defaults = DefaultsProposer.start(liveConfig, feed, newest::reached, client)
+                .map(resources::opened);
         if (quorum.isPresent()) {
             var liveness = config.cluster().liveness();
             var gate = new EraGate(quorum.get()::role, quorum.get()::submit, feed::image, this::isRegisteredIn);
@@ -171,7 +170,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
                             EAGER_HEARTBEAT_MILLIS),
                     config.cluster().balance(),
                     new LogReports(identity, connections, executor)::of,
-                    clock));
+                    liveConfig.clock()));
             liveConfig.watch(now -> controller.reconfigure(now.cluster().balance()));
             controller.onUnreachable(this::unreachable);
             own.complete(controller);
@@ -362,11 +361,6 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     @Override
     public NodeConnections connections() {
         return connections;
-    }
-
-    /// Returns the node's clock, which the controller shares with the broker.
-    ClusterClock clock() {
-        return clock;
     }
 
     /// Records the address of the port for nodes, once it is open.

@@ -45,7 +45,6 @@ import io.weirlog.server.status.UnreadablePartitions;
 import io.weirlog.server.status.UploadFlushes;
 import io.weirlog.server.status.VitalsReader;
 import io.weirlog.server.topic.ExpiringRecords;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -59,7 +58,7 @@ final class StatusServices implements BrokerPart {
     final ReplicaDownloads downloads;
     final ExpiringRecords expiring;
     private final FlappingReplicas flapping = new FlappingReplicas(System::nanoTime);
-    private final TroubleTimes times = new TroubleTimes(InstantSource.system());
+    private final TroubleTimes times;
     private final BrokerLinks links;
     private final BrokerApi forNodes;
     private final List<ServerServiceDefinition> forClients;
@@ -67,6 +66,7 @@ final class StatusServices implements BrokerPart {
     StatusServices(BrokerContext broker, DataServices data, CoordinatorServices coordinators, NodeApi node) {
         var metadata = broker.metadata;
         links = broker.links;
+        times = new TroubleTimes(broker.clock);
         startMeters(broker, coordinators);
         limits = limits(broker);
         broker.storage.archive().ifPresent(archive -> archive.countAtRisk(broker.topics::image, coordinators.delayed));
@@ -104,7 +104,8 @@ final class StatusServices implements BrokerPart {
                 times,
                 data.storageQuotas,
                 new HealObstacles(
-                        new BalanceCalls(broker.identity, broker.fanOut), metadata.liveConfig(), broker.executor));
+                        new BalanceCalls(broker.identity, broker.fanOut), metadata.liveConfig(), broker.executor),
+                broker.clock);
         var queues = coordinators.queues.api(
                 new QueueApi.Delays(coordinators.movers.puts()::put, observations::delayedCensus));
         var ports = OpenPorts.notices(broker.config);
@@ -169,8 +170,10 @@ final class StatusServices implements BrokerPart {
                 System::nanoTime,
                 broker.registry,
                 broker.monitor.users(),
-                waiting));
-        var connections = broker.resources.opened(new ClientConnections(configured.clients(), broker.registry));
+                waiting,
+                broker.clock));
+        var connections =
+                broker.resources.opened(new ClientConnections(configured.clients(), broker.registry, broker.clock));
         broker.metadata.liveConfig().watch(now -> {
             broker.monitor.reconfigure(now.limits());
             connections.reconfigure(now.limits().clients());

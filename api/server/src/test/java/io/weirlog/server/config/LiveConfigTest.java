@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.image.SettingImage;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.fixture.NodeSetup;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,17 @@ class LiveConfigTest {
                     .with(TopicKeys.NUM_PARTITIONS, "2")
                     .withVariable("WEIRLOG_LOGGING_LEVEL_IO_GRPC", "DEBUG")
                     .config(),
-            () -> Instant.ofEpochMilli(nowMillis));
+            new ReplicationClock() {
+                @Override
+                public long nanoTime() {
+                    return 0;
+                }
+
+                @Override
+                public long wallMillis() {
+                    return nowMillis;
+                }
+            });
 
     private static SettingImage stored(Optional<BrokerId> node, String key, String value) {
         return new SettingImage(node, key, value, OptionalLong.empty());

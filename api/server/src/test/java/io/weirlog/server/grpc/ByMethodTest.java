@@ -36,6 +36,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -104,7 +105,10 @@ class ByMethodTest {
         var limiter = new InboundRequestLimiter(new RequestMemory(1 << 24, 1 << 24), Optional.empty());
         var listener = new GrpcListener(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                NodeTls.off(registry).clientPort(opened(new ClientConnections(limits.clients(), registry)), limiter),
+                NodeTls.off(registry)
+                        .clientPort(
+                                opened(new ClientConnections(limits.clients(), registry, InstantSource.system())),
+                                limiter),
                 limiter,
                 limits,
                 List.of(),

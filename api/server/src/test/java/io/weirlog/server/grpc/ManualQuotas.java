@@ -11,6 +11,7 @@ import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.server.metrics.UserMeters;
 import io.weirlog.server.quota.Quotas;
 import io.weirlog.server.request.RequestMemory;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 
@@ -30,7 +31,8 @@ final class ManualQuotas implements AutoCloseable {
             timer::nanoTime,
             new SimpleMeterRegistry(),
             new UserMeters(new SimpleMeterRegistry()),
-            new Quotas.Waiting(timer, Runnable::run, new RequestMemory(MEMORY_BYTES, MEMORY_BYTES)));
+            new Quotas.Waiting(timer, Runnable::run, new RequestMemory(MEMORY_BYTES, MEMORY_BYTES)),
+            InstantSource.system());
 
     void limit(QuotaKey key, double value) {
         change(new AccessEvent.QuotaChanged(new Quota(EACH, Map.of(key, value))));

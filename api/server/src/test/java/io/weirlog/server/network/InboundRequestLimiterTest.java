@@ -48,6 +48,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -80,8 +81,8 @@ class InboundRequestLimiterTest {
     private final RequestMemory unreadMemory = new RequestMemory(BYTES_MAX, BYTES_MAX);
     private final CompletableFuture<UnreadAnswers> endedUnread = new CompletableFuture<>();
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    private final ClientConnections connections =
-            new ClientConnections(new NodeConfig.ClientLimits(100, 100, 100, 50, Duration.ofSeconds(30)), registry);
+    private final ClientConnections connections = new ClientConnections(
+            new NodeConfig.ClientLimits(100, 100, 100, 50, Duration.ofSeconds(30)), registry, InstantSource.system());
     private final List<AutoCloseable> open = new ArrayList<>();
 
     @AfterEach
@@ -129,7 +130,7 @@ class InboundRequestLimiterTest {
     private Server serve(Duration requestTimeMax) throws IOException {
         var limiter = new InboundRequestLimiter(memory, requestTimeMax, Optional.empty());
         var limits = NodeConfig.embedded(Path.of("unused")).limits();
-        var monitor = new RequestMonitor(new BrokerId(1), limits, registry);
+        var monitor = new RequestMonitor(new BrokerId(1), limits, registry, InstantSource.system());
         open.add(monitor);
         var server = NettyServerBuilder.forAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

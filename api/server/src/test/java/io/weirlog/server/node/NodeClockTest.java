@@ -3,7 +3,7 @@ package io.weirlog.server.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.replication.execution.ReplicationClock;
-import io.weirlog.server.ClusterClock;
+import io.weirlog.server.clock.ClusterClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

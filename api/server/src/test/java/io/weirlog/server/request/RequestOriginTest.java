@@ -43,6 +43,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +66,7 @@ class RequestOriginTest {
 
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private final RequestMonitor monitor = new RequestMonitor(
-            new BrokerId(1), NodeConfig.embedded(Path.of("unused")).limits(), registry);
+            new BrokerId(1), NodeConfig.embedded(Path.of("unused")).limits(), registry, InstantSource.system());
     private final MonitoringInterceptor interceptor = new MonitoringInterceptor(
             monitor, NodeConfig.embedded(Path.of("unused")).limits());
     private final List<AutoCloseable> open = new ArrayList<>(List.of(monitor));
@@ -139,7 +140,7 @@ class RequestOriginTest {
         var tls = NodeTls.open(Optional.of(config), new NodeTls.Own("127.0.0.1", "127.0.0.1"), registry);
         open.add(tls);
         var limits = NodeConfig.embedded(folder).limits();
-        var connections = new ClientConnections(limits.clients(), registry);
+        var connections = new ClientConnections(limits.clients(), registry, InstantSource.system());
         open.add(connections);
         var server = started(
                 NettyServerBuilder.forAddress(
@@ -148,7 +149,8 @@ class RequestOriginTest {
                                         connections,
                                         new InboundRequestLimiter(
                                                 new RequestMemory(64 << 20, 64 << 20), Optional.empty())))
-                        .addTransportFilter(RequestOrigin.recognizing("client", new ConnectedClients())),
+                        .addTransportFilter(
+                                RequestOrigin.recognizing("client", new ConnectedClients(InstantSource.system()))),
                 new Noting(),
                 interceptor);
 
@@ -180,7 +182,8 @@ class RequestOriginTest {
         var answered = new CompletableFuture<Void>();
         var first = started(
                 NettyServerBuilder.forAddress(loopback())
-                        .addTransportFilter(RequestOrigin.recognizing("client", new ConnectedClients())),
+                        .addTransportFilter(
+                                RequestOrigin.recognizing("client", new ConnectedClients(InstantSource.system()))),
                 new AdminServiceGrpc.AdminServiceImplBase() {
                     @Override
                     public void describeTopic(

@@ -11,6 +11,7 @@ import static io.weirlog.server.restore.RestoreScene.missing;
 import static io.weirlog.server.restore.RestoreScene.records;
 import static io.weirlog.server.restore.RestoreScene.restore;
 import static io.weirlog.server.restore.RestoreScene.write;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,12 +19,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.Status;
 import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.RestoreSettings;
+import io.weirlog.client.SettingsDescription;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.common.BrokerId;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.server.backup.BackupContext;
 import io.weirlog.server.backup.BackupFolder;
 import io.weirlog.server.backup.ClusterCalls;
+import io.weirlog.server.clock.ClusterClock;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
@@ -32,21 +36,25 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.ReflectionSupport;
-/// A restore meets a damaged object, a store that refuses, or its own end.
+/// A restore meets a damaged object, a store that refuses, a wrong clock, or its own end.
 
 @Tag("slow")
 @Timeout(120)
@@ -214,28 +222,63 @@ class RestoreFaultsTest {
         }
     }
 
-    /// Searches the parts of a node, because a client cannot end a call at a chosen step.
+    @Test
+    void aBrokerWithAWrongClockDatesCheckpointsAndExpiresSettingsByTheClustersTime() throws Exception {
+        var key = "num.partitions";
+        try (var node = scene.startNode("behind")) {
+            var backup = scene.backupOf(node.client());
+            var settings = node.client().settings().ofNode(new BrokerId(1));
+            Supplier<SettingsDescription.Value> value =
+                    () -> settings.describe().setting(key).orElseThrow().value().orElseThrow();
+            var began = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+
+            hearOfClocksAhead(node, Duration.ofHours(1));
+            scene.awaitBackup(node.client());
+            var dated = Duration.between(began, backup.checkpoints().getLast().time());
+            settings.set(Map.of(key, "7"), Duration.ofHours(2));
+            var ends = Duration.between(began, value.get().expiry().orElseThrow());
+            hearOfClocksAhead(node, Duration.ofHours(4));
+
+            assertAll(
+                    () -> assertEquals(1, dated.toHours(), "the checkpoint's time"),
+                    () -> assertEquals(3, ends.toHours(), "the setting's expiry"),
+                    () -> assertEquals("1", value.get().text(), "the value after its expiry"));
+        }
+    }
+
+    /// Hands the node the readings of two other nodes, which agree with each other.
+    private static void hearOfClocksAhead(TestNode node, Duration lead) {
+        var clock = partOf(node, ClusterClock.class);
+        long offsetMillis = clock.ownOffsetMillis() + lead.plusMinutes(1).toMillis();
+        clock.vote(List.of(offsetMillis, offsetMillis));
+    }
+
     static BackupContext contextOf(TestNode node) {
-        return contextOf(node.node, Collections.newSetFromMap(new IdentityHashMap<>()))
+        return partOf(node, BackupContext.class);
+    }
+
+    /// Searches the parts of a node, because a client can neither end a call at a chosen step nor set a clock.
+    private static <T> T partOf(TestNode node, Class<T> type) {
+        return partsOf(node.node, type, Collections.newSetFromMap(new IdentityHashMap<>()))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private static Stream<BackupContext> contextOf(Object part, Set<Object> seen) {
-        if (part instanceof BackupContext context) {
-            return Stream.of(context);
+    private static <T> Stream<T> partsOf(Object part, Class<T> type, Set<Object> seen) {
+        if (type.isInstance(part)) {
+            return Stream.of(type.cast(part));
         }
         if (part instanceof Collection<?> parts) {
-            return parts.stream().flatMap(one -> contextOf(one, seen));
+            return parts.stream().flatMap(one -> partsOf(one, type, seen));
         }
         if (!seen.add(part)
                 || !part.getClass()
                         .getName()
-                        .matches(".*\\.(Node|NodeBroker|BrokerServices|ResourceStack|Checkpointer)")) {
+                        .matches(".*\\.(Node|NodeBroker|BrokerServices|BrokerContext|ResourceStack|Checkpointer)")) {
             return Stream.empty();
         }
         return Stream.of(part.getClass().getDeclaredFields())
                 .flatMap(field -> ReflectionSupport.tryToReadFieldValue(field, part).toOptional().stream())
-                .flatMap(value -> contextOf(value, seen));
+                .flatMap(value -> partsOf(value, type, seen));
     }
 }

@@ -10,7 +10,6 @@ import io.weirlog.coordinator.Moment;
 import io.weirlog.log.LogClosedException;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.record.MalformedBatchException;
-import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.PartitionView;
 import java.io.IOException;
 import java.time.Duration;
@@ -115,8 +114,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
     R loading() {
         var now = unready;
         return kind.loading(
-                Duration.ofNanos(ReplicationClock.SYSTEM.nanoTime() - now.sinceNanos()),
-                now.isOver() ? "it has just begun" : now.why());
+                Duration.ofNanos(System.nanoTime() - now.sinceNanos()), now.isOver() ? "it has just begun" : now.why());
     }
 
     void begin(ExpiryPause pause) {
@@ -189,7 +187,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
     private void load(PartitionView.Leading leading) {
         var many = kind.subject().many();
         var log = new EpochLog(leadership, leading.log(), dependencies, this::inTurn, this::afterCommit, this);
-        long beginNanos = ReplicationClock.SYSTEM.nanoTime();
+        long beginNanos = System.nanoTime();
         waitsFor("it reads the log up to offset " + log.end());
         try {
             if (!log.read(machine::replay)) {
@@ -210,7 +208,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
                 name(),
                 log.end(),
                 leadership.epoch(),
-                TimeUnit.NANOSECONDS.toMillis(ReplicationClock.SYSTEM.nanoTime() - beginNanos));
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos));
         var loaded = new Active<R>(
                 log, new PendingAnswers<>(new HeldAnswers<>(leadership.epoch(), log.end()), this::confirmLeader));
         active = loaded;
@@ -303,7 +301,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
 
     private Moment now() {
         return new Moment(
-                TimeUnit.NANOSECONDS.toMillis(ReplicationClock.SYSTEM.nanoTime()),
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
                 dependencies.partitions().wallMillis());
     }
 
@@ -340,7 +338,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
             return;
         }
         ended = true;
-        var since = unready.isOver() ? ReplicationClock.SYSTEM.nanoTime() : unready.sinceNanos();
+        var since = unready.isOver() ? System.nanoTime() : unready.sinceNanos();
         unready = new Unready(since, "it is reloading, because last time " + why);
         LOG.info("the coordinator of {} in epoch {} ends: {}", name(), leadership.epoch(), why);
         ticks.cancel();

@@ -7,7 +7,6 @@ import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.command.MetadataEvent;
-import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import java.time.Duration;
@@ -106,7 +105,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
                 .map(Coordinator::unready)
                 .filter(state -> !state.isOver())
                 .toList();
-        var now = ReplicationClock.SYSTEM.nanoTime();
+        var now = System.nanoTime();
         var longest =
                 unready.stream().mapToLong(state -> now - state.sinceNanos()).max();
         return new Loading(unready.size(), Duration.ofNanos(longest.orElse(0)));
@@ -210,7 +209,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
             return;
         }
         end(partition);
-        var now = ReplicationClock.SYSTEM.nanoTime();
+        var now = System.nanoTime();
         var since = current == null || current.unready().isOver()
                 ? now
                 : current.unready().sinceNanos();
@@ -233,7 +232,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
         if (closed || current == null || !current.hasEnded()) {
             return;
         }
-        var nowNanos = ReplicationClock.SYSTEM.nanoTime();
+        var nowNanos = System.nanoTime();
         var now = TimeUnit.NANOSECONDS.toMillis(nowNanos);
         var wait = backoffs.computeIfAbsent(
                         partition,

@@ -7,7 +7,6 @@ import io.weirlog.record.MalformedBatchException;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.wire.Payload;
 import java.io.IOException;
@@ -34,7 +33,7 @@ final class EpochLog {
     private final Leadership leadership;
     private final PartitionLog log;
     private final CoordinatorPartitions partitions;
-    private final ReplicationClock clock = ReplicationClock.SYSTEM;
+
     private final Executor turns;
     private final Executor commits;
     private final Listener listener;
@@ -76,7 +75,7 @@ final class EpochLog {
         this.listener = listener;
         this.end = log.logEndOffset();
         this.written = end;
-        this.waitingSinceNanos = clock.nanoTime();
+        this.waitingSinceNanos = System.nanoTime();
     }
 
     /// One past the last record that was read or appended.
@@ -102,12 +101,12 @@ final class EpochLog {
 
     /// Whether records wait for replicas, and nothing has been committed for a while.
     boolean isStalled() {
-        return isWatching && clock.nanoTime() - waitingSinceNanos >= STALL_NANOS;
+        return isWatching && System.nanoTime() - waitingSinceNanos >= STALL_NANOS;
     }
 
     /// As [#isStalled], but after a shorter time.
     boolean isLate() {
-        return isWatching && clock.nanoTime() - waitingSinceNanos >= LATE_NANOS;
+        return isWatching && System.nanoTime() - waitingSinceNanos >= LATE_NANOS;
     }
 
     long uncommittedRecords() {
@@ -121,7 +120,7 @@ final class EpochLog {
                 isWatching = false;
                 if (leading.highWatermark().isAfter(highWatermark)) {
                     highWatermark = leading.highWatermark();
-                    waitingSinceNanos = clock.nanoTime();
+                    waitingSinceNanos = System.nanoTime();
                 }
                 if (!written.isAfter(highWatermark)) {
                     flush();
@@ -163,7 +162,7 @@ final class EpochLog {
             return;
         }
         if (!isWatching) {
-            waitingSinceNanos = clock.nanoTime();
+            waitingSinceNanos = System.nanoTime();
         }
         var batches = RecordBatches.encode(gathered, partitions.wallMillis());
         gathered.clear();
@@ -184,7 +183,7 @@ final class EpochLog {
                         Optional.of(expected),
                         Optional.of(leadership.epoch()),
                         false,
-                        clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(APPEND_WAIT_MILLIS_MAX),
+                        System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(APPEND_WAIT_MILLIS_MAX),
                         this::appended,
                         Optional.empty(),
                         false,

@@ -108,4 +108,8 @@ public final class GroupLags {
         }
         return answer.build();
     }
+
+    long nowMillis() {
+        return clock.millis();
+    }
 }

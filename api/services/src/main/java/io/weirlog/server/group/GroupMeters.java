@@ -151,7 +151,7 @@ public final class GroupMeters implements AutoCloseable {
             try {
                 var described = described(group);
                 add(described, rows);
-                listener.measured(described, System.currentTimeMillis());
+                listener.measured(described, lags.nowMillis());
                 byTopic.add(described);
             } catch (ExecutionException | TimeoutException e) {
                 // The group's coordinator has moved or is unavailable. Publish the other groups without it.

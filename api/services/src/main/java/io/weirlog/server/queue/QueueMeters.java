@@ -111,11 +111,11 @@ public final class QueueMeters implements AutoCloseable {
     }
 
     private void publish(Collection<QueueDescription> queues) {
-        var nowMillis = System.currentTimeMillis();
+
         jobs.set(rows(queues, "state", QueueMeters::states));
         outcomes.set(rows(queues, "outcome", QueueMeters::totals));
         ToDoubleFunction<QueueDescription> age =
-                queue -> Math.max(0, nowMillis - queue.oldestMillis().orElse(nowMillis)) / 1e3;
+                queue -> Math.max(0, queue.nowMillis() - queue.oldestMillis().orElse(queue.nowMillis())) / 1e3;
         oldest.set(rows(queues, age));
         idle.set(rows(queues, QueueDescription::waitingTakes));
         full.set(rows(queues, queue -> queue.full().isPresent() ? 1 : 0));

@@ -7,6 +7,7 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.core.IdRules;
 import io.weirlog.server.Uuids;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -14,6 +15,7 @@ import java.util.function.Supplier;
 /// Reserves blocks of ids in the metadata, which outlive the log of `__schemas` (S5). Thread-safe.
 public final class SchemaIds {
     private final Supplier<MetadataImage> image;
+    private final InstantSource clock;
     private final MetadataClient metadata;
     private final Optional<SchemaArchiver.Folder> folder;
     private volatile boolean hasSkipped;
@@ -22,7 +24,12 @@ public final class SchemaIds {
     record Block(long first, long end) {}
 
     /// @param folder absent without an archive
-    public SchemaIds(Supplier<MetadataImage> image, MetadataClient metadata, Optional<SchemaArchiver.Folder> folder) {
+    public SchemaIds(
+            Supplier<MetadataImage> image,
+            MetadataClient metadata,
+            Optional<SchemaArchiver.Folder> folder,
+            InstantSource clock) {
+        this.clock = clock;
         this.image = image;
         this.metadata = metadata;
         this.folder = folder;
@@ -41,7 +48,7 @@ public final class SchemaIds {
                 !hasSkipped && own.filter(some -> some.isTaken().getAsBoolean()).isPresent();
         long next = now.state().nextSchemaId();
         long free = Math.max(from, next);
-        long base = skips ? IdRules.schemaIdAfter(free, System.currentTimeMillis()) : free;
+        long base = skips ? IdRules.schemaIdAfter(free, clock.millis()) : free;
         long leap = IdRules.schemaLeap(now.state());
         // An import of one of the highest ids leaves no room for a leap behind it.
         long first = base + leap < IdRules.SCHEMA_IDS_END ? base + leap : Math.max(base, next + leap);

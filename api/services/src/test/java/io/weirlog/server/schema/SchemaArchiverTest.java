@@ -20,6 +20,7 @@ import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.ProblemException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,7 +65,10 @@ class SchemaArchiverTest {
                 var relay = relayTo(Optional.empty(), 1)) {
             var executor = broker.executor();
             var topics = new TopicLookup(feed, LoneBroker.SELF, () -> CompletableFuture.failedFuture(away), executor);
-            var kind = new SchemaKind(1 << 20, new SchemaIds(topics::image, metadata, Optional.empty()), topics::image);
+            var kind = new SchemaKind(
+                    1 << 20,
+                    new SchemaIds(topics::image, metadata, Optional.empty(), InstantSource.system()),
+                    topics::image);
             var creation = new TopicCreation(SchemaKind.TOPIC, topics, metadata, _ -> {}, executor);
             var routes = new CoordinatorCalls<>(
                     topics, broker.coordinate(kind), creation, relay, RelayedRpc.SCHEMAS, executor);

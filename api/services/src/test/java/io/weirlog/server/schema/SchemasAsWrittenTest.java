@@ -32,6 +32,7 @@ import io.weirlog.v1.SchemaType;
 import io.weirlog.v1.SchemaVersion;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -75,8 +76,10 @@ class SchemasAsWrittenTest {
         var executor = broker.executor();
         var topics = broker.topics();
         MetadataClient metadata = _ -> CompletableFuture.completedFuture(new MetadataReply.Done(1));
-        var coordinators = broker.coordinate(
-                new SchemaKind(1 << 20, new SchemaIds(topics::image, metadata, Optional.empty()), topics::image));
+        var coordinators = broker.coordinate(new SchemaKind(
+                1 << 20,
+                new SchemaIds(topics::image, metadata, Optional.empty(), InstantSource.system()),
+                topics::image));
         broker.create(InternalTopics.SCHEMAS, 1);
         var creation = new TopicCreation(SchemaKind.TOPIC, topics, metadata, _ -> {}, executor);
         var calls = new SchemaCalls(

@@ -6,6 +6,7 @@ import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.server.peer.NodeIdentity;
 import java.nio.ByteBuffer;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 
 /// The simulator's way into [CallerHistories].
@@ -19,7 +20,8 @@ public final class HistoryPort {
                 controller,
                 () -> CompletableFuture.completedFuture(
                         controller.metadata().get().index()),
-                quorum);
+                quorum,
+                InstantSource.system());
     }
 
     public boolean takesProposalsOf(NodeIdentity broker) {

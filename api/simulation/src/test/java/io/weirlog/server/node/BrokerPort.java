@@ -6,7 +6,6 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.internal.v1.SetupReport;
 import io.weirlog.replication.ReplicaManager;
-import io.weirlog.server.ClusterClock;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.archive.ArchiveLag;
 import io.weirlog.server.group.CoordinatorPort;
@@ -39,7 +38,7 @@ public final class BrokerPort {
     public BrokerPort(NodeIdentity identity, BrokerMetadata metadata, BrokerDevices devices, ExecutorService executor)
             throws NodeStartException {
         var registry = new SimpleMeterRegistry();
-        var clock = new ClusterClock(devices.clock());
+        var clock = metadata.liveConfig().clock();
         var access = AccessControl.open(
                 metadata.liveConfig().started().network().auth(),
                 TokenFiles.open(Optional.empty(), Optional.empty()),
@@ -51,10 +50,7 @@ public final class BrokerPort {
                 identity, metadata.tls(), metadata.liveConfig().started(), "", SetupReport::getDefaultInstance);
         var memory = new MemoryPlan(metadata.liveConfig().started());
         services = new BrokerServices(
-                identity,
-                metadata,
-                devices,
-                new BrokerServices.Dependencies(executor, registry, access, node, memory, clock));
+                identity, metadata, devices, new BrokerServices.Dependencies(executor, registry, access, node, memory));
         forClients = services.forClients().services().stream()
                 .map(service -> ServerInterceptors.intercept(service, RequestOrigin.reading()))
                 .toList();

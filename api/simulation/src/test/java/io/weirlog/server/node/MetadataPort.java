@@ -12,6 +12,7 @@ import io.weirlog.metadata.controller.BrokerLiveness;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.quorum.ProposingClient;
 import io.weirlog.replication.directory.DiskWatch;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import io.weirlog.server.config.LiveConfig;
@@ -39,7 +40,6 @@ import io.weirlog.server.status.LogReports;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.simulation.SimMember;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,11 +66,16 @@ public final class MetadataPort implements BrokerMetadata {
     private final List<ServerServiceDefinition> services = new ArrayList<>();
 
     @SuppressWarnings("NullAway") // The calls of the quorum are redirected, so none exists.
-    public MetadataPort(NodeConfig node, SimMember member, Map<BrokerId, Endpoint> voters, Executor executor) {
+    public MetadataPort(
+            NodeConfig node,
+            SimMember member,
+            Map<BrokerId, Endpoint> voters,
+            Executor executor,
+            ReplicationClock machine) {
         var feed = member.feed();
         this.member = member;
         identity = new NodeIdentity("simulated", node.nodeId(), feed::image);
-        config = new LiveConfig(node);
+        config = new LiveConfig(node, machine);
         connections = new NodeConnections(tls, executor);
         var own = Optional.of(member)
                 .filter(SimMember::isVoter)
@@ -114,7 +119,7 @@ public final class MetadataPort implements BrokerMetadata {
                         NodeMetadata.EAGER_HEARTBEAT_MILLIS),
                 cluster.balance(),
                 new LogReports(identity, connections, executor)::of,
-                InstantSource.system());
+                config.clock());
         controller.onUnreachable(this::unreachable);
         var probes = new LogProbes(identity, new BrokerFanOut(identity, connections, executor));
         var _ = new LogReviewer(member::role, gate, feed::image, probes);

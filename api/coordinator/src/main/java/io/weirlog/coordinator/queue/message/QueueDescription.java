@@ -18,6 +18,7 @@ import java.util.OptionalLong;
 /// @param full present while a limit keeps the queue from opening more records, or from reading all partitions
 /// @param holders the hundred with the most leased records, the largest first
 /// @param hotKey the key that blocks the most records
+/// @param nowMillis the time of the description, up to which the ages of records count
 public record QueueDescription(
         String name,
         String user,
@@ -34,7 +35,8 @@ public record QueueDescription(
         Optional<Limit> full,
         List<Holder> holders,
         Optional<HotKey> hotKey,
-        List<Obstacle> obstacles) {
+        List<Obstacle> obstacles,
+        long nowMillis) {
     public enum Limit {
         OPEN_RECORDS,
         MEMORY

@@ -135,7 +135,7 @@ public final class AccessApi {
 
     private CompletableFuture<CreateUserResponse> createUser(CreateUserRequest request) {
         checkNewName(request.getName());
-        var credentials = AccessTranslation.credentials(request.getVerifiersList());
+        var credentials = AccessTranslation.credentials(request.getVerifiersList(), access.clock());
         return proposals.propose(
                 request.getRequestId(),
                 new AccessRequest.AlterUser(request.getName(), AccessRequest.Expected.NOTHING, credentials, Set.of()),
@@ -145,7 +145,7 @@ public final class AccessApi {
     private CompletableFuture<AlterUserResponse> alterUser(AlterUserRequest request) {
         var credentials = request.getVerifiersCount() == 0 && request.getKeptMechanismsCount() > 0
                 ? Map.<ScramMechanism, ScramCredential>of()
-                : AccessTranslation.credentials(request.getVerifiersList());
+                : AccessTranslation.credentials(request.getVerifiersList(), access.clock());
         // Delete the verifiers of all mechanisms that are not kept, or the old password would still work with them.
         var deleted = EnumSet.allOf(ScramMechanism.class);
         request.getKeptMechanismsList().forEach(kept -> deleted.remove(AccessTranslation.mechanism(kept)));

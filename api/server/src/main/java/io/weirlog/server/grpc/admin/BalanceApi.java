@@ -161,9 +161,9 @@ public final class BalanceApi {
         return removed;
     }
 
-    private static MetadataCommand startCommand(RequestId id, List<BrokerId> removed, Survey survey) {
+    private MetadataCommand startCommand(RequestId id, List<BrokerId> removed, Survey survey) {
         var goal = new RebalanceImage.Goal(
-                removed, "", System.currentTimeMillis(), survey.highest(Survey.Report::usualMicros));
+                removed, "", config.clock().millis(), survey.highest(Survey.Report::usualMicros));
         return new MetadataCommand.AlterRebalance(id, new RebalanceRequest.Start(goal));
     }
 

@@ -63,7 +63,6 @@ import io.weirlog.v1.UnregisterBrokerRequest;
 import io.weirlog.v1.UnregisterBrokerResponse;
 import io.weirlog.v1.UpgradeClusterRequest;
 import io.weirlog.v1.UpgradeClusterResponse;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -244,21 +243,24 @@ public final class ClusterApi {
                 });
     }
 
-    private static List<ProductionCheck> productionChecks(Snapshot snapshot, CallRights rights) {
+    private List<ProductionCheck> productionChecks(Snapshot snapshot, CallRights rights) {
         return new ProductionChecks(
                         snapshot,
                         topic -> rights.seesTopic(topic) && rights.seesTopicConfigs(topic),
                         rights.seesSettings())
-                .run(ReplicaCounts.of(snapshot.image())::replicas, Instant.now());
+                .run(
+                        ReplicaCounts.of(snapshot.image())::replicas,
+                        collector.clock().instant());
     }
 
-    private static CheckHealthResponse.Builder health(Snapshot snapshot, List<String> notices) {
+    private CheckHealthResponse.Builder health(Snapshot snapshot, List<String> notices) {
         return CheckHealthResponse.newBuilder()
-                .addAllProblems(ClusterHealth.problems(snapshot, Instant.now()))
+                .addAllProblems(
+                        ClusterHealth.problems(snapshot, collector.clock().instant()))
                 .addAllNotices(notices)
                 .addAllNotices(CutRecords.notices(snapshot))
                 .addAllNotices(LayoutNotices.ofClocks(snapshot.nodes()))
-                .addAllNotices(TlsCauses.notices(snapshot, Instant.now()))
+                .addAllNotices(TlsCauses.notices(snapshot, collector.clock().instant()))
                 .addAllNotices(LayoutNotices.ofListeners(snapshot))
                 .addAllNotices(LayoutNotices.ofFeatureLevel(snapshot.image()))
                 .addAllNotices(StrayNotices.of(snapshot))

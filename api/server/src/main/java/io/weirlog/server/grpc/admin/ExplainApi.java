@@ -40,7 +40,6 @@ import io.weirlog.v1.PartitionSubject;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.QueuePartition;
 import io.weirlog.v1.TransactionState;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +65,7 @@ public final class ExplainApi {
             TransactionApi transactions,
             QueueApi queues,
             FixedRights fixed) {
-        this.users = new UserExplanations(fixed);
+        this.users = new UserExplanations(fixed, collector.clock());
         this.topics = collector.topics();
         this.collector = collector;
         this.coordinators = new CoordinatorAnswers(groups, transactions, queues);
@@ -124,7 +123,7 @@ public final class ExplainApi {
                                 asked,
                                 troubled.size() - asked.size() + groups.leftOut(),
                                 groups.described(),
-                                Instant.now()));
+                                collector.clock().instant()));
     }
 
     private static List<TopicPartition> first(List<TopicPartition> partitions) {
@@ -139,7 +138,11 @@ public final class ExplainApi {
                 Stream.concat(troubled.stream(), partitions(topic)).distinct().toList());
         return snapshot(asked)
                 .thenApply(snapshot -> Explanations.topic(
-                        snapshot, topic, asked, Math.max(0, troubled.size() - asked.size()), Instant.now()));
+                        snapshot,
+                        topic,
+                        asked,
+                        Math.max(0, troubled.size() - asked.size()),
+                        collector.clock().instant()));
     }
 
     private static Stream<TopicPartition> partitions(TopicImage topic) {
@@ -173,8 +176,12 @@ public final class ExplainApi {
                 .toList();
         var looked = first(concerned);
         return snapshot(looked)
-                .thenApply(snapshot ->
-                        Explanations.broker(snapshot, broker, looked, concerned.size() - looked.size(), Instant.now()));
+                .thenApply(snapshot -> Explanations.broker(
+                        snapshot,
+                        broker,
+                        looked,
+                        concerned.size() - looked.size(),
+                        collector.clock().instant()));
     }
 
     private CompletableFuture<Explanation> group(String id) {
@@ -189,10 +196,12 @@ public final class ExplainApi {
     private CompletableFuture<Explanation> described(DescribeGroupResponse group) {
         var unanswered = unanswered(group);
         return unanswered.isEmpty() && !GroupCauses.isBehind(group)
-                ? CompletableFuture.completedFuture(Explanations.group(group, Instant.now()))
+                ? CompletableFuture.completedFuture(
+                        Explanations.group(group, collector.clock().instant()))
                 : collector
                         .take(unanswered)
-                        .thenApply(snapshot -> Explanations.group(group, snapshot, unanswered, Instant.now()));
+                        .thenApply(snapshot -> Explanations.group(
+                                group, snapshot, unanswered, collector.clock().instant()));
     }
 
     private CompletableFuture<Explanation> queue(String name) {
@@ -203,7 +212,11 @@ public final class ExplainApi {
                                 .filter(QueuePartition::hasProblem)
                                 .flatMap(one -> partition(one.getTopic(), one.getPartition()).stream())
                                 .toList()))
-                        .thenApply(blocking -> QueueCauses.explain(queue, blocking, topics.image(), Instant.now())),
+                        .thenApply(blocking -> QueueCauses.explain(
+                                queue,
+                                blocking,
+                                topics.image(),
+                                collector.clock().instant())),
                 problem -> silent(new QueueFinding.NoCoordinator(name, problem.getMessage()), home));
     }
 

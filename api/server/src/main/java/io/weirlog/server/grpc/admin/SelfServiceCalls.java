@@ -106,7 +106,8 @@ final class SelfServiceCalls {
     CompletableFuture<ChangeOwnPasswordResponse> changeOwnPassword(ChangeOwnPasswordRequest request) {
         var user = caller();
         var loginKey = loginKey(user);
-        var credentials = new UserCredentials(user.name(), AccessTranslation.credentials(request.getVerifiersList()));
+        var credentials =
+                new UserCredentials(user.name(), AccessTranslation.credentials(request.getVerifiersList(), clock));
         credentials.credentials().forEach((mechanism, one) -> refuse(AccessChecks.problem(mechanism, one)));
         return oneAtATime(
                 user.name(),

@@ -74,12 +74,14 @@ public final class SettingsApi {
     private DescribeSettingsResponse describe(DescribeSettingsRequest request) {
         return request.hasNodeId()
                 ? nodes.describe(topics.image(), SettingMessages.node(request.getNodeId()))
-                : SettingMessages.ofCluster(topics.image().state(), System.currentTimeMillis());
+                : SettingMessages.ofCluster(topics.image().state(), own.clock().millis());
     }
 
     private CompletableFuture<AlterSettingsResponse> alter(AlterSettingsRequest request) {
         var command = SettingMessages.command(
-                MetadataRequests.id(request.getRequestId()), request, System.currentTimeMillis());
+                MetadataRequests.id(request.getRequestId()),
+                request,
+                own.clock().millis());
         var rights = CallRights.current();
         return topics.newest()
                 .thenApplyAsync(

@@ -8,10 +8,10 @@ import io.weirlog.server.security.FixedRights;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.ExplainAccessRequest;
 import io.weirlog.v1.UserSubject;
-import java.time.Instant;
+import java.time.InstantSource;
 
 /// Validates and answers the questions about a user, for which the metadata are enough.
-record UserExplanations(FixedRights fixed) {
+record UserExplanations(FixedRights fixed, InstantSource clock) {
     Explanation of(UserSubject user, MetadataImage image) {
         if (user.getOperation() == AclOperation.ACL_OPERATION_UNSPECIFIED
                 && !user.getResource().isEmpty()) {
@@ -26,7 +26,7 @@ record UserExplanations(FixedRights fixed) {
                             image.access(),
                             user.getPrincipal(),
                             fixed.explainsAsSuper(user.getPrincipal()),
-                            Instant.now())
+                            clock.instant())
                     : access(user, image);
         } catch (IllegalArgumentException e) {
             throw ProblemException.invalid(String.valueOf(e.getMessage()));
@@ -45,6 +45,6 @@ record UserExplanations(FixedRights fixed) {
                 .build();
         var explained = AccessLists.explained(image, asked);
         return AccessCauses.explainAccess(
-                image.access(), user.getPrincipal(), explained, AccessLists.verdict(fixed, asked), Instant.now());
+                image.access(), user.getPrincipal(), explained, AccessLists.verdict(fixed, asked), clock.instant());
     }
 }

@@ -7,7 +7,7 @@ import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.access.Operation;
-import io.weirlog.server.ClusterClock;
+import io.weirlog.server.clock.ClusterClock;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.grpc.RpcTable;

@@ -374,7 +374,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
             if (delivery != null && !ended) {
                 delivery.offerPreferred(rack);
                 if (initial != null && initial.getWithLag()) {
-                    delivery.tellLag(System.currentTimeMillis());
+                    delivery.tellLag(reader.nowMillis());
                 }
             }
             if (initialSent) {

@@ -261,4 +261,8 @@ public final class PartitionReader {
                                     + " cannot be decoded: " + e.getMessage()));
         }
     }
+
+    long nowMillis() {
+        return reads.nowMillis();
+    }
 }

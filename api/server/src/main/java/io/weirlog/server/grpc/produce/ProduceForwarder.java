@@ -5,7 +5,6 @@ import io.grpc.MethodDescriptor;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.partition.BatchAppends;
 import io.weirlog.server.partition.CheckedBatch;
 import io.weirlog.server.partition.SchemaGate;
@@ -22,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// Takes the appends of one writer to the leaders: into this broker's own partitions, or over one [ProduceLink] to each
 /// other leader. An [AppendLane] for each partition keeps their order. A writer is a Produce stream, or all single
@@ -45,7 +45,7 @@ final class ProduceForwarder implements AppendRoute, AppendLane.Ways {
     record Dependencies(
             Relay relay,
             TopicLookup topics,
-            ReplicationClock clock,
+            LongSupplier nanoTime,
             MethodDescriptor<Framed<ProduceRequest>, ProduceResponse> produce) {}
 
     /// @param rpc the RPC under which forwarded appends are counted
@@ -90,7 +90,7 @@ final class ProduceForwarder implements AppendRoute, AppendLane.Ways {
 
     @Override
     public long nanoTime() {
-        return dependencies.clock().nanoTime();
+        return dependencies.nanoTime().getAsLong();
     }
 
     @Override

@@ -91,7 +91,7 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
             return true;
         }
         state = State.OPENING;
-        openedNanos = dependencies.clock().nanoTime();
+        openedNanos = dependencies.nanoTime().getAsLong();
         heardNanos = openedNanos;
         var opened =
                 (ClientCallStreamObserver<Framed<ProduceRequest>>) ClientCalls.asyncBidiStreamingCall(call.get(), this);
@@ -132,7 +132,7 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
     private void send(Entry entry, long correlationId) {
         var append = entry.batch.append();
         var leftNanos = Math.max(
-                1_000_000, append.deadlineNanos() - dependencies.clock().nanoTime());
+                1_000_000, append.deadlineNanos() - dependencies.nanoTime().getAsLong());
         var request = ProduceAppend.newBuilder()
                 .setCorrelationId(correlationId)
                 .setTopic(entry.batch.topic())
@@ -166,7 +166,7 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
     public void onNext(ProduceResponse response) {
         List<Told> told = new ArrayList<>();
         synchronized (this) {
-            heardNanos = dependencies.clock().nanoTime();
+            heardNanos = dependencies.nanoTime().getAsLong();
             switch (response.getResponseCase()) {
                 case INITIAL -> {
                     if (state == State.OPENING) {
@@ -241,7 +241,7 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
         boolean late;
         synchronized (this) {
             looking = false;
-            var now = dependencies.clock().nanoTime();
+            var now = dependencies.nanoTime().getAsLong();
             late = state == State.OPENING
                     && now - openedNanos > TimeUnit.MILLISECONDS.toNanos(OPEN_MILLIS_MAX)
                     && requests != null;

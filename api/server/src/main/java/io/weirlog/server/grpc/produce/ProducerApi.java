@@ -5,7 +5,6 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.NodeFacts;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.metrics.RequestMonitor;
@@ -73,8 +72,8 @@ public final class ProducerApi implements AutoCloseable {
         this.monitor = monitor;
         this.methods = methods;
         this.appends = appends;
-        this.forwarding = relay.map(
-                way -> new ProduceForwarder.Dependencies(way, topics, ReplicationClock.SYSTEM, methods.produce()));
+        this.forwarding =
+                relay.map(way -> new ProduceForwarder.Dependencies(way, topics, System::nanoTime, methods.produce()));
         this.singles = forwarding.map(
                 shared -> new ProduceForwarder(appends, shared, RelayedRpc.APPEND, "relay", Context.ROOT));
         this.inits = new ProducerInits(producerIds);

@@ -69,7 +69,9 @@ public final class SchemaServices implements AutoCloseable {
         var executor = broker.executor();
         bytesMax = config.bytesMax();
         kind = new SchemaKind(
-                bytesMax, new SchemaIds(topics::image, broker.metadata(), broker.archive()), topics::image);
+                bytesMax,
+                new SchemaIds(topics::image, broker.metadata(), broker.archive(), live.clock()),
+                topics::image);
         var partitions = CoordinatorPartitions.of(broker.partitions());
         coordinators = new Coordinators<>(
                 topics.self(),

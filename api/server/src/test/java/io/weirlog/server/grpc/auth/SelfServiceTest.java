@@ -45,6 +45,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -197,7 +198,7 @@ class SelfServiceTest {
         node.withPassword("old", "secret");
         var verifier = Callers.verifier("secret");
         var users = AccessImage.EMPTY.evolve(new AccessEvent.UserChanged(
-                new UserCredentials("old", AccessTranslation.credentials(List.of(verifier)))));
+                new UserCredentials("old", AccessTranslation.credentials(List.of(verifier), InstantSource.system()))));
         var config = new NodeConfig.Auth(
                 AuthMode.ON, Set.of(), Optional.empty(), List.of(), Map.of(), List.of(), Optional.empty(), false);
         var earlier = new BrokerAuthenticator(

@@ -105,7 +105,7 @@ class ProduceLinkTest {
         var dependencies = new ProduceForwarder.Dependencies(
                 relay,
                 new TopicLookup(feed, new BrokerId(1), CompletableFuture::new, Runnable::run),
-                clock,
+                clock::nanoTime,
                 methods.produce());
         var link = new ProduceLink(dependencies, LEADER, RelayedRpc.PRODUCE, "test");
         assertTrue(link.open(Context.ROOT));

@@ -29,12 +29,13 @@ public final class QueueResponses {
     static QueueSummary summary(QueueDescription queue, Leader coordinator) {
         var summary = QueueSummary.newBuilder()
                 .setQueue(queue.name())
-                .setFigures(figures(queue.backlog(), queue.totals(), queue.oldestMillis(), queue.hasControls())
-                        .setSuspects(queue.partitions().stream()
-                                .mapToLong(QueueDescription.Partition::suspects)
-                                .sum())
-                        .setDeadLetters(queue.deadLetters())
-                        .setDeletedLetters(queue.deletedLetters()))
+                .setFigures(
+                        figures(queue.backlog(), queue.totals(), age(queue.oldestMillis(), queue), queue.hasControls())
+                                .setSuspects(queue.partitions().stream()
+                                        .mapToLong(QueueDescription.Partition::suspects)
+                                        .sum())
+                                .setDeadLetters(queue.deadLetters())
+                                .setDeletedLetters(queue.deletedLetters()))
                 .setPaused(queue.settings().paused())
                 .setDropsDeadJobs(queue.settings().deadTopic().isEmpty()
                         && !queue.settings().topics().isEmpty())
@@ -56,7 +57,7 @@ public final class QueueResponses {
                 .setMemoryFull(queue.full().equals(Optional.of(QueueDescription.Limit.MEMORY)))
                 .setMemoryBytes(queue.memoryBytes())
                 .addAllMissingTopics(queue.missingTopics());
-        queue.partitions().forEach(partition -> response.addPartitions(partition(partition, queue.hasControls())));
+        queue.partitions().forEach(partition -> response.addPartitions(partition(partition, queue)));
         queue.holders()
                 .forEach(holder -> response.addWorkers(
                         QueueWorker.newBuilder().setName(holder.name()).setLeased(holder.leased())));
@@ -77,7 +78,8 @@ public final class QueueResponses {
         return response.build();
     }
 
-    private static QueuePartition partition(QueueDescription.Partition one, boolean withBooks) {
+    private static QueuePartition partition(QueueDescription.Partition one, QueueDescription queue) {
+        var age = age(one.oldestMillis(), queue);
         var message = QueuePartition.newBuilder()
                 .setTopic(one.topic())
                 .setTopicId(Uuids.bytes(one.partition().topicId()))
@@ -86,13 +88,13 @@ public final class QueueResponses {
                 .setFirstOffset(one.began())
                 .setForbidden(one.forbidden())
                 .setOpenJobs(one.backlog().open())
-                .setFigures(figures(one.backlog(), one.totals(), one.oldestMillis(), withBooks)
+                .setFigures(figures(one.backlog(), one.totals(), age, queue.hasControls())
                         .setSuspects(one.suspects()));
         one.start().ifPresent(offset -> message.setStartOffset(offset.value()));
         one.cursor().ifPresent(offset -> message.setNextOffset(offset.value()));
         one.epoch().ifPresent(epoch -> message.setLastLeaderEpoch(epoch.value()));
         one.end().or(one::cursor).ifPresent(offset -> message.setEndOffset(offset.value()));
-        age(one.oldestMillis()).ifPresent(message::setOldestAge);
+        age.ifPresent(message::setOldestAge);
         one.trouble()
                 .ifPresent(trouble -> message.setProblem(
                         Problems.problem(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_LEADER, trouble.why())));
@@ -100,7 +102,7 @@ public final class QueueResponses {
     }
 
     private static QueueFigures.Builder figures(
-            QueueDescription.Backlog backlog, Totals totals, OptionalLong oldestMillis, boolean withBooks) {
+            QueueDescription.Backlog backlog, Totals totals, Optional<Duration> age, boolean withBooks) {
         var figures = QueueFigures.newBuilder()
                 .setReady(backlog.unread() + backlog.ready())
                 .setLeased(backlog.leased() + backlog.pending())
@@ -113,7 +115,7 @@ public final class QueueResponses {
                 .setGone(totals.gone())
                 .setRetried(totals.retried())
                 .setExpired(totals.expired());
-        age(oldestMillis).ifPresent(figures::setOldestAge);
+        age.ifPresent(figures::setOldestAge);
         if (withBooks) {
             var intake = totals.intake();
             var gone = totals.goneBy();
@@ -130,10 +132,10 @@ public final class QueueResponses {
     }
 
     /// Writers choose timestamps, so these may be absent or in the future.
-    private static Optional<Duration> age(OptionalLong millis) {
+    private static Optional<Duration> age(OptionalLong millis, QueueDescription queue) {
         return millis.orElse(-1) < 0
                 ? Optional.empty()
-                : Optional.of(ProtoTimes.duration(Math.max(0, System.currentTimeMillis() - millis.getAsLong())));
+                : Optional.of(ProtoTimes.duration(Math.max(0, queue.nowMillis() - millis.getAsLong())));
     }
 
     /// Leaves out the topics that the caller may not describe.

@@ -1,4 +1,4 @@
-package io.weirlog.server;
+package io.weirlog.server.clock;
 
 import io.weirlog.replication.execution.ReplicationClock;
 import java.time.Instant;

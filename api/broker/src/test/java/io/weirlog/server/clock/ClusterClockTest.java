@@ -1,4 +1,4 @@
-package io.weirlog.server;
+package io.weirlog.server.clock;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
