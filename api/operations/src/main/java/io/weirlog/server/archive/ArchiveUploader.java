@@ -272,7 +272,7 @@ public final class ArchiveUploader {
                 }
                 one.machine().started(facts, now);
                 rounds++;
-                var round = new UploadRound(config, ports, one.target(), work.base());
+                var round = new UploadRound(config, ports, one.target(), work);
                 Timers.tryExecute(uploads, () -> step(one, round, now.millis()));
             }
             queue.remove();

@@ -25,13 +25,21 @@ final class UploadMachine {
     /// Uploads the records after a head and applies retention.
     ///
     /// @param base the committed head, or an empty one of its version if a backup is uploaded anew
-    record Round(ArchiveHead base) implements Work {}
+    /// @param gapEnd the round fails with [#BACKUP_KEPT] unless the log's first batch begins there or later
+    record Round(ArchiveHead base, Optional<Offset> gapEnd) implements Work {
+        Round(ArchiveHead base) {
+            this(base, Optional.empty());
+        }
+    }
 
     /// @param millis the time on a monotonic clock
     record Now(long millis, long wallMillis, long metadataIndex) {}
 
     /// The records from `offset` on were committed after `millis`.
     private record Mark(Offset offset, long millis) {}
+
+    static final String BACKUP_KEPT = "the log has lost all records of its backup, which is kept: to get them back,"
+            + " delete and restore the topic, or else switch remote.storage.enable off and on to give the backup up";
 
     /// A flush does not wait for the whole delay after a failure, because the store may be back.
     private static final long FLUSH_RETRY_MILLIS = 500;
@@ -112,9 +120,10 @@ final class UploadMachine {
             return head.end().equals(log.start()) ? roundIfDue(head, log, false, now) : Optional.of(new Begin(empty));
         }
         if (log.start().isBefore(head.end()) && beginsInLaterEpoch(head, backup)) {
-            failure = Optional.of("the log may have lost all records of its backup, which is kept: if keys are"
-                    + " missing, delete and restore the topic, or else switch remote.storage.enable off and on to give"
-                    + " the backup up");
+            if (log.start().isAfter(Offset.ZERO)) {
+                return Optional.of(new Round(empty, Optional.of(head.end())));
+            }
+            failure = Optional.of(BACKUP_KEPT);
             return Optional.empty();
         }
         if (!log.continuesArchive()
@@ -126,8 +135,11 @@ final class UploadMachine {
         return roundIfDue(head, log, log.start().isAfter(head.start()), now);
     }
 
-    /// A log that began again after the loss of all replicas must not replace the only copy of their records. A log
-    /// that has copied a compaction gap over the whole backup has the same epochs, so it waits too.
+    /// A log that began again after the loss of all replicas must not replace the only copy of their records.
+    ///
+    /// Compaction keeps the first header of each epoch, but a deletion may move the log's start into the gap
+    /// behind it. A replica that copies such a log begins in a later epoch too, although nothing is lost.
+    /// Unlike a log that began again, it has no batch before the backup's end. Only a round can read that.
     private static boolean beginsInLaterEpoch(ArchiveHead head, LogFacts.Backup backup) {
         return head.lastEpoch()
                 .flatMap(last -> backup.firstEpoch().filter(first -> first.isAfter(last)))
