@@ -14,6 +14,7 @@ import java.util.OptionalInt;
 /// messages are those of the invariants.
 final class ClusterOracle {
     final ReplicaOracle replicas;
+    final ElectionOracle elections;
     final WriterOracle writers;
     final ReaderOracle readers;
     final EndOracle end;
@@ -34,6 +35,7 @@ final class ClusterOracle {
     ClusterOracle(ClusterSim cluster) {
         this.cluster = cluster;
         this.replicas = new ReplicaOracle(cluster);
+        this.elections = new ElectionOracle(cluster);
         this.writers = new WriterOracle(cluster);
         this.readers = new ReaderOracle(cluster);
         this.end = new EndOracle(cluster);

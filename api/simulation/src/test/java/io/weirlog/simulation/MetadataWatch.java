@@ -63,7 +63,7 @@ final class MetadataWatch {
                         world.count("election of an eligible replica outside of the in-sync set");
                     }
                     if (!election.clean() && mayLoseRecords(partition)) {
-                        cluster.oracle.replicas.uncleanElection(
+                        cluster.oracle.elections.uncleanElection(
                                 new TopicPartition(ClusterSim.TOPIC, partition.partition()), partition.leaderEpoch());
                     }
                 });

@@ -143,7 +143,7 @@ final class RecoveryOracle {
         for (var id : cluster.partitionIds()) {
             var leader = cluster.latestPartition(id).leader().orElseThrow();
             var life = cluster.node(leader.value()).life().orElseThrow();
-            cluster.oracle.replicas.resume(new ReplicaOracle.Copy(life, id), (PartitionView.Leading)
+            cluster.oracle.elections.resume(new ReplicaOracle.Copy(life, id), (PartitionView.Leading)
                     life.view(id).orElseThrow());
             checkOwed(id, cluster.oracle.truth(id));
         }

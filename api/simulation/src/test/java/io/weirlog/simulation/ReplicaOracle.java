@@ -2,7 +2,6 @@ package io.weirlog.simulation;
 
 import static io.weirlog.simulation.ClusterOracle.check;
 
-import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
@@ -13,10 +12,7 @@ import io.weirlog.replication.HostPort;
 import io.weirlog.replication.partition.PartitionHost;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.simulation.LogContent.Entry;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -32,6 +28,18 @@ final class ReplicaOracle {
 
     /// A partition in one life of a broker.
     record Copy(SimLife life, TopicPartition id) {
+        /// Returns the partition in those states of the metadata in which this life was registered.
+        Stream<PartitionImage> assignments(Predicate<MetadataState> wanted) {
+            return IntStream.range(0, life.cluster.metadata.length())
+                    .mapToObj(life.cluster.metadata::at)
+                    .filter(wanted)
+                    .filter(state -> Optional.ofNullable(state.brokers().get(life.id()))
+                            .filter(broker -> broker.incarnation().equals(life.incarnation()))
+                            .isPresent())
+                    .flatMap(state -> state.topics().byId(id.topicId()).stream())
+                    .flatMap(topic -> topic.partition(id.partition()).stream());
+        }
+
         @Override
         public String toString() {
             return life + "/p" + id.partition();
@@ -121,7 +129,7 @@ final class ReplicaOracle {
                 noteEnd(before, leading.log());
                 if (!(former instanceof PartitionView.Leading same)
                         || !same.epoch().equals(leading.epoch())) {
-                    leads(copy, leading);
+                    cluster.oracle.elections.leads(copy, leading);
                 }
                 leaderWatermark(copy, leading.epoch(), leading.log(), leading.highWatermark());
             }
@@ -162,191 +170,13 @@ final class ReplicaOracle {
         cluster.partitionIds().forEach(id -> letGo(new Copy(life, id)));
     }
 
-    void uncleanElection(TopicPartition id, LeaderEpoch epoch) {
-        var truth = truth(id);
-        if (cluster.plan.unclean()) {
-            cluster.world.tookEffect(Fault.UNCLEAN_ELECTION);
-        } else if (!truth.hadUncleanElection()) {
-            checkMostComplete(id);
-        }
-        truth.uncleanElections++;
-        truth.uncleanEpoch = epoch.value();
-        truth.uncleanTakenOver = false;
-    }
-
-    /// R12: after a power failure no replica has more committed records than the elected one.
-    private void checkMostComplete(TopicPartition id) {
-        cluster.world.count("election after a power failure");
-        var image = cluster.latestPartition(id);
-        var ends = new LinkedHashMap<BrokerId, Long>();
-        for (var replica : image.replicas()) {
-            cluster.node(replica.value())
-                    .life()
-                    .filter(SimLife::isAlive)
-                    .ifPresent(life -> life.view(id)
-                            .flatMap(PartitionView::openLog)
-                            .ifPresent(log -> ends.put(replica, commonPrefix(new Copy(life, id), log, truth(id)))));
-        }
-        var leader = image.leader().orElseThrow();
-        var end = ends.get(leader);
-        check(end == null || end >= Collections.max(ends.values()), "R12: %s is elected among %s", leader, ends);
-    }
-
-    private void leads(Copy copy, PartitionView.Leading view) {
-        var truth = truth(copy.id());
-        var epoch = view.epoch();
-        var name = copy.life().toString();
-        cluster.world.say(() -> copy + " leads epoch " + epoch + " from "
-                + view.log().logEndOffset() + ", watermark " + view.highWatermark());
-        var other = truth.leaders.putIfAbsent(epoch.value(), name);
-        // Older metadata without leaps repeat epochs until they are noticed.
-        var mayRepeat = truth.isForked()
-                && !cluster.rollback.hasUniqueEpochs()
-                && (!copy.life().feed().image().history().hasHadRecovery() || wasElectedBeforeRecovery(copy, epoch));
-        check(other == null || other.equals(name) || mayRepeat, "R3: %s and %s lead in epoch %s", other, name, epoch);
-        if (!truth.uncleanTakenOver && epoch.value() >= truth.uncleanEpoch) {
-            takeOver(copy, view.log(), truth);
-        }
-        // Who learns of an election late may have missed what the leaders after that have committed.
-        if (!cluster.latestPartition(copy.id()).leaderEpoch().isAfter(epoch)) {
-            checkComplete(copy, view.log(), epoch, "is elected");
-            cluster.tier.ifPresent(tier -> tier.leads(copy, view.log(), tier.truth(copy.id())));
-        }
-    }
-
-    /// A slow disk can delay a role until its broker has heard of the recovery.
-    private boolean wasElectedBeforeRecovery(Copy copy, LeaderEpoch epoch) {
-        return assignments(copy, state -> !state.history().hasHadRecovery())
-                .anyMatch(image -> image.leader().equals(Optional.of(copy.life().id()))
-                        && image.leaderEpoch().equals(epoch));
-    }
-
-    /// Returns the partition in those states of the metadata in which this life was registered.
-    private Stream<PartitionImage> assignments(Copy copy, Predicate<MetadataState> wanted) {
-        return IntStream.range(0, cluster.metadata.length())
-                .mapToObj(cluster.metadata::at)
-                .filter(wanted)
-                .filter(state -> Optional.ofNullable(
-                                state.brokers().get(copy.life().id()))
-                        .filter(broker ->
-                                broker.incarnation().equals(copy.life().incarnation()))
-                        .isPresent())
-                .flatMap(state -> state.topics().byId(copy.id().topicId()).stream())
-                .flatMap(topic -> topic.partition(copy.id().partition()).stream());
-    }
-
-    /// R13: a copy is needless if all its records are committed, and no election has given any up.
-    ///
-    /// The product keeps such a copy where a replica cannot know that: while it may be elected itself, in a
-    /// recovery, if its leader has forgotten its last epoch, and if the store does not confirm the records.
-    void keptAside(SimLife life, PartitionLog log, Offset from) {
-        cluster.world.count("records kept aside");
-        var name = String.valueOf(log.directory().getFileName());
-        var id = new TopicPartition(ClusterSim.TOPIC, Integer.parseInt(name.substring(name.lastIndexOf('-') + 1)));
-        var copy = new Copy(life, id);
-        var truth = truth(id);
-        if (cluster.isTiered(id)
-                || cluster.metadata.lost().isPresent()
-                || truth.hadUncleanElection()
-                || !leaderKnowsEpoch(id, log.latestEpoch())
-                || assignments(copy, _ -> true).anyMatch(image -> mayLead(life.id(), image))
-                // Below level 4 the metadata do not tell a follower whether an election was clean.
-                || (cluster.plan.has(Operation.RISING_LEVEL)
-                        && (cluster.plan.unclean() || precedesRecordedElections(id, log.latestEpoch())))) {
-            return;
-        }
-        var uncommitted = new ArrayList<Long>();
-        forEach(copy, log, from.value(), Long.MAX_VALUE, (offset, entry) -> {
-            if (offset >= truth.committed.size()
-                    || !truth.committed.get((int) offset).equals(entry)) {
-                uncommitted.add(offset);
-            }
-        });
-        check(
-                !uncommitted.isEmpty() || log.logEndOffset().value() > truth.committed.size(),
-                "R13: %s keeps a needless copy of the committed records from %s to %s",
-                copy,
-                from,
-                log.logEndOffset());
-    }
-
-    /// Whether a log ends before the epoch since which the metadata vouch for the elections. An operator may have
-    /// forced one in between, before the level was raised.
-    private boolean precedesRecordedElections(TopicPartition id, Optional<LeaderEpoch> epoch) {
-        return cluster.latestPartition(id)
-                .cleanSince()
-                .flatMap(since -> epoch.filter(since::isAfter))
-                .isPresent();
-    }
-
-    private boolean leaderKnowsEpoch(TopicPartition id, Optional<LeaderEpoch> epoch) {
-        return epoch.isPresent()
-                && cluster.latestPartition(id)
-                        .leader()
-                        .flatMap(leader -> cluster.node(leader.value()).life())
-                        .flatMap(life -> life.view(id))
-                        .flatMap(PartitionView::openLog)
-                        .filter(log ->
-                                log.endOffsetForEpoch(epoch.get()).epoch().equals(epoch.get()))
-                        .isPresent();
-    }
-
-    private static boolean mayLead(BrokerId broker, PartitionImage image) {
-        return image.inSyncReplicas().contains(broker)
-                || image.eligibleLeaderReplicas().contains(broker);
-    }
-
-    /// Ends a [fork][PartitionTruth#fork]: the history of this leader is the committed one from now on.
-    void resume(Copy copy, PartitionView.Leading view) {
-        var truth = truth(copy.id());
-        truth.uncleanEpoch = view.epoch().value();
-        takeOver(copy, view.log(), truth);
-        leaderWatermark(copy, view.epoch(), view.log(), view.highWatermark());
-    }
-
-    /// An unclean election has given up what its leader does not have.
-    private void takeOver(Copy copy, PartitionLog log, PartitionTruth truth) {
-        truth.uncleanTakenOver = true;
-        truth.takenOverEnd = log.logEndOffset().value();
-        if (cluster.tier.isPresent()
-                && log.sizeBytes() == 0
-                && log.logStartOffset().value() > 0) {
-            cluster.world.count("archive: unclean leader begins empty at its end");
-        }
-        var agreed = commonPrefix(copy, log, truth);
-        while (truth.committed.size() > agreed) {
-            truth.committed.removeLast();
-        }
-        // What its log no longer has may never have been committed to anybody else, or may have been another
-        // record: its line is not the one that was committed so far. The batch that its log begins in goes to
-        // followers as a whole, and replicas of its line may still have those before.
-        var start = Math.toIntExact(log.logStartOffset().value());
-        Collections.fill(truth.committed.subList(0, Math.min(start, truth.committed.size())), Entry.UNKNOWN);
-        while (truth.committed.size() < start) {
-            truth.committed.add(Entry.UNKNOWN);
-        }
-        truth.acknowledged.values().removeIf(offset -> offset >= agreed);
+    /// An unclean election has changed the truth from this offset on.
+    void compareAnew(TopicPartition id, long from) {
         seen.forEach((each, found) -> {
-            if (each.id().equals(copy.id())) {
-                found.compared = Math.min(found.compared, agreed);
+            if (each.id().equals(id)) {
+                found.compared = Math.min(found.compared, from);
             }
         });
-    }
-
-    /// A gap of a compacted log had committed records. They are those of the truth if the next record is, or if there
-    /// has been no other history.
-    private long commonPrefix(Copy copy, PartitionLog log, PartitionTruth truth) {
-        var hasGaps = cluster.plan.compacted();
-        var agreed = new long[] {log.logStartOffset().value()};
-        var diverged = new long[] {log.logEndOffset().value()};
-        forEach(copy, log, agreed[0], truth.committed.size(), (offset, entry) -> {
-            if (!truth.committed.get((int) offset).agreesWith(entry)) {
-                diverged[0] = Math.min(diverged[0], offset);
-            } else if (offset == agreed[0] || (hasGaps && offset < diverged[0])) {
-                agreed[0] = offset + 1;
-            }
-        });
-        return Math.min(hasGaps && truth.uncleanElections <= 1 ? diverged[0] : agreed[0], truth.committed.size());
     }
 
     static void forEach(Copy copy, PartitionLog log, long from, long upTo, LogContent.Visitor visitor) {
@@ -356,7 +186,7 @@ final class ReplicaOracle {
     }
 
     /// R2 for one replica that is to hold everything committed.
-    private void checkComplete(Copy copy, PartitionLog log, LeaderEpoch epoch, String why) {
+    void checkComplete(Copy copy, PartitionLog log, LeaderEpoch epoch, String why) {
         var truth = truth(copy.id());
         if (truth.isOverruled(epoch) || truth.committed.isEmpty()) {
             return;
@@ -384,7 +214,7 @@ final class ReplicaOracle {
                         truth.committed.get((int) offset)));
     }
 
-    private void leaderWatermark(Copy copy, LeaderEpoch epoch, PartitionLog log, Offset highWatermark) {
+    void leaderWatermark(Copy copy, LeaderEpoch epoch, PartitionLog log, Offset highWatermark) {
         var truth = truth(copy.id());
         if (truth.isOverruled(epoch)) {
             return;
@@ -460,7 +290,7 @@ final class ReplicaOracle {
             case PartitionView.Following following -> following.epoch().value() - 1;
             case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> -1;
         };
-        return assignments(copy, _ -> true)
+        return copy.assignments(_ -> true)
                 .anyMatch(image -> image.leader().equals(Optional.of(copy.life().id()))
                         && image.leaderEpoch().value() > since
                         && !image.leaderEpoch().isAfter(view.epoch()));

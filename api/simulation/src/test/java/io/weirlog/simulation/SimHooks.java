@@ -121,7 +121,7 @@ public final class SimHooks {
         tails.keep(topic, log, from, risk);
         var life = (SimLife) SimHost.running();
         if (life.cluster.isFirst() && topic.equals(ClusterSim.TOPIC)) {
-            life.cluster.oracle.replicas.keptAside(life, log, from);
+            new KeptAsideCheck(life.cluster).keptAside(life, log, from);
         }
     }
 
