@@ -11,12 +11,16 @@ weirlog_simulate() {
         shift
         case $argument in -D*) set -- "$@" "$argument" ;; esac
     done
-    cd api/simulation || return
     mkdir "$copy"
-    (IFS=: && jars=$(cat target/class-path) && cp -R $jars target/test-classes "$copy")
+    (cd api/simulation && IFS=: && jars=$(cat target/class-path) && cp -R $jars target/test-classes "$copy")
 
     # A sweep takes a third less time with huge pages, smaller objects and less inlining.
     [ "$(uname)" != Linux ] || set -- -XX:+UseTransparentHugePages "$@"
+    # The second compiler needs minutes to earn its cost, so fewer than 300 seeds run without it.
+    case "$sweep_arguments " in *'--seed '* | *'--seeds '?' '* | *'--seeds '[1-9][0-9]' '* | *'--seeds '[12][0-9][0-9]' '*)
+        set -- -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m "$@"
+        ;;
+    esac
     "$JAVA_HOME/bin/java" -enableassertions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
         --add-opens=java.base/jdk.internal.vm=ALL-UNNAMED -XX:+UseParallelGC -XX:+UseCompactObjectHeaders \
         -XX:MaxInlineLevel=4 -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000 \

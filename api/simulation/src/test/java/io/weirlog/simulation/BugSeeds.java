@@ -36,14 +36,7 @@ final class BugSeeds {
     private static final Map<Ingredient, Integer> COSTS =
             Ingredient.all().stream().collect(Collectors.toMap(each -> each, BugSeeds::cost));
 
-    private static final Set<Bug> VARIED = EnumSet.of(
-            Bug.GRACE_IGNORED,
-            Bug.SAFE_MINIMUM_IGNORED,
-            Bug.TRASH_BELIEVES_TIMESTAMPS,
-            Bug.LATE_COMMIT_NOT_RESTORED,
-            Bug.RESTORE_ENDS_COMPACTION,
-            Bug.RESTORE_REPEATS_FINISHED_JOBS,
-            Bug.COPY_EVICTS);
+    private static final Set<Bug> VARIED = EnumSet.of(Bug.GRACE_IGNORED, Bug.SAFE_MINIMUM_IGNORED);
 
     private record Candidate(long seed, int cost) {}
 
@@ -52,12 +45,14 @@ final class BugSeeds {
     static Map<Bug, List<Long>> choose(List<Bug> bugs, long from, int seedsMax) {
         var best = new EnumMap<Bug, TreeSet<Candidate>>(Bug.class);
         bugs.forEach(bug -> best.put(bug, new TreeSet<>(CHEAPEST_FIRST)));
+        var needsVaried = bugs.stream().anyMatch(BugSeeds::isVaried);
         for (var seed = from; seed < from + PLANS; seed++) {
-            var plan = SimPlan.unvaried(seed);
+            var plan = SimPlan.of(seed, false);
+            var varied = needsVaried ? SimPlan.of(seed) : plan;
             var candidate = new Candidate(seed, cost(plan));
             best.forEach((bug, kept) -> {
                 if ((kept.size() < seedsMax || candidate.cost() < kept.last().cost())
-                        && mayShow(bug, isVaried(bug) ? plan.varied(candidate.seed()) : plan)) {
+                        && mayShow(bug, isVaried(bug) ? varied : plan)) {
                     kept.add(candidate);
                     if (kept.size() > seedsMax) {
                         kept.removeLast();

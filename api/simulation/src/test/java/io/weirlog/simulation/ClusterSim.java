@@ -286,7 +286,6 @@ public final class ClusterSim {
         if (plan.hasAny(Variation.RETENTION)) {
             activities.add(new SimRetention(this));
         }
-        plan.mistake().ifPresent(mistake -> activities.add(new SimMistakes(this, mistake)));
         if (plan.has(Variation.BROKEN_LINKS)) {
             activities.add(new SimBrokenLinks(this));
         }
@@ -325,8 +324,8 @@ public final class ClusterSim {
         }
         activities.forEach(Activity::stop);
         rest.awaitRest();
-        // Stillness takes a third of a run, so most of the many runs with a mistake leave it to the others.
-        if (plan.mistake().isEmpty() || world.random("stillness").nextInt(5) == 0) {
+        // Stillness takes a third of a run, so most runs leave it to the others.
+        if (world.random("stillness").nextInt(5) == 0) {
             rest.checkThatNothingGoesOn();
         }
         atRest = true;

@@ -1,9 +1,12 @@
 package io.weirlog.simulation;
 
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Keeps each ingredient of one set out of the runs that have an ingredient of the other.
 record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ingredient> those, String reason) {
@@ -42,12 +45,12 @@ record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ing
                     "the safe defaults are set when the cluster is founded"),
             new Exclusion(
                     "founded trash",
-                    Set.of(Variation.MISTAKES),
+                    Set.of(Workload.MISTAKES),
                     Set.of(Operation.RISING_LEVEL),
                     "the trash is off in an upgraded cluster"),
             new Exclusion(
                     "trash is no backup",
-                    Set.of(Variation.MISTAKES),
+                    Set.of(Workload.MISTAKES),
                     union(
                             Fault.ROLLBACKS,
                             Fault.WIPE,
@@ -59,12 +62,12 @@ record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ing
                     "nothing replicates the trash, so it goes with a lost, failing or full disk, or with its metadata"),
             new Exclusion(
                     "ordinary expiry",
-                    Set.of(Variation.MISTAKES),
+                    Set.of(Workload.MISTAKES),
                     Set.of(Fault.CLOCK_STEP),
                     "a clock that is days ahead expires records by their ordinary retention, without the trash"),
             new Exclusion(
                     "short undo",
-                    Set.of(Variation.MISTAKES),
+                    Set.of(Workload.MISTAKES),
                     union(
                             Set.of(),
                             Workload.SCHEMAS,
@@ -93,6 +96,10 @@ record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ing
                     EnumSet.range(Workload.SERVICE_CLIENTS, Workload.SCHEMAS),
                     "their oracles know one history, and the main topic's follows two only in a log without gaps"));
 
+    /// It is computed once, because [BugSeeds] draws many plans.
+    private static final Map<Ingredient, List<Ingredient>> EXCLUDED =
+            Ingredient.all().stream().collect(Collectors.toMap(each -> each, Exclusion::excludedBy));
+
     private static Set<Ingredient> union(Set<Fault> faults, Ingredient... more) {
         var all = new LinkedHashSet<Ingredient>(faults);
         all.addAll(List.of(more));
@@ -101,6 +108,12 @@ record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ing
 
     static boolean separates(Ingredient one, Ingredient other) {
         return ALL.stream().anyMatch(each -> each.names(one, other) || each.names(other, one));
+    }
+
+    static void addIfItFits(Set<Ingredient> drawn, Ingredient candidate) {
+        if (Collections.disjoint(drawn, EXCLUDED.getOrDefault(candidate, List.of()))) {
+            drawn.add(candidate);
+        }
     }
 
     static List<Ingredient> excludedBy(Ingredient one) {

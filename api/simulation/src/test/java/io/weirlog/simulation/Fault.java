@@ -107,7 +107,7 @@ enum Fault implements Ingredient {
     /// See [SimRollback].
     static final Set<Fault> ROLLBACKS = EnumSet.of(FORCE_SINGLE, OLDER_NODES);
 
-    /// See [SimStore]. They take effect only in a run with an archive.
+    /// See [SimStore]. They are drawn only in a run with an archive.
     static final Set<Fault> OF_STORE = EnumSet.range(STORE_OUTAGE, STORE_HIDING);
     /// See [SimLastFault].
     static final Set<Fault> LAST = EnumSet.range(LAST_KILL, LAST_WIPE);

@@ -3,7 +3,7 @@ package io.weirlog.simulation;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A workload, an operation, a fault or a variation. A seed draws each one independently, except as [Exclusion] says.
+/// A workload, an operation, a fault or a variation. See [Subject] for how a seed draws them.
 sealed interface Ingredient permits Workload, Operation, Fault, Variation {
     String name();
 

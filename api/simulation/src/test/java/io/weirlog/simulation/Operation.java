@@ -10,7 +10,7 @@ enum Operation implements Ingredient {
     BALANCING(SimBalancing::new),
     MORE_PARTITIONS(SimMorePartitions::new),
     TOPIC_DELETIONS(cluster -> new SimDeletedTopics(cluster, false)),
-    /// It takes effect only in a run with an archive.
+    /// It is drawn only in a run with an archive.
     TOPIC_RESTORES(cluster -> new SimDeletedTopics(cluster, true)),
     /// It needs an archive too.
     CLUSTER_RESTORE(SimDisaster::new),

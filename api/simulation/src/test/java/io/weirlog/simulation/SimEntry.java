@@ -21,7 +21,7 @@ public final class SimEntry {
     /// @throws AssertionError if an oracle or an invariant of the product is violated
     public static Map<String, Long> run(
             long seed, boolean isVaried, Optional<String> bug, Optional<PrintStream> story) {
-        return run(seed, isVaried ? SimPlan.of(seed) : SimPlan.unvaried(seed), bug.map(Bug::valueOf), story);
+        return run(seed, SimPlan.of(seed, isVaried), bug.map(Bug::valueOf), story);
     }
 
     /// Makes and undoes one mistake, without faults.

@@ -79,7 +79,7 @@ final class SimHangs implements Activity {
     void checkAtRest(SimRest rest) {
         var id = cluster.partitionIds().getFirst();
         if (!isOn
-                || random.nextInt(4) > 0
+                || random.nextInt(5) > 0
                 || cluster.latestPartition(id).inSyncReplicas().size() < 2) {
             return;
         }

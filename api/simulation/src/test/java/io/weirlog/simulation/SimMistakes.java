@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/// Makes one mistake on a topic that has a writer and readers ([Variation#MISTAKES]). [SimRestorer] undoes it from the
+/// Makes one mistake on a topic that has a writer and readers ([Workload#MISTAKES]). [SimRestorer] undoes it from the
 /// trash, and [UndoOracle] judges both.
 ///
 /// Rights, delayed jobs, dead letters and topics with several partitions are left out.

@@ -52,7 +52,7 @@ class SimRecoveryOperatorTest {
     /// Returns a calm cluster whose nodes do not run.
     private static ClusterSim metadataOfThreeBrokers(int replicas) {
         var plan = LongStream.iterate(0, seed -> seed + 1)
-                .mapToObj(SimPlan::unvaried)
+                .mapToObj(seed -> SimPlan.of(seed, false))
                 .filter(each -> each.nodes() == 3 && each.replicas() == replicas)
                 .filter(each -> !each.has(Operation.RISING_LEVEL) && !each.has(Workload.ARCHIVE))
                 .findFirst()

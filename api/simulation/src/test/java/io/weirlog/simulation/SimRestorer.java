@@ -78,7 +78,7 @@ final class SimRestorer {
         }
         isOver = true;
         cluster.disks.enlarge();
-        cluster.world.tookEffect(Variation.MISTAKES);
+        cluster.world.tookEffect(Workload.MISTAKES);
         cluster.world.count("mistake undone: " + plan.route());
         plan.traits().forEach(trait -> cluster.world.count("mistake undone with " + trait));
     }

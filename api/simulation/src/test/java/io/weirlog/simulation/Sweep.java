@@ -38,15 +38,25 @@ final class Sweep {
     /// @param failures after which no seed begins
     /// @param hang how long one seed may compute or be blocked; waiting for a processor does not count
     /// @param with seeds that do not draw all these ingredients are skipped, and holes are then expected
+    /// @param also these seeds run first, in addition to the consecutive ones
     record Limits(
-            long from, long seeds, Duration time, long failures, int threads, Duration hang, Set<Ingredient> with) {}
+            long from,
+            long seeds,
+            Duration time,
+            long failures,
+            int threads,
+            Duration hang,
+            Set<Ingredient> with,
+            List<Long> also) {}
 
     Sweep(Limits limits, LongFunction<SimRun> simulator, PrintStream out) {
         this.limits = limits;
         this.simulator = simulator;
         this.out = out;
-        this.seeds = LongStream.iterate(limits.from(), seed -> seed + 1)
-                .filter(seed -> SimPlan.of(seed).ingredients().containsAll(limits.with()))
+        this.seeds = LongStream.concat(
+                        limits.also().stream().mapToLong(Long::longValue),
+                        LongStream.iterate(limits.from(), seed -> seed + 1)
+                                .filter(seed -> SimPlan.of(seed).ingredients().containsAll(limits.with())))
                 .iterator();
     }
 
@@ -64,7 +74,9 @@ final class Sweep {
     }
 
     private synchronized OptionalLong nextSeed() {
-        if (begun >= limits.seeds() || failed >= limits.failures() || elapsed().compareTo(limits.time()) >= 0) {
+        if (begun - limits.also().size() >= limits.seeds()
+                || failed >= limits.failures()
+                || elapsed().compareTo(limits.time()) >= 0) {
             return OptionalLong.empty();
         }
         begun++;

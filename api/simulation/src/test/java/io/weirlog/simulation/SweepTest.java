@@ -8,6 +8,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,9 +27,11 @@ class SweepTest {
     private final PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
     private Duration hang = Duration.ofMinutes(1);
     private Set<Ingredient> with = Set.of();
+    private List<Long> also = List.of();
 
     private boolean sweep(long seeds, LongFunction<SimRun> simulator) throws InterruptedException {
-        return new Sweep(new Sweep.Limits(5, seeds, Duration.ofHours(1), 10, 1, hang, with), simulator, out).run();
+        return new Sweep(new Sweep.Limits(5, seeds, Duration.ofHours(1), 10, 1, hang, with, also), simulator, out)
+                .run();
     }
 
     private void assertPrinted(String part, String lastLine) {
@@ -51,6 +55,36 @@ class SweepTest {
     }
 
     @Test
+    void keptSeedsRunInAdditionToTheConsecutiveOnes() throws InterruptedException {
+        also = List.of(900L, 70L);
+        var ran = new ArrayList<Long>();
+        assertTrue(sweep(2, seed -> {
+            ran.add(seed);
+            return PASSED;
+        }));
+        assertEquals(List.of(900L, 70L, 5L, 6L), ran);
+    }
+
+    @Test
+    void theKeptSeedsOfTheGateCanBeRead() throws InterruptedException {
+        assertEquals(1, Sweeps.run(out, "--also", "../../.ci/failed-seeds", "--minutes", "0"));
+        assertPrinted("0 failed", "0 seeds");
+    }
+
+    @Test
+    void eachSubjectHasATwentiethOfTheSeedsAndKeepsItsIngredient() {
+        var seeds = new EnumMap<Subject, Integer>(Subject.class);
+        for (var seed = 0; seed < 20_000; seed++) {
+            var subject = Subject.of(seed);
+            assertTrue(SimPlan.of(seed).hasAny(Set.copyOf(subject.ingredients)), "seed " + seed + " of " + subject);
+            seeds.merge(subject, 1, Integer::sum);
+        }
+        for (var subject : Subject.values()) {
+            assertTrue(seeds.getOrDefault(subject, 0) >= 1_000, seeds.toString());
+        }
+    }
+
+    @Test
     void aSeedThatHangsFails() throws InterruptedException {
         hang = Duration.ofMillis(100);
         var end = new CompletableFuture<SimRun>();
@@ -70,6 +104,8 @@ class SweepTest {
         assertEquals(2, Sweeps.run(out, "--sedes", "1"));
         assertEquals(2, Sweeps.run(out, "--seeds", "many"));
         assertEquals(2, Sweeps.run(out, "--with", "SALT"));
+        assertEquals(2, Sweeps.run(out, "--also", "no-such-file"));
+        assertEquals(2, Sweeps.run(out, "--also", "pom.xml"));
         assertEquals(2, Sweeps.run(out, "--with", "COMPACTION,RECORD_DELETIONS"));
         assertEquals(2, Sweeps.run(out, "--seeds"));
     }

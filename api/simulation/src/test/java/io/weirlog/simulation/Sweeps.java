@@ -1,7 +1,11 @@
 package io.weirlog.simulation;
 
+import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,8 +31,18 @@ final class Sweeps {
     static int run(PrintStream out, String... arguments) throws InterruptedException {
         var options = new HashMap<String, Long>();
         var with = new HashSet<Ingredient>();
+        var also = new ArrayList<Long>();
         for (var i = 0; i < arguments.length; i += 2) {
             var value = i + 1 < arguments.length ? arguments[i + 1] : "";
+            if (arguments[i].equals("--also")) {
+                try {
+                    also.addAll(seedsIn(Path.of(value)));
+                } catch (IOException | NumberFormatException e) {
+                    out.println("--also takes a file with one seed in each line: " + e);
+                    return 2;
+                }
+                continue;
+            }
             if (arguments[i].equals("--with")) {
                 var names = List.of(value.split(",", -1));
                 var wanted = Ingredient.all().stream()
@@ -52,11 +66,20 @@ final class Sweeps {
             options.put(arguments[i], Long.parseLong(value));
         }
         var seed = options.get("--seed");
-        var passed = seed == null ? sweep(options, with, out) : replay(seed, out);
+        var passed = seed == null ? sweep(options, with, also, out) : replay(seed, out);
         return passed ? 0 : 1;
     }
 
-    private static boolean sweep(Map<String, Long> options, Set<Ingredient> with, PrintStream out)
+    /// A `#` begins a comment.
+    private static List<Long> seedsIn(Path file) throws IOException {
+        return Files.readAllLines(file).stream()
+                .map(line -> line.replaceFirst("#.*", "").strip())
+                .filter(line -> !line.isEmpty())
+                .map(Long::valueOf)
+                .toList();
+    }
+
+    private static boolean sweep(Map<String, Long> options, Set<Ingredient> with, List<Long> also, PrintStream out)
             throws InterruptedException {
         var limits = new Sweep.Limits(
                 options.getOrDefault("--from", 1L),
@@ -66,7 +89,8 @@ final class Sweeps {
                 Math.toIntExact(options.getOrDefault(
                         "--threads", (long) Runtime.getRuntime().availableProcessors())),
                 HANG,
-                with);
+                with,
+                also);
         return new Sweep(limits, seed -> seed % TWICE_EVERY_SEEDS == 0 ? SimRun.twice(seed) : SimRun.of(seed), out)
                 .run();
     }

@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
 /// The settings and records that users have, beside those that the other ingredients need.
 ///
 /// A seed draws them last, from a random stream of their own. So a new variation changes no other choice of a seed,
-/// and the search for a known bug can leave them out. Only a seed with [#MISTAKES] draws its other ingredients anew.
+/// and the search for a known bug can leave them out.
 enum Variation implements Ingredient {
     /// Topics set neither `min.insync.replicas` nor `durability`: see [SimDefaults].
     BUILT_IN_DEFAULTS(20),
@@ -23,8 +23,6 @@ enum Variation implements Ingredient {
     SIZE_RETENTION(15),
     /// Records are a month old, or have seconds for milliseconds.
     WRONG_TIMES(15),
-    /// See [SimMistakes]. It wins against the ingredients that it excludes.
-    MISTAKES(10),
     /// See [SimBrokenLinks]. It is no [Fault], because a new one of those changes the plan of every seed.
     BROKEN_LINKS(10);
 
@@ -40,7 +38,7 @@ enum Variation implements Ingredient {
     }
 
     /// Returns the variations of a seed, before any exclusion.
-    static Set<Variation> of(long seed) {
+    private static Set<Variation> of(long seed) {
         var random = new SplittableRandom(seed * STREAM).split();
         var drawn = EnumSet.noneOf(Variation.class);
         for (var each : values()) {
@@ -54,11 +52,7 @@ enum Variation implements Ingredient {
     /// Returns the other ingredients of a seed, and its variations.
     static Set<Ingredient> addTo(Set<Ingredient> others, long seed) {
         var drawn = new LinkedHashSet<>(others);
-        for (var each : of(seed)) {
-            if (drawn.stream().noneMatch(other -> Exclusion.separates(each, other))) {
-                drawn.add(each);
-            }
-        }
+        of(seed).forEach(each -> Exclusion.addIfItFits(drawn, each));
         return drawn;
     }
 }

@@ -13,7 +13,8 @@ enum Workload implements Ingredient {
     TRANSACTIONS(cluster -> cluster.transactions),
     SCHEMAS(cluster -> cluster.schemas.orElseThrow()),
     QUEUES(cluster -> cluster.queues.isPresent() ? cluster.queues.get() : new SimForkedQueue(cluster)),
-    ARCHIVE(cluster -> cluster.archive.orElseThrow());
+    ARCHIVE(cluster -> cluster.archive.orElseThrow()),
+    MISTAKES(cluster -> new SimMistakes(cluster, cluster.plan.mistake().orElseThrow()));
 
     final Function<ClusterSim, Activity> activity;
 
