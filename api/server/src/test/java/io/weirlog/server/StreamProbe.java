@@ -8,13 +8,14 @@ import io.weirlog.testing.Await;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /// Collects what a stream sends, to be asked for with a deadline.
 public final class StreamProbe<T> implements StreamObserver<T> {
-    private final LinkedBlockingQueue<Event<T>> events = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Event<T>> events = new LinkedBlockingQueue<>();
 
     private sealed interface Event<T> {
         record Message<T>(T message) implements Event<T> {}
@@ -86,7 +87,7 @@ public final class StreamProbe<T> implements StreamObserver<T> {
         }
     }
 
-    boolean isSilentFor(long millis) throws InterruptedException {
+    public boolean isSilentFor(long millis) throws InterruptedException {
         return events.poll(millis, TimeUnit.MILLISECONDS) == null;
     }
 }

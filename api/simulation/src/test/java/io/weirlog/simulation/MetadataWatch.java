@@ -24,13 +24,13 @@ final class MetadataWatch {
     }
 
     void committed(MetadataState state, List<MetadataEvent> events) {
+        if (cluster.raft().isPresent()) {
+            return;
+        }
         if (cluster.isFirst()) {
             check(state, events);
         } else {
             cluster.archive.orElseThrow().store.living.committed(cluster.name, state);
-        }
-        if (cluster.raft().isPresent()) {
-            return;
         }
         var position = cluster.metadata.length() - 1;
         cluster.controller.tasks.feed.reached(position);

@@ -3,7 +3,6 @@ package io.weirlog.simulation;
 import static io.weirlog.simulation.ClusterOracle.check;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.common.Durability;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
@@ -36,6 +35,7 @@ final class OutageSim {
 
     private final Outage outage;
     private final long faultMicros;
+    private final VirtualCluster nodes;
     private final ClusterSim cluster;
     private final SimWorld world;
     private final SimNode victim;
@@ -46,33 +46,11 @@ final class OutageSim {
     OutageSim(Outage outage, long seed, long faultMillis, Optional<PrintStream> story) {
         this.outage = outage;
         this.faultMicros = outage.kind() == Outage.Kind.SHORT_PAUSE ? 2 * SECOND : faultMillis * 1000;
-        this.cluster = new ClusterSim(seed, plan(outage.nodes()), new SimSwitches(), story);
+        this.nodes = new VirtualCluster(new SimWorld(seed, story), 0, outage.nodes(), 3);
+        this.cluster = nodes.sim;
         this.world = cluster.world;
         this.victim = cluster.node(outage.node());
         this.load = new SteadyLoad(cluster);
-    }
-
-    private static SimPlan plan(int nodes) {
-        var defaults = SimConfigs.withDefaultTimers(1).cluster().liveness();
-        return new SimPlan(
-                Set.of(),
-                nodes,
-                0,
-                3,
-                2,
-                Durability.FSYNC,
-                true,
-                0,
-                0,
-                defaults.sessionTimeoutMillis(),
-                0,
-                2_000,
-                0,
-                1,
-                false,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
     }
 
     /// Returns the longest waits in milliseconds, by the names of [SteadyLoad#name], and the figures of the leaders.
@@ -82,6 +60,7 @@ final class OutageSim {
         try {
             cluster.clients.enter(() -> play(results));
         } finally {
+            nodes.release();
             LoggedErrors.during(null);
         }
         return results;
@@ -118,16 +97,13 @@ final class OutageSim {
     }
 
     private void start() {
-        var raft = new SimRaft(cluster);
-        cluster.runOn(raft);
-        cluster.setCalm(true);
-        new SimSetUp(cluster).registerBrokers();
+        nodes.found(cluster.nodes());
         for (var name : List.of(InternalTopics.OFFSETS, InternalTopics.TRANSACTIONS, InternalTopics.QUEUES)) {
             create(name, "compact");
         }
         SteadyLoad.TOPICS.forEach(name -> create(name, "delete"));
         cluster.nodes().forEach(new SimSetUp(cluster)::createDirectories);
-        raft.start();
+        nodes.startAll();
         await("bring all replicas in sync", this::isWhole);
         cluster.metadata.setUp(new MetadataCommand.ElectLeaders(
                 cluster.metadata.newRequest(), ElectionKind.PREFERRED, image().partitions(_ -> true)));

@@ -1,5 +1,6 @@
 package io.weirlog.simulation;
 
+import io.weirlog.client.ClientHooks;
 import io.weirlog.coordinator.delay.FewerSteps;
 import io.weirlog.replication.core.Bug;
 import io.weirlog.simulation.runtime.IdentityHashes;
@@ -11,6 +12,7 @@ import io.weirlog.simulation.runtime.SimThreads;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /// Loads the program and the simulator once more, with simulated clocks and threads, and with patches.
 final class PatchedClasses extends ClassLoader {
@@ -22,6 +24,10 @@ final class PatchedClasses extends ClassLoader {
             SimHooks.class,
             SimMemberHooks.class,
             FewerSteps.class));
+    /// For the Java library and the tests in virtual time, which start threads that a broker has no use for.
+    private static final Redirects OF_CLIENTS = new Redirects(List.of(ClientHooks.class));
+
+    private static final Pattern CLIENTS = Pattern.compile("io\\.weirlog\\.(client|simulation\\.cluster)\\..*");
 
     private final List<Replacement> replacements;
     private final Map<Bug, List<Patch>> patches;
@@ -62,6 +68,9 @@ final class PatchedClasses extends ClassLoader {
 
     private byte[] patched(String name, byte[] original) {
         var bytes = Monitors.remove(name, original);
+        if (CLIENTS.matcher(name).matches()) {
+            bytes = OF_CLIENTS.apply(name, bytes);
+        }
         for (var replace : replacements) {
             if (replace.target().equals(name)) {
                 bytes = replace.apply(bytes);

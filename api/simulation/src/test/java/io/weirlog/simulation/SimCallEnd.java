@@ -62,6 +62,10 @@ final class SimCallEnd {
         }
     }
 
+    boolean servesClient() {
+        return peer != null && peer.node().isEmpty();
+    }
+
     void close() {
         messages.clear();
         if (process instanceof SimLife life) {

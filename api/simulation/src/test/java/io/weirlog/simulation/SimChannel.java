@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// A gRPC channel over the simulated network. Its calls belong to the process that makes them.
-final class SimChannel extends ManagedChannel {
+class SimChannel extends ManagedChannel {
     private final ClusterSim cluster;
     private final Supplier<Optional<Server>> server;
 
@@ -33,11 +33,13 @@ final class SimChannel extends ManagedChannel {
     }
 
     static SimChannel toClientPort(ClusterSim cluster, SimNode node) {
-        return new SimChannel(
-                cluster,
-                () -> node.life()
-                        .filter(SimLife::isOpen)
-                        .map(life -> new Server(life, life.broker().forClients())));
+        return new SimChannel(cluster, () -> clientPort(node));
+    }
+
+    static Optional<Server> clientPort(SimNode node) {
+        return node.life()
+                .filter(SimLife::isOpen)
+                .map(life -> new Server(life, life.broker().forClients()));
     }
 
     static SimChannel toInternalPort(ClusterSim cluster, SimNode node) {

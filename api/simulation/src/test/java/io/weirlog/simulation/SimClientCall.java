@@ -107,7 +107,11 @@ final class SimClientCall<Q, R> extends ClientCall<Q, R> {
         abort(Status.CANCELLED.withDescription(message).withCause(cause));
     }
 
-    private void abort(Status status) {
+    boolean isClosed() {
+        return closed;
+    }
+
+    void abort(Status status) {
         if (!closed) {
             server.ifPresent(call -> end.send(call::cancel));
             close(status, new Metadata());

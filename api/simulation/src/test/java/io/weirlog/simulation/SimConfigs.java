@@ -60,10 +60,11 @@ final class SimConfigs {
         return LOADED.computeIfAbsent(keys, SimConfigs::load);
     }
 
-    static NodeConfig withDefaultTimers(int node) {
+    /// Returns the defaults, also of all intervals, with these settings.
+    static NodeConfig withDefaultTimers(Map<String, String> settings) {
         var keys = new TreeMap<>(COMMON);
         keys.keySet().removeIf(key -> key.endsWith(".interval"));
-        keys.put("node.id", Integer.toString(node));
+        keys.putAll(settings);
         return LOADED.computeIfAbsent(keys, SimConfigs::load);
     }
 

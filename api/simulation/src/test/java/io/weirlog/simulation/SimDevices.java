@@ -2,12 +2,15 @@ package io.weirlog.simulation;
 
 import io.grpc.Channel;
 import io.grpc.ServerServiceDefinition;
+import io.weirlog.log.cache.CacheConfig;
+import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.ReplicaManagerConfig;
 import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.IsrController;
+import io.weirlog.server.archive.UploadConfig;
 import io.weirlog.server.config.ArchiveConfig;
 import io.weirlog.server.node.BrokerDevices;
 import io.weirlog.server.node.ResourceStack;
@@ -76,7 +79,13 @@ record SimDevices(SimLife life, SimNode node) implements BrokerDevices {
 
     @Override
     public Archive openArchive(ArchiveConfig config) {
-        return life.cluster.archive.orElseThrow().devicesOf(life);
+        return node.setup()
+                .map(setup -> new Archive(
+                        setup.store(),
+                        UploadConfig.of(config),
+                        FaultyStorage.ofOneThread(0),
+                        CacheConfig.of(config.cacheBytes())))
+                .orElseGet(() -> life.cluster.archive.orElseThrow().devicesOf(life));
     }
 
     @Override

@@ -3,7 +3,9 @@ package io.weirlog.simulation;
 import io.weirlog.common.InvariantViolation;
 import io.weirlog.replication.core.Bug;
 import java.io.PrintStream;
+import java.lang.reflect.Method;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -48,6 +50,17 @@ public final class SimEntry {
         counts.put("simulated seconds", cluster.world.nowMillis() / 1000);
         counts.put(TRACE, cluster.world.traceHash());
         return counts;
+    }
+
+    /// Runs a test method, in the copy of its class that this class loader has.
+    public static Map<String, Long> test(
+            Class<?> type, Method test, List<Object> arguments, long seed, Optional<PrintStream> story) {
+        BugInForce.set(null);
+        story.ifPresent(_ -> LoggedErrors.logEverything());
+        var world = new SimWorld(seed, story);
+        var process = new VirtualRun(world);
+        process.enter(() -> process.run(() -> VirtualTests.invoke(type, test, arguments)));
+        return Map.of(TRACE, world.traceHash());
     }
 
     /// @param outage the text of an [Outage]

@@ -111,7 +111,7 @@ public final class SimHooks {
     public static long sweep(ArchiveSweeper sweeper, MetadataImage floor, Set<String> spared) throws IOException {
         var cluster = SimHost.running().cluster;
         cluster.world.count("archive: sweep");
-        cluster.archive.orElseThrow().oracle.needed.keepFrom(floor.index());
+        cluster.archive.ifPresent(archive -> archive.oracle.needed.keepFrom(floor.index()));
         return sweeper.sweep(floor, spared);
     }
 

@@ -142,6 +142,10 @@ final class SimLife extends SimHost {
         return broker().groups();
     }
 
+    Optional<MetadataPort> control() {
+        return control;
+    }
+
     Optional<SimMember> member() {
         return member;
     }
@@ -283,6 +287,7 @@ final class SimLife extends SimHost {
 
     void end() {
         over = true;
+        control.ifPresent(port -> port.meters.close());
         calls.forEach(SimCallEnd::breakConnection);
     }
 
@@ -294,7 +299,11 @@ final class SimLife extends SimHost {
             // A data directory that a start cannot read is a failed disk, which needs an operator.
             try (var _ = cluster.plan.has(Fault.READ_ERRORS) ? disk.faults().spared() : null) {
                 broker = new BrokerPort(
-                        identity(), metadata(), new SimDevices(this, node), new SimExecutor(this, Integer.MAX_VALUE));
+                        identity(),
+                        metadata(),
+                        control.map(port -> port.meters),
+                        new SimDevices(this, node),
+                        new SimExecutor(this, Integer.MAX_VALUE));
             } catch (NodeStartException e) {
                 throw new ClusterOracle.Violation("n" + number() + " cannot start: " + e);
             }
@@ -322,15 +331,9 @@ final class SimLife extends SimHost {
         var own = new SimMember(this, raft);
         member = Optional.of(own);
         var voters = new TreeMap<BrokerId, Endpoint>();
-        cluster.nodes().stream()
-                .limit(SimRaft.VOTERS)
-                .forEach(voter -> voters.put(voter.id(), new Endpoint(voter.toString(), 7172)));
+        raft.voters().forEach(voter -> voters.put(voter.id(), new Endpoint(voter.toString(), 7172)));
         control = Optional.of(new MetadataPort(
-                SimConfigs.withDefaultTimers(number()),
-                own,
-                voters,
-                new SimExecutor(this, Integer.MAX_VALUE),
-                clock()));
+                node.setup().orElseThrow().config(), own, voters, new SimExecutor(this, Integer.MAX_VALUE), clock()));
         if (own.isVoter()) {
             own.apply(raft.position(this));
         }
@@ -364,11 +367,7 @@ final class SimLife extends SimHost {
                 id(),
                 incarnation(),
                 Optional.empty(),
-                Map.of(
-                        "client",
-                        new Endpoint("n" + number(), 7171),
-                        ListenerNames.INTERNAL,
-                        new Endpoint("n" + number(), 7172)),
+                Map.of("client", node.clientEndpoint(), ListenerNames.INTERNAL, new Endpoint("n" + number(), 7172)),
                 true,
                 node.cleanlyStopped(),
                 node.directories(),
@@ -467,9 +466,18 @@ final class SimLife extends SimHost {
     ///
     /// @return whether nothing has to be recovered
     boolean stop() {
+        control.ifPresent(MetadataPort::drain);
         stopping = true;
         hangs.answer();
-        broker().close();
+        control.ifPresentOrElse(this::leaveAndClose, broker()::close);
         return opened && partitions().closedCleanly();
+    }
+
+    /// Gives the calls of clients their grace, as a node's port does.
+    private void leaveAndClose(MetadataPort port) {
+        var grace = port.liveConfig().started().shutdownGrace();
+        broker().drainStreams(grace);
+        await(() -> calls.stream().noneMatch(SimCallEnd::servesClient), grace.toMillis());
+        port.leaveAround(broker()::close);
     }
 }

@@ -33,7 +33,7 @@ public final class SimMember {
     }
 
     public boolean isVoter() {
-        return life.number() <= SimRaft.VOTERS;
+        return life.number() <= raft.voters().size();
     }
 
     public LocalFeed feed() {

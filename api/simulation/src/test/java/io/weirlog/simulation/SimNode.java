@@ -10,9 +10,12 @@ import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.Journal;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
+import io.weirlog.log.store.ObjectStore;
+import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.replication.ReplicaManagerConfig;
 import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.sync.SyncConfig;
+import io.weirlog.server.config.NodeConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -36,7 +39,8 @@ final class SimNode {
     private final SimWorld world;
     private final int number;
     private final Random random;
-    private final List<Path> folders;
+    private List<Path> folders;
+    private Optional<Setup> setup = Optional.empty();
     private FaultyStorage disk;
     /// The identities of its data directories.
     private List<UUID> directories;
@@ -57,6 +61,9 @@ final class SimNode {
     private long wallOffsetMillis;
     private boolean hasSteppedClock;
     private boolean diskIsFull;
+
+    /// What a [VirtualCluster] gives its node.
+    record Setup(NodeConfig config, ObjectStore store, int clientPort) {}
 
     SimNode(ClusterSim cluster, int number) {
         this.cluster = cluster;
@@ -84,7 +91,7 @@ final class SimNode {
 
     /// Only the grace and real timestamps need the times of files. Other runs cover a disk that has none.
     private void useClock(FaultyStorage storage) {
-        if (cluster.plan.becomesSafe() || cluster.plan.hasAny(Variation.RETENTION)) {
+        if (setup.isPresent() || cluster.plan.becomesSafe() || cluster.plan.hasAny(Variation.RETENTION)) {
             storage.useClock(this::wallMillis);
         }
     }
@@ -93,6 +100,21 @@ final class SimNode {
         return folders.stream()
                 .map(folder -> new UUID(number, random.nextLong()))
                 .toList();
+    }
+
+    /// Takes effect at the next start. Such a node has one data directory, and files with times.
+    void configure(Setup next) {
+        setup = Optional.of(next);
+        folders = folders.subList(0, 1);
+        useClock(disk);
+    }
+
+    Optional<Setup> setup() {
+        return setup;
+    }
+
+    Endpoint clientEndpoint() {
+        return new Endpoint(toString(), setup.map(Setup::clientPort).orElse(7171));
     }
 
     int number() {
@@ -203,9 +225,9 @@ final class SimNode {
     }
 
     /// Before the first start: as if an earlier life had ended cleanly.
-    void knownAs(BrokerEpoch setUp) {
-        cleanlyStopped = setUp;
-        formerEpoch = setUp;
+    void knownAs(BrokerEpoch first) {
+        cleanlyStopped = first;
+        formerEpoch = first;
     }
 
     /// Returns sizes and intervals that are smaller than a configuration allows.

@@ -9,14 +9,12 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// Places the log of [SimMetadata] on the first three nodes, whose real controllers then take the place of
+/// Places the log of [SimMetadata] on the first nodes, whose real controllers then take the place of
 /// [SimController]. It models only what decides the length of an outage: who leads, and who receives the log.
 ///
-/// A leader needs one follower that it can call. A voter that hears no leader for its timeout asks for votes, and gets
+/// A leader needs a majority that it can call. A voter that hears no leader for its timeout asks for votes, and gets
 /// one only from a voter that hears none either, as with Raft's pre-vote.
 final class SimRaft {
-    static final int VOTERS = 3;
-
     private static final long TICK_MICROS = 20_000;
     private static final long COMMIT_MICROS = 4_000;
     /// Ratis draws each timeout between a half of this and the whole, and may notice it one timeout later.
@@ -54,18 +52,21 @@ final class SimRaft {
         }
     }
 
-    SimRaft(ClusterSim cluster) {
+    SimRaft(ClusterSim cluster, int voters) {
         this.cluster = cluster;
         this.world = cluster.world;
         this.random = world.random("raft");
-        this.voters = cluster.nodes().stream().limit(VOTERS).map(Voter::new).toList();
+        this.voters = cluster.nodes().stream().limit(voters).map(Voter::new).toList();
     }
 
-    /// Starts the nodes, of which the first wins the first election.
+    /// Gives all voters the log so far. The first of them that runs wins the first election.
     void start() {
         voters.forEach(voter -> voter.position = cluster.metadata.length() - 1);
-        cluster.nodes().forEach(SimNode::start);
         tick();
+    }
+
+    List<SimNode> voters() {
+        return voters.stream().map(voter -> voter.node).toList();
     }
 
     private Voter voter(SimLife life) {
@@ -114,7 +115,7 @@ final class SimRaft {
                 TICK_MICROS,
                 () -> leader.filter(own::equals)
                         .flatMap(_ -> called(own).stream()
-                                .filter(heir -> !called(heir).isEmpty())
+                                .filter(this::reachesMajority)
                                 .findFirst())
                         .ifPresent(heir -> {
                             replicate();
@@ -131,7 +132,18 @@ final class SimRaft {
     private boolean wins(Voter candidate) {
         return candidate.role instanceof QuorumRole.Searching
                 && candidate.position == cluster.metadata.length() - 1
-                && called(candidate).stream().anyMatch(other -> other.role instanceof QuorumRole.Searching);
+                && candidate.runs()
+                && isMajorityWith(called(candidate).stream()
+                        .filter(other -> other.role instanceof QuorumRole.Searching)
+                        .count());
+    }
+
+    private boolean isMajorityWith(long others) {
+        return 2 * (others + 1) > voters.size();
+    }
+
+    private boolean reachesMajority(Voter voter) {
+        return voter.runs() && isMajorityWith(called(voter).size());
     }
 
     /// Returns the other voters that answer a voter's calls.
@@ -147,8 +159,8 @@ final class SimRaft {
             follower.role = new QuorumRole.Following(own.node.id());
             follower.followed = Optional.of(own);
             hear(follower);
-            hear(own);
         }));
+        leader.filter(this::reachesMajority).ifPresent(this::hear);
     }
 
     private void hear(Voter voter) {
@@ -179,7 +191,7 @@ final class SimRaft {
         life.spawn(() -> {
             do {
                 life.sleep(COMMIT_MICROS);
-            } while (leader.equals(Optional.of(own)) && called(own).isEmpty());
+            } while (leader.equals(Optional.of(own)) && !reachesMajority(own));
             if (leader.equals(Optional.of(own))) {
                 answer.complete(step.get());
             } else {

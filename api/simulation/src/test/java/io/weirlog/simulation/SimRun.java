@@ -3,6 +3,7 @@ package io.weirlog.simulation;
 import io.weirlog.replication.core.Bug;
 import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,11 @@ record SimRun(Map<String, Long> counts, Optional<Throwable> failure) {
 
     static SimRun outage(Outage outage, long seed, long faultMillis, Optional<PrintStream> story) {
         return enter(SOUND, "outage", outage.toString(), seed, faultMillis, story);
+    }
+
+    /// @param test a method of a class with [VirtualTime]
+    static SimRun test(Class<?> type, Method test, List<Object> arguments, long seed, Optional<PrintStream> story) {
+        return enter(SOUND, "test", type, test, arguments, seed, story);
     }
 
     /// @param mistake the names of a route and of traits

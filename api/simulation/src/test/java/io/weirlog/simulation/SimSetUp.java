@@ -10,6 +10,7 @@ import io.weirlog.metadata.image.FeatureRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -38,7 +39,11 @@ final class SimSetUp {
     }
 
     void registerBrokers() {
-        for (var node : cluster.nodes()) {
+        registerBrokers(cluster.nodes(), firstLevel());
+    }
+
+    void registerBrokers(List<SimNode> nodes, int level) {
+        for (var node : nodes) {
             var register = new MetadataCommand.RegisterBroker(
                     metadata.newRequest(),
                     node.id(),
@@ -56,7 +61,6 @@ final class SimSetUp {
                 node.knownAs(epoch);
             }
         }
-        var level = firstLevel();
         metadata.setUp(new MetadataCommand.FinalizeFeatureLevel(metadata.newRequest(), level));
         ClusterOracle.check(
                 metadata.latest().featureLevel() == level,

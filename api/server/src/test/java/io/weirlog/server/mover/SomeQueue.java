@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.Uuids;
-import io.weirlog.server.fixture.TestNode;
+import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.FetchRequest;
@@ -33,10 +33,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// A queue with two attempts for each job, and topics for its jobs, results and dead letters.
-record SomeQueue(TestNode node, String name) {
-    static final int PARTITIONS = 3;
+public record SomeQueue(NodeCalls node, String name) {
+    public static final int PARTITIONS = 3;
 
-    static SomeQueue create(TestNode node, String name) {
+    public static SomeQueue create(NodeCalls node, String name) {
         var queue = new SomeQueue(node, name);
         List.of(name, queue.deadTopic(), queue.results())
                 .forEach(topic -> node.createTopic(topic, PARTITIONS, Map.of()));
@@ -44,38 +44,38 @@ record SomeQueue(TestNode node, String name) {
         return queue;
     }
 
-    static Record.Builder record(String value) {
+    public static Record.Builder record(String value) {
         return Record.newBuilder().setValue(ByteString.copyFromUtf8(value));
     }
 
-    String deadTopic() {
+    public String deadTopic() {
         return name + ".dead";
     }
 
-    String results() {
+    public String results() {
         return name + ".results";
     }
 
-    TestQueue calls() {
+    public TestQueue calls() {
         return new TestQueue(node.channel, name);
     }
 
-    PutRequest.Builder request(long delayMillis, String... values) {
+    public PutRequest.Builder request(long delayMillis, String... values) {
         return PutRequest.newBuilder()
                 .setTopic(name)
                 .setDelay(ProtoTimes.duration(delayMillis))
-                .addAllRecords(TestNode.records(values).getRecordsList());
+                .addAllRecords(NodeCalls.records(values).getRecordsList());
     }
 
-    PutResponse put(PutRequest.Builder request) {
+    public PutResponse put(PutRequest.Builder request) {
         return calls().stub().put(request.build());
     }
 
-    List<Job> take(int count) {
+    public List<Job> take(int count) {
         return calls().take(count);
     }
 
-    void settle(List<Job> jobs, JobOutcome outcome, String reason) {
+    public void settle(List<Job> jobs, JobOutcome outcome, String reason) {
         var request = SettleRequest.newBuilder().setQueue(name);
         jobs.forEach(job -> request.addSettlements(Settlement.newBuilder()
                 .setReceipt(job.getReceipt())
@@ -85,7 +85,7 @@ record SomeQueue(TestNode node, String name) {
     }
 
     /// Returns a request that writes one result and settles the jobs.
-    WriteRequest.Builder finishing(List<Job> jobs, String result) {
+    public WriteRequest.Builder finishing(List<Job> jobs, String result) {
         return WriteRequest.newBuilder()
                 .setRequestId(Uuids.bytes(UUID.randomUUID()))
                 .addRecords(TopicRecords.newBuilder().setTopic(results()).addRecords(record(result)))
@@ -94,11 +94,11 @@ record SomeQueue(TestNode node, String name) {
                         .addAllDone(jobs.stream().map(Job::getReceipt).toList()));
     }
 
-    WriteResponse write(WriteRequest.Builder request) {
+    public WriteResponse write(WriteRequest.Builder request) {
         return node.transactions().write(request.build());
     }
 
-    long kick(long jobsMax) {
+    public long kick(long jobsMax) {
         return calls().stub()
                 .kickQueue(KickQueueRequest.newBuilder()
                         .setQueue(name)
@@ -107,11 +107,11 @@ record SomeQueue(TestNode node, String name) {
                 .getKicked();
     }
 
-    void awaitFigures(Predicate<QueueFigures> condition) {
+    public void awaitFigures(Predicate<QueueFigures> condition) {
         await(() -> "the figures are " + calls().figures(), () -> condition.test(calls().figures()));
     }
 
-    List<ConsumedRecord> committed(String topic) {
+    public List<ConsumedRecord> committed(String topic) {
         var request = FetchRequest.newBuilder().setIsolation(Isolation.ISOLATION_READ_COMMITTED);
         IntStream.range(0, PARTITIONS)
                 .forEach(partition ->
@@ -122,7 +122,7 @@ record SomeQueue(TestNode node, String name) {
     }
 
     /// Waits for so many committed records, and checks that they have these values in any order.
-    List<ConsumedRecord> awaitValues(String topic, String... values) {
+    public List<ConsumedRecord> awaitValues(String topic, String... values) {
         await(
                 () -> topic + " has " + committed(topic).size() + " records",
                 () -> committed(topic).size() >= values.length);
@@ -136,7 +136,7 @@ record SomeQueue(TestNode node, String name) {
         return records;
     }
 
-    void alterTopic(String topic, String config, String value) {
+    public void alterTopic(String topic, String config, String value) {
         node.client().admin().alterTopic(topic, Map.of(config, value), Set.of());
     }
 }

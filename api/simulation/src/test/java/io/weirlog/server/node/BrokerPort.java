@@ -11,6 +11,9 @@ import io.weirlog.server.archive.ArchiveLag;
 import io.weirlog.server.group.CoordinatorPort;
 import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.memory.MemoryPlan;
+import io.weirlog.server.metrics.BrokerMeters;
+import io.weirlog.server.metrics.NodeMeters;
+import io.weirlog.server.metrics.ReplicationMeters;
 import io.weirlog.server.partition.BrokerMetadataPublisher;
 import io.weirlog.server.partition.DiskReserve;
 import io.weirlog.server.peer.BrokerLinks;
@@ -21,6 +24,7 @@ import io.weirlog.server.security.TokenFiles;
 import io.weirlog.server.status.NodeApi;
 import io.weirlog.server.transaction.LocalMarkers;
 import io.weirlog.server.transaction.LocalTransactions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,9 +39,14 @@ public final class BrokerPort {
     private final List<ServerServiceDefinition> forClients;
     private final List<ServerServiceDefinition> forNodes;
 
-    public BrokerPort(NodeIdentity identity, BrokerMetadata metadata, BrokerDevices devices, ExecutorService executor)
+    public BrokerPort(
+            NodeIdentity identity,
+            BrokerMetadata metadata,
+            Optional<NodeMeters> meters,
+            BrokerDevices devices,
+            ExecutorService executor)
             throws NodeStartException {
-        var registry = new SimpleMeterRegistry();
+        var registry = meters.map(NodeMeters::registry).orElseGet(SimpleMeterRegistry::new);
         var clock = metadata.liveConfig().clock();
         var access = AccessControl.open(
                 metadata.liveConfig().started().network().auth(),
@@ -51,6 +60,13 @@ public final class BrokerPort {
         var memory = new MemoryPlan(metadata.liveConfig().started());
         services = new BrokerServices(
                 identity, metadata, devices, new BrokerServices.Dependencies(executor, registry, access, node, memory));
+        meters.ifPresent(all -> {
+            var _ = new BrokerMeters(registry, partitions(), metadata.feed()::image, publisher()::uncleanElections);
+            all.beforeScrape(new ReplicationMeters(
+                    registry,
+                    partitions(),
+                    metadata.liveConfig().started().logs().metricsPerPartition())::refresh);
+        });
         forClients = services.forClients().services().stream()
                 .map(service -> ServerInterceptors.intercept(service, RequestOrigin.reading()))
                 .toList();
@@ -114,6 +130,10 @@ public final class BrokerPort {
 
     public void inService() throws InterruptedException {
         services.inService();
+    }
+
+    public void drainStreams(Duration grace) {
+        services.context.streams.drain(grace);
     }
 
     public void close() {

@@ -15,6 +15,8 @@ import io.weirlog.replication.directory.DiskWatch;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
+import io.weirlog.server.balance.BalanceCalls;
+import io.weirlog.server.balance.Rebalancer;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.controller.BrokerLifecycleManager;
@@ -23,22 +25,27 @@ import io.weirlog.server.controller.ControllerApi;
 import io.weirlog.server.controller.Controllers;
 import io.weirlog.server.controller.FeedServer;
 import io.weirlog.server.controller.IndexWaiters;
+import io.weirlog.server.controller.InternalTopicMaintenance;
 import io.weirlog.server.controller.MetadataBarrier;
 import io.weirlog.server.controller.ProposalRouter;
 import io.weirlog.server.controller.ReadYourWritesClient;
 import io.weirlog.server.controller.RemoteFeed;
 import io.weirlog.server.grpc.admin.QuorumApi;
+import io.weirlog.server.metrics.ClusterMeters;
+import io.weirlog.server.metrics.NodeMeters;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.recovery.EraGate;
 import io.weirlog.server.recovery.LogReviewer;
+import io.weirlog.server.settings.DefaultsProposer;
 import io.weirlog.server.settings.LocalSettings;
 import io.weirlog.server.settings.SettingChecks;
 import io.weirlog.server.status.LogProbes;
 import io.weirlog.server.status.LogReports;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.simulation.SimMember;
+import io.weirlog.simulation.runtime.SimProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,10 +58,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /// Wires the product's controller, heartbeats, proposals and feeds as [NodeMetadata] does, on a model of Raft. It
-/// leaves
-/// out what needs Ratis or files, and the rebalancer.
+/// leaves out what needs Ratis or files.
 public final class MetadataPort implements BrokerMetadata {
+    private static final Duration STEP_MAX = Duration.ofSeconds(2);
+
     public final NodeIdentity identity;
+    public final NodeMeters meters;
 
     private final SimMember member;
     private final LiveConfig config;
@@ -64,6 +73,8 @@ public final class MetadataPort implements BrokerMetadata {
     private final MetadataClient client;
     private final MetadataBarrier newest;
     private final List<ServerServiceDefinition> services = new ArrayList<>();
+    private final Optional<DefaultsProposer> defaults;
+    private Optional<BrokerLifecycleManager> heartbeats = Optional.empty();
 
     @SuppressWarnings("NullAway") // The calls of the quorum are redirected, so none exists.
     public MetadataPort(
@@ -76,6 +87,8 @@ public final class MetadataPort implements BrokerMetadata {
         this.member = member;
         identity = new NodeIdentity("simulated", node.nodeId(), feed::image);
         config = new LiveConfig(node, machine);
+        meters = new NodeMeters(node.nodeId());
+        var _ = new ClusterMeters(meters.registry(), feed::image);
         connections = new NodeConnections(tls, executor);
         var own = Optional.of(member)
                 .filter(SimMember::isVoter)
@@ -97,6 +110,7 @@ public final class MetadataPort implements BrokerMetadata {
                 new ProposingClient(router, NodeMetadata.PROPOSAL_MAX, executor),
                 waiters,
                 () -> feed.image().featureLevel());
+        defaults = DefaultsProposer.start(config, feed, newest::reached, client);
         if (own.isPresent()) {
             controller.complete(startController(own.get(), router, executor));
         } else {
@@ -121,7 +135,12 @@ public final class MetadataPort implements BrokerMetadata {
                 new LogReports(identity, connections, executor)::of,
                 config.clock());
         controller.onUnreachable(this::unreachable);
-        var probes = new LogProbes(identity, new BrokerFanOut(identity, connections, executor));
+        config.watch(now -> controller.reconfigure(now.cluster().balance()));
+        var _ = new InternalTopicMaintenance(
+                member::role, gate, feed, config.started().coordination().topicCheckInterval());
+        var fanOut = new BrokerFanOut(identity, connections, executor);
+        var _ = new Rebalancer(member::role, gate, feed, new BalanceCalls(identity, fanOut), config);
+        var probes = new LogProbes(identity, fanOut);
         var _ = new LogReviewer(member::role, gate, feed::image, probes);
         var feeds = new FeedServer(feed, () -> NodeMetadata.hearsFromActive(own.role()));
         var _ = Scheduler.every(
@@ -139,9 +158,47 @@ public final class MetadataPort implements BrokerMetadata {
         return services;
     }
 
-    public BrokerLifecycleManager startHeartbeats(
-            BrokerEpoch epoch, UUID incarnation, BrokerLifecycleManager.Subject subject) {
-        return new BrokerLifecycleManager(identity, controllers, connections, epoch, incarnation, subject);
+    public void startHeartbeats(BrokerEpoch epoch, UUID incarnation, BrokerLifecycleManager.Subject subject) {
+        heartbeats = Optional.of(
+                new BrokerLifecycleManager(identity, controllers, connections, epoch, incarnation, subject));
+    }
+
+    /// Stores the node's defaults for the cluster, as a starting node does.
+    public void storeDefaults() {
+        defaults.ifPresent(DefaultsProposer::check);
+    }
+
+    /// Hands over the lead of the quorum and of the partitions, as [NodeBroker#drain] does.
+    public void drain() {
+        unreachable();
+        SimProcess.current()
+                .awaitNanos(
+                        () -> !member.isVoter() || !(member.role() instanceof QuorumRole.Active), STEP_MAX.toNanos());
+        try {
+            var _ = heartbeats.orElseThrow().drain(config.started().shutdownGrace());
+        } catch (InterruptedException e) {
+            throw new IllegalStateException("nobody interrupts", e);
+        }
+    }
+
+    /// Leaves service before or after the broker closes, as [NodeBroker#close] does.
+    public void leaveAround(Runnable close) {
+        var self = Optional.of(identity.nodeId());
+        if (feed().image().partitions(each -> each.leader().equals(self)).isEmpty()) {
+            leave();
+            close.run();
+        } else {
+            close.run();
+            leave();
+        }
+    }
+
+    private void leave() {
+        try {
+            var _ = heartbeats.orElseThrow().stopped(STEP_MAX);
+        } catch (InterruptedException e) {
+            throw new IllegalStateException("nobody interrupts", e);
+        }
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.grpc.Context;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import org.jspecify.annotations.Nullable;
 
 /// A task that can wait without blocking the simulator's only thread. It is the JDK's continuation, on which virtual
 /// threads are built. Virtual threads themselves would not do, because the JDK decides when they run.
@@ -30,6 +31,9 @@ final class Fiber {
     }
 
     private final Object continuation;
+    /// Stands for this fiber where code tells threads apart. It never starts.
+    @Nullable
+    Thread identity;
 
     Fiber(Runnable task) {
         try {

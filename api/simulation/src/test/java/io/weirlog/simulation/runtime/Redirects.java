@@ -5,6 +5,7 @@ import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
+import java.lang.classfile.Opcode;
 import java.lang.classfile.constantpool.MemberRefEntry;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
@@ -83,7 +84,10 @@ public final class Redirects {
     }
 
     private void rewrite(CodeBuilder code, CodeElement element) {
-        var to = element instanceof InvokeInstruction call ? find(call.method()) : null;
+        // A replacement calls the original, so one for `super.join()` would call its own caller.
+        var to = element instanceof InvokeInstruction call && call.opcode() != Opcode.INVOKESPECIAL
+                ? find(call.method())
+                : null;
         if (to != null) {
             code.invokestatic(to.owner(), to.methodName(), to.invocationType());
         } else if (element instanceof InvokeDynamicInstruction site) {

@@ -3,6 +3,7 @@ package io.weirlog.simulation.runtime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,10 @@ public abstract class SimProcess {
         return Objects.requireNonNull(CURRENT.get(), "a real thread runs simulated code: its origin needs a redirect");
     }
 
+    public static Optional<SimProcess> find() {
+        return Optional.ofNullable(CURRENT.get());
+    }
+
     static long nowMicrosOrZero() {
         var process = CURRENT.get();
         return process == null ? 0 : process.nowMicros();
@@ -57,6 +62,25 @@ public abstract class SimProcess {
     /// Starts a thread, which may wait.
     public final void spawn(Runnable task) {
         schedule(new Fiber(task));
+    }
+
+    /// Runs the task of a thread that has not started, as that thread.
+    public final void spawnAs(Thread thread, Runnable task) {
+        var fiber = new Fiber(task);
+        fiber.identity = thread;
+        schedule(fiber);
+    }
+
+    /// Returns an object that stands for the simulated thread that runs.
+    public final Thread thread() {
+        var fiber = running;
+        if (fiber == null) {
+            return Thread.currentThread();
+        }
+        if (fiber.identity == null) {
+            fiber.identity = new Thread(() -> {}, "simulated");
+        }
+        return fiber.identity;
     }
 
     private void schedule(Fiber fiber) {

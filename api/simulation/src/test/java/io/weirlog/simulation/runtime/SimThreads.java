@@ -5,10 +5,12 @@ import static io.weirlog.simulation.runtime.SimProcess.current;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.weirlog.scheduler.TaskFailures;
+import java.util.Iterator;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -145,6 +147,12 @@ public final class SimThreads {
         }
     }
 
+    /// Wakes up spuriously, as a monitor may.
+    @Replaces(Object.class)
+    public static void wait(Object monitor, long millis) {
+        parkNanos(Math.min(TimeUnit.MILLISECONDS.toNanos(millis), SIGNAL_POLL_NANOS));
+    }
+
     @Replaces(ClientCalls.class)
     public static <Q, R> R blockingUnaryCall(
             Channel channel, MethodDescriptor<Q, R> method, CallOptions options, Q request) {
@@ -154,6 +162,19 @@ public final class SimThreads {
             throw (StatusRuntimeException) response.exceptionNow();
         }
         return response.resultNow();
+    }
+
+    @Replaces(ClientCalls.class)
+    public static <Q, R> Iterator<R> blockingServerStreamingCall(
+            Channel channel, MethodDescriptor<Q, R> method, CallOptions options, Q request) {
+        return blockingServerStreamingCall(channel.newCall(method, options), request);
+    }
+
+    @Replaces(ClientCalls.class)
+    public static <Q, R> Iterator<R> blockingServerStreamingCall(ClientCall<Q, R> call, Q request) {
+        var responses = new SimResponses<R>();
+        ClientCalls.asyncServerStreamingCall(call, request, responses);
+        return responses;
     }
 
     /// A periodic task that fails ends the run, although a real node would continue.

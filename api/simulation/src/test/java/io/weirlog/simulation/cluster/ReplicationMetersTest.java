@@ -1,34 +1,27 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.TopicKeys;
-import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.testing.Await;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.Replicas;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.function.DoublePredicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
 @Tag("slow")
+@VirtualTime
 class ReplicationMetersTest {
-    @TempDir
-    private Path folder;
 
     @Test
     void metricsTellOfFollowersThatComeAndGo() throws Exception {
-        try (var cluster = new TestCluster(folder, 3, 1)
-                .with(NodeKeys.HTTP_PORT, "0")
-                .with(TopicKeys.METRICS_PER_PARTITION, "true")) {
+        try (var cluster = new VirtualCluster(3, 1).with(TopicKeys.METRICS_PER_PARTITION, "true")) {
             cluster.start(1, 2, 3);
             cluster.node(1)
                     .admin()
@@ -71,18 +64,18 @@ class ReplicationMetersTest {
         }
     }
 
-    private void await(TestCluster cluster, String name, String label, DoublePredicate condition) {
+    private void await(VirtualCluster cluster, String name, String label, DoublePredicate condition) {
         Await.await(
                 () -> name + " is " + find(cluster, name, label),
                 () -> find(cluster, name, label).stream().anyMatch(condition));
     }
 
-    private double value(TestCluster cluster, String name, String label) {
+    private double value(VirtualCluster cluster, String name, String label) {
         return find(cluster, name, label).orElseThrow(() -> new AssertionError("no " + name + " with " + label));
     }
 
     /// As node 1 tells.
-    private OptionalDouble find(TestCluster cluster, String name, String label) {
+    private OptionalDouble find(VirtualCluster cluster, String name, String label) {
         return cluster.node(1).samples(name + "{", label).findFirst();
     }
 }

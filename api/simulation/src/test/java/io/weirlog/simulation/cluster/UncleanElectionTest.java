@@ -1,10 +1,11 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.CheckHealthRequest;
 import io.weirlog.v1.ElectLeadersRequest;
 import io.weirlog.v1.ElectionKind;
@@ -13,26 +14,20 @@ import io.weirlog.v1.HealthProblem;
 import io.weirlog.v1.HealthProblemKind;
 import io.weirlog.v1.Partition;
 import io.weirlog.v1.PartitionRef;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// The only broker with all records stays away, and the others lack some: one more than the other.
-@Timeout(120)
 @Tag("slow")
+@VirtualTime
 class UncleanElectionTest {
     private static final String TOPIC = "t";
 
-    @TempDir
-    private Path folder;
-
     @Test
     void theMostCompleteLogIsFoundAndTheLossTold() {
-        try (var cluster = new TestCluster(folder, 4, 1)) {
+        try (var cluster = new VirtualCluster(4, 1)) {
             cluster.start(1, 2, 3, 4);
             cluster.node(1).createOn(TOPIC, 2, 3, 4);
             append(cluster, "a");
@@ -69,16 +64,16 @@ class UncleanElectionTest {
         }
     }
 
-    private static void append(TestCluster cluster, String value) {
+    private static void append(VirtualCluster cluster, String value) {
         var result = cluster.node(1).append(TOPIC, 0, value).getFirst();
         assertTrue(result.hasAppended(), result::toString);
     }
 
-    private static Partition describe(TestCluster cluster) {
+    private static Partition describe(VirtualCluster cluster) {
         return cluster.node(1).describe(TOPIC).getPartitions(0);
     }
 
-    private static HealthProblem leaderless(TestCluster cluster) {
+    private static HealthProblem leaderless(VirtualCluster cluster) {
         return cluster.node(1).cluster().checkHealth(CheckHealthRequest.getDefaultInstance()).getProblemsList().stream()
                 .filter(problem -> problem.getKind() == HealthProblemKind.HEALTH_PROBLEM_KIND_LEADERLESS_PARTITIONS)
                 .findFirst()

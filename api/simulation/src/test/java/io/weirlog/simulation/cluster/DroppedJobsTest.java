@@ -1,24 +1,23 @@
-package io.weirlog.server.mover;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.testing.Await.await;
 
 import io.weirlog.client.TrashRestore;
-import io.weirlog.server.config.NodeKeys;
-import io.weirlog.server.fixture.TestCluster;
-import java.nio.file.Path;
+import io.weirlog.server.mover.SomeQueue;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualTime;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@VirtualTime
 class DroppedJobsTest {
     @Test
-    void aRestoreNamesTheDroppedJobsButNotTheKeptOnes(@TempDir Path folder) {
-        try (var cluster =
-                new TestCluster(folder, 1, 1).with(NodeKeys.HTTP_PORT, "0").startAll()) {
+    void aRestoreNamesTheDroppedJobsButNotTheKeptOnes() {
+        try (var cluster = new VirtualCluster(1, 1).startAll()) {
             var node = cluster.node(1);
             var queue = SomeQueue.create(node, "jobs");
             var trash = node.client().trash();

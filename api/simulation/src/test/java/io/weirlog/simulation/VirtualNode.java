@@ -1,0 +1,67 @@
+package io.weirlog.simulation;
+
+import io.grpc.Channel;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.fixture.NodeCalls;
+import io.weirlog.server.node.BrokerPort;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// One life of a node of a [VirtualCluster], with the generated stubs and the Java client connected to it.
+public final class VirtualNode extends NodeCalls {
+    final SimLife life;
+    private final SimNode node;
+    private @Nullable WeirlogClient client;
+
+    VirtualNode(SimNode node, SimLife life, Runnable afterCreation) {
+        super(new VirtualChannel(life.cluster, () -> SimChannel.clientPort(node), List.of()));
+        this.node = node;
+        this.life = life;
+        this.afterCreation = afterCreation;
+    }
+
+    @Override
+    public String clientAddress() {
+        return node.clientEndpoint().toString();
+    }
+
+    /// The Java client. It is built at the first call, and closed when the node stops.
+    @Override
+    public WeirlogClient client() {
+        if (client == null) {
+            client = WeirlogClient.connect(clientAddress());
+        }
+        return client;
+    }
+
+    @Override
+    public String metrics() {
+        return inside(_ -> life.control().orElseThrow().meters.scrape());
+    }
+
+    /// Returns a channel to the port for other nodes.
+    public Channel internalChannel() {
+        return SimChannel.toInternalPort(life.cluster, node);
+    }
+
+    /// Returns the metadata as this node has them.
+    public MetadataImage image() {
+        return life.control().orElseThrow().feed().image();
+    }
+
+    /// Calls the broker's services in a thread of the node, and waits for the result.
+    public <T> T inside(Function<BrokerPort, T> call) {
+        return CompletableFuture.supplyAsync(() -> call.apply(life.broker()), life::spawn)
+                .join();
+    }
+
+    void disconnect() {
+        if (client != null) {
+            client.close();
+        }
+        channel.shutdownNow();
+    }
+}
