@@ -102,7 +102,7 @@ class EventCodecTest {
                 new MetadataEvent.ProducerIdsAllocated(1_000),
                 new MetadataEvent.SchemaIdsReserved(101),
                 new MetadataEvent.SchemaIdsLeaped(-7, 2),
-                new MetadataEvent.ArchiveHeadChanged(new TopicPartition(TOPIC, 2), CodecTest.head("a/b")),
+                new MetadataEvent.ArchiveHeadChanged(new TopicPartition(TOPIC, 2), GoldenMessages.head("a/b")),
                 new MetadataEvent.ArchivePrefixesChanged("new", List.of("old")),
                 new MetadataEvent.ArchivesForgotten(0),
                 new MetadataEvent.RestoreAdvanced(new RestoreStep.Begun("old", new CheckpointId(4, 5, -6))),
@@ -112,7 +112,7 @@ class EventCodecTest {
                         new TrashRequest.FinishRestore(new TrashRequest.Erasure(TOPIC, Map.of(2, 3L)), TOPIC, 4)),
                 new MetadataEvent.TrashChanged(
                         new TrashRequest.Erase(List.of(new TrashRequest.Erasure(TOPIC, Map.of(2, 3L))), 4)),
-                new MetadataEvent.RebalanceChanged(CodecTest.REBALANCE),
+                new MetadataEvent.RebalanceChanged(GoldenMessages.REBALANCE),
                 new MetadataEvent.PartitionChanged(TOPIC, "topic", PARTITION, Optional.empty())));
         AccessExamples.events().forEach(event -> examples.add(new MetadataEvent.AccessChanged(event)));
         for (var reason : ElectionReason.values()) {
