@@ -52,9 +52,6 @@ import java.util.function.Predicate;
 /// These decisions are only proposals: each is guarded by the broker's epoch, and takes effect once it is in the log.
 /// Each broker has at most one proposal in flight, besides commands that fence several brokers.
 public final class BrokerLiveness {
-    /// How long a stopping broker may block writes because it has not applied its drain.
-    private static final long DRAIN_APPLIED_MILLIS_MAX = 2_000;
-
     /// @param eagerMillis the heartbeat interval of a broker that is fenced or wants to drain or stop
     public record Times(long sessionMillis, long brokenStreamGraceMillis, long eagerMillis) {
         /// Returns the normal heartbeat interval. A session covers several heartbeats, so losing one is harmless.
@@ -150,11 +147,7 @@ public final class BrokerLiveness {
         long caughtUpIndex;
         Wish wish = Wish.SERVE;
         int openProposals;
-        /// The metadata index from which on the draining broker has had no leadership left to move.
-        OptionalLong drainedIndex = OptionalLong.empty();
-        long drainedAtMillis;
-        /// The metadata index at which its leaderships were counted last.
-        OptionalLong countedIndex = OptionalLong.empty();
+        final DrainProgress drain = new DrainProgress();
         /// Whether this controller still waits for the broker's first heartbeat.
         boolean awaited;
 
@@ -346,29 +339,9 @@ public final class BrokerLiveness {
                 stream,
                 broker.fenced(),
                 broker.draining(),
-                session.wish != Wish.SERVE && mayStop(image, broker, session),
+                session.wish != Wish.SERVE
+                        && session.drain.mayStop(image, broker, session.metadataIndex, session.heardAtMillis),
                 waits ? times.eagerMillis() : times.relaxedMillis());
-    }
-
-    /// Whether the broker is fenced, or has handed over every leadership that it can and has applied that itself.
-    /// Until then it counts as in sync without following the new leaders, which blocks their writes.
-    private static boolean mayStop(MetadataImage image, BrokerImage broker, Session session) {
-        if (broker.fenced() || !broker.draining()) {
-            session.drainedIndex = OptionalLong.empty();
-            return broker.fenced();
-        }
-        // The count visits all partitions, and a broker asks with every eager heartbeat.
-        var index = OptionalLong.of(image.index());
-        if (!session.countedIndex.equals(index)) {
-            session.countedIndex = index;
-            if (LeadershipsToMove.of(image, broker.id()) > 0) {
-                session.drainedIndex = OptionalLong.empty();
-            } else if (session.drainedIndex.isEmpty()) {
-                session.drainedIndex = index;
-                session.drainedAtMillis = session.heardAtMillis;
-            }
-        }
-        return session.drainedIndex.isPresent() && session.metadataIndex >= session.drainedIndex.getAsLong();
     }
 
     private void broken(long stream, long nowMillis) {
@@ -509,19 +482,13 @@ public final class BrokerLiveness {
                         ? Optional.of(Step.UNFENCE)
                         : Optional.empty();
             case DRAIN -> {
-                if (broker.draining() && missesItsDrain(session)) {
+                if (broker.draining() && session.drain.isOverdue(session.metadataIndex, session.heardAtMillis)) {
                     yield fenceUnless(broker.fenced());
                 }
                 yield broker.fenced() || broker.draining() ? Optional.empty() : Optional.of(Step.DRAIN);
             }
             case STOP -> fenceUnless(broker.fenced());
         };
-    }
-
-    private static boolean missesItsDrain(Session session) {
-        return session.drainedIndex.isPresent()
-                && session.metadataIndex < session.drainedIndex.getAsLong()
-                && session.heardAtMillis - session.drainedAtMillis >= DRAIN_APPLIED_MILLIS_MAX;
     }
 
     private static Optional<Step> fenceUnless(boolean fenced) {
