@@ -26,6 +26,7 @@ import io.weirlog.replication.execution.Execution;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.PartitionHost;
 import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.replication.partition.PartitionView.Failed.Cause;
 import io.weirlog.replication.partition.RepairManager;
 import io.weirlog.replication.partition.ShortLog;
 import io.weirlog.replication.trash.Trash;
@@ -143,16 +144,16 @@ final class PartitionLogs implements PartitionHost.Disk {
                 // During shutdown the executor rejects the task, and the log is not opened.
                 var _ = free.thenRun(() -> executor.execute(() -> opened.accept(openNow(directory, host))));
             }
-            case Placement.Offline(var reason) -> {
-                stayOut(host, reason);
+            case Placement.Offline(var reason, var unreplayed) -> {
+                stayOut(host, reason, unreplayed);
                 opened.accept(0);
             }
         }
     }
 
-    private static void stayOut(PartitionHost host, String reason) {
+    private static void stayOut(PartitionHost host, String reason, boolean unreplayed) {
         LOG.error("{} stays offline: {}", host.name(), reason);
-        host.later(() -> host.stop(reason));
+        host.later(() -> host.stop(unreplayed ? Cause.JOURNAL : Cause.OTHER, reason));
     }
 
     /// @param listener gets each replica whose recovery has skipped batches, on its owner's thread
@@ -185,7 +186,7 @@ final class PartitionLogs implements PartitionHost.Disk {
     private long openNow(Path directory, PartitionHost host, int retries) {
         var problem = directories.problem(StorageFailures.folderOf(directory));
         if (problem.isPresent()) {
-            stayOut(host, problem.get());
+            stayOut(host, problem.get(), directories.isUnreplayed(StorageFailures.folderOf(directory)));
             turns.leave(host);
             return 0;
         }

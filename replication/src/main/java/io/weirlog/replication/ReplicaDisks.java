@@ -105,8 +105,13 @@ public final class ReplicaDisks {
             JournalReplay.run(storage, folder, config.sync().shared());
         } catch (IOException e) {
             LOG.error("the data directory {} cannot be used: its journal cannot be replayed", folder, e);
-            directories.fail(folder, DirectoryAdvice.JOURNAL_NOT_REPLAYED + ": " + e);
+            directories.failJournal(folder, e);
         }
+    }
+
+    /// Whether the data directory is offline because its journal cannot be replayed.
+    public boolean isUnreplayed(Path folder) {
+        return directories.isUnreplayed(folder);
     }
 
     /// Lets data directories with enough free space create journals.

@@ -33,6 +33,7 @@ import io.weirlog.server.explain.finding.TransactionFinding;
 import io.weirlog.server.metrics.SlowestAppends;
 import io.weirlog.server.partition.RefusedAppends;
 import io.weirlog.server.peer.Contact;
+import io.weirlog.server.status.FailedDirectory;
 import io.weirlog.server.status.Vitals;
 import io.weirlog.v1.ArchiveLoss;
 import io.weirlog.v1.ArchiveRange;
@@ -102,7 +103,8 @@ final class SomeFindings {
                 new SetupFinding.Underused(BROKER, 0, 9, true),
                 new SetupFinding.Underused(BROKER, 0, 9, false),
                 new SetupFinding.ListenerMissing(BROKER, "kafka.port", List.of(BROKER)),
-                new ClusterFinding.DirectoryFailed(BROKER, "/data: broken", Optional.empty(), Optional.empty()),
+                new ClusterFinding.DirectoryFailed(
+                        BROKER, new FailedDirectory("/data", "broken", false), Optional.empty(), Optional.empty()),
                 new ClusterFinding.DirectoryLate(BROKER, "/data", 3_000),
                 new ClusterFinding.DirectoryFull(BROKER, "/data", Optional.empty(), List.of("__offsets", topic)),
                 new ClusterFinding.GroupsLoading(BROKER, 2, Optional.empty()),

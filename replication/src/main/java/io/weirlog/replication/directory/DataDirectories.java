@@ -39,6 +39,7 @@ public final class DataDirectories {
     private final UncertainLogs uncertain;
     /// Why a folder is offline; empty while it is online. In the order of the configuration.
     private final Map<Path, Optional<String>> folders = new LinkedHashMap<>();
+    private final Set<Path> unreplayed = new HashSet<>();
     /// The location of each partition, by the name of its directory.
     private final Map<String, Place> places = new HashMap<>();
     /// The number of places in each folder.
@@ -161,20 +162,22 @@ public final class DataDirectories {
         if (known != null) {
             var problem = problem(known.folder());
             if (problem.isPresent()) {
-                return new Placement.Offline(problem.get());
+                return new Placement.Offline(problem.get(), isUnreplayed(known.folder()));
             }
             put(name, known.withUsers(known.users() + 1));
             return new Placement.In(known.folder().resolve(name));
         }
         var online = online();
         if (online.isEmpty()) {
-            return new Placement.Offline("all data directories are offline");
+            return new Placement.Offline("all data directories are offline", false);
         }
         if (online.size() < folders.size() && !isNew) {
-            return new Placement.Offline("it may be in a data directory that is offline, "
-                    + folders.keySet().stream()
-                            .filter(folder -> !online.contains(folder))
-                            .toList());
+            return new Placement.Offline(
+                    "it may be in a data directory that is offline, "
+                            + folders.keySet().stream()
+                                    .filter(folder -> !online.contains(folder))
+                                    .toList(),
+                    false);
         }
         var chosen = wanted.filter(folder -> online.contains(folder) && !isCordoned(folder))
                 .orElseGet(() -> byPreference().getFirst());
@@ -253,6 +256,17 @@ public final class DataDirectories {
     /// @return false if it was already offline
     public synchronized boolean fail(Path folder, String reason) {
         return folders.replace(folder, Optional.empty(), Optional.of(reason));
+    }
+
+    public synchronized void failJournal(Path folder, IOException failure) {
+        if (fail(folder, "its journal cannot be replayed: " + failure)) {
+            unreplayed.add(folder);
+        }
+    }
+
+    /// Whether the folder is offline because its journal cannot be replayed.
+    public synchronized boolean isUnreplayed(Path folder) {
+        return unreplayed.contains(folder);
     }
 
     /// Probes the folder with a write, to distinguish a failed disk from a failure of one partition.

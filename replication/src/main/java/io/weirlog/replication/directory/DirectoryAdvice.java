@@ -5,10 +5,6 @@ package io.weirlog.replication.directory;
 /// @param cause a clause without a full stop
 /// @param remedy whole sentences
 public record DirectoryAdvice(String directory, String cause, String remedy) {
-    /// The first words of the reason of a directory that is offline because of its journal. Brokers report that reason
-    /// as text, so the advice recognises it by these words.
-    public static final String JOURNAL_NOT_REPLAYED = "its journal cannot be replayed";
-
     /// The cause and the remedy, for logs and lists.
     public String problem() {
         return cause + ". What to do: " + remedy;

@@ -7,5 +7,5 @@ public sealed interface Placement {
     record In(Path directory) implements Placement {}
 
     /// The partition is, or may be, on a failed disk.
-    record Offline(String reason) implements Placement {}
+    record Offline(String reason, boolean journalNotReplayed) implements Placement {}
 }

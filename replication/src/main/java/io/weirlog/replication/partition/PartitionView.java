@@ -92,6 +92,8 @@ public sealed interface PartitionView {
             NO_ROOM,
             /// The replica has failed together with its data directory.
             DIRECTORY,
+            /// The journal of its data directory cannot be replayed.
+            JOURNAL,
             OTHER
         }
 

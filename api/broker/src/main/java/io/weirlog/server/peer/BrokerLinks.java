@@ -48,7 +48,6 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
     private static final Duration PROBE_MAX = Duration.ofSeconds(6);
 
     private static final int ERROR_CHARS_MAX = 300;
-    private static final String REFUSED = "Connection refused";
 
     private final NodeIdentity identity;
     private final NodeConnections connections;
@@ -202,7 +201,7 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
                 onCompleted();
                 return;
             }
-            var error = describe(failure);
+            var error = new LinkWatch.Failure(describe(failure), isRefusal(failure));
             synchronized (BrokerLinks.this) {
                 watch.failed(probe, error);
             }
@@ -214,11 +213,11 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
         if (Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return "no answer within " + PROBE_MAX.toSeconds() + " s";
         }
-        var cause = Throwables.getRootCause(failure);
-        if (cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException)) {
+        if (isRefusal(failure)) {
             // The system's own message is in the language of the locale.
-            return REFUSED;
+            return "Connection refused";
         }
+        var cause = Throwables.getRootCause(failure);
         if (cause instanceof UnknownHostException) {
             return "no host of that name is known";
         }
@@ -226,6 +225,11 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
                 .map(TlsFailure::message)
                 .orElseGet(() -> Objects.toString(cause.getMessage(), cause.toString()));
         return shown(message);
+    }
+
+    private static boolean isRefusal(Throwable failure) {
+        var cause = Throwables.getRootCause(failure);
+        return cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException);
     }
 
     /// Shortens an error and removes control characters, because a peer chooses parts such as a certificate's names.
@@ -258,7 +262,9 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
                                 .orElse(""))
                         .setBroken(broken)
                         .setWaitMillis(broken ? delay.waitMillis() : delay.usualMillis())
-                        .setError(watch.error(delay.to()).orElse(""));
+                        .setError(watch.error(delay.to())
+                                .map(LinkWatch.Failure::message)
+                                .orElse(""));
             }
         }
         return vitals.build();
@@ -284,7 +290,7 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
 
     /// Whether the broker's host refused the last probe's connection: the network works, but the process is gone.
     public synchronized boolean refuses(BrokerId other) {
-        return watch.error(other).filter(error -> error.contains(REFUSED)).isPresent();
+        return watch.error(other).filter(LinkWatch.Failure::refused).isPresent();
     }
 
     /// Returns how long this broker has been waiting for the other to answer a probe. Unlike the silence, it also grows

@@ -39,6 +39,9 @@ final class LinkWatch {
     /// @param number distinguishes the probe from all others of its link
     record Probe(BrokerId to, BrokerEpoch epoch, long number) {}
 
+    /// @param refused whether the host has refused the connection
+    record Failure(String message, boolean refused) {}
+
     private record Wait(long endMillis, long millis) {}
 
     private static final class Link {
@@ -48,7 +51,7 @@ final class LinkWatch {
 
         Optional<Probe> inFlight = Optional.empty();
         OptionalLong waitingSinceMillis = OptionalLong.empty();
-        Optional<String> error = Optional.empty();
+        Optional<Failure> error = Optional.empty();
         long sentMillis;
         long answeredMillis;
         long calledMillis;
@@ -141,7 +144,7 @@ final class LinkWatch {
         });
     }
 
-    void failed(Probe probe, String error) {
+    void failed(Probe probe, Failure error) {
         awaiting(probe).ifPresent(link -> {
             link.inFlight = Optional.empty();
             link.error = Optional.of(error);
@@ -206,7 +209,7 @@ final class LinkWatch {
     }
 
     /// Returns why the last probe failed; empty if a later one was answered.
-    Optional<String> error(BrokerId broker) {
+    Optional<Failure> error(BrokerId broker) {
         return link(broker).flatMap(link -> link.error);
     }
 

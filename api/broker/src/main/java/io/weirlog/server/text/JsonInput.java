@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// Reads one JSON text (RFC 8259) token by token. Each fault names its line and column. Text that UTF-8 cannot encode
 /// is a fault too, because it would be stored as `?`.
 public final class JsonInput {
-    public static final String NOT_JSON = "is not valid JSON";
 
     private static final String AS_BASE64 = "give other bytes as {\"base64\": \"…\"}";
     /// Gson reveals its position only in this form.
@@ -185,7 +184,7 @@ public final class JsonInput {
 
     public void end() throws MalformedInput {
         if (peek() != JsonToken.END_DOCUMENT) {
-            throw fault(NOT_JSON, "more follows after its end");
+            throw placed(MalformedInput.notJson("more follows after its end"));
         }
     }
 
@@ -230,7 +229,7 @@ public final class JsonInput {
         try {
             return step.take();
         } catch (IOException e) {
-            var general = new MalformedInput(NOT_JSON, cause(e));
+            var general = MalformedInput.notJson(cause(e));
             throw place(0).map(stop -> JsonFlaws.upTo(source, stop).orElse(general.at(stop)))
                     .orElse(general);
         }

@@ -59,12 +59,12 @@ class LinkWatchTest {
     @Test
     void aWaitGoesOnOverFailedProbesUntilOneIsAnswered() {
         run(1_000, _ -> false);
-        watch.failed(inFlight.removeFirst(), "Connection refused");
+        watch.failed(inFlight.removeFirst(), new LinkWatch.Failure("Connection refused", true));
         run(2_000, _ -> false);
 
         assertEquals(2, sent);
         assertEquals(2_900, delay().waitMillis());
-        assertEquals(Optional.of("Connection refused"), watch.error(OTHER));
+        assertEquals(Optional.of(new LinkWatch.Failure("Connection refused", true)), watch.error(OTHER));
 
         run(100, _ -> true);
         assertEquals(List.of(), watch.delays(nowMillis), "one long wait is not the usual one");
@@ -137,7 +137,7 @@ class LinkWatchTest {
         assertEquals(List.of(), watch.abandon(nowMillis, 4_000));
         assertEquals(List.of(OTHER), watch.abandon(nowMillis, 2_000));
         run(300, _ -> false);
-        watch.failed(inFlight.removeFirst(), "no answer");
+        watch.failed(inFlight.removeFirst(), new LinkWatch.Failure("no answer", false));
 
         assertEquals(2, sent);
         assertEquals(200, delay().waitMillis());

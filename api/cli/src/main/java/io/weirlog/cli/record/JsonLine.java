@@ -22,18 +22,14 @@ record JsonLine(GivenRecord record, List<MalformedInput> doubts) {
             try {
                 return parse(JsonInput.loose(line), keepPartition, doubts);
             } catch (MalformedInput worse) {
-                if (!lacksCause(fault)) {
+                if (!fault.lacksCause()) {
                     throw fault;
                 }
                 boolean closed =
                         new String(line, StandardCharsets.UTF_8).strip().endsWith("}");
-                throw lacksCause(worse) && !closed ? worse.advising("each line must be a complete object") : worse;
+                throw worse.lacksCause() && !closed ? worse.advising("each line must be a complete object") : worse;
             }
         }
-    }
-
-    private static boolean lacksCause(MalformedInput fault) {
-        return fault.problem().equals(JsonInput.NOT_JSON);
     }
 
     private static JsonLine parse(JsonInput in, boolean keepPartition, List<MalformedInput> doubts)

@@ -139,7 +139,7 @@ public final class BootstrapOption {
 
     /// Returns the text to append to the failure's message, or an empty string.
     String adviceAfter(Throwable failure) {
-        return ConnectionAdvice.after(failure, file());
+        return ConnectionAdvice.after(failure, file(), () -> tlsFiles().isPresent());
     }
 
     private Optional<Path> file() {

@@ -3,11 +3,13 @@ package io.weirlog.cli.support;
 import com.google.common.base.Throwables;
 import io.grpc.Status;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.tls.TlsFailure;
 import io.weirlog.v1.ErrorReason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /// Completes the errors of connecting and logging in: it names the connection file in use, or one that would help.
@@ -17,14 +19,14 @@ final class ConnectionAdvice {
     private ConnectionAdvice() {}
 
     /// Returns the text to append to the failure's message, or an empty string.
-    static String after(Throwable failure, Optional<Path> file) {
+    static String after(Throwable failure, Optional<Path> file, BooleanSupplier usesTls) {
         var refusals = Throwables.getCausalChain(failure).stream()
                 .filter(WeirlogException.class::isInstance)
                 .map(WeirlogException.class::cast);
         if (file.isPresent()) {
             return refusals.anyMatch(ConnectionAdvice::concernsConnection) ? naming(file.get()) : "";
         }
-        return refusals.anyMatch(ConnectionAdvice::lacksConnection) ? "; " + remedy() : "";
+        return refusals.anyMatch(refused -> lacksConnection(refused, usesTls)) ? "; " + remedy() : "";
     }
 
     static String naming(Path file) {
@@ -37,9 +39,12 @@ final class ConnectionAdvice {
                 || refused.code() == Status.Code.UNAUTHENTICATED;
     }
 
-    private static boolean lacksConnection(WeirlogException refused) {
+    /// If one side speaks no TLS, and that side is this command, then the broker demands it.
+    private static boolean lacksConnection(WeirlogException refused, BooleanSupplier usesTls) {
+        boolean oneSideIsPlain =
+                TlsFailure.Kind.PLAINTEXT.name().equals(refused.metadata().get("tls_failure"));
         return refused.reason() == ErrorReason.ERROR_REASON_NOT_LOGGED_IN
-                || refused.getMessage().contains("it speaks TLS only");
+                || (oneSideIsPlain && !usesTls.getAsBoolean());
     }
 
     private static String remedy() {

@@ -185,12 +185,12 @@ public final class ClusterCauses {
 
     private static List<ClusterFinding> failed(BrokerReport report) {
         return report.failedDirectories().stream()
-                .<ClusterFinding>map(text -> new ClusterFinding.DirectoryFailed(
+                .<ClusterFinding>map(failed -> new ClusterFinding.DirectoryFailed(
                         report.broker(),
-                        text,
-                        since(report, text),
+                        failed,
+                        since(report, failed.text()),
                         report.advice().stream()
-                                .filter(one -> one.text().equals(text))
+                                .filter(one -> one.text().equals(failed.text()))
                                 .findFirst()))
                 .toList();
     }
@@ -205,7 +205,8 @@ public final class ClusterCauses {
     private static List<ClusterFinding.DirectoryFull> full(BrokerReport report) {
         // A failed disk has no free space either, which is not a second fault.
         return report.fullDirectories().stream()
-                .filter(text -> report.failedDirectories().stream().noneMatch(failed -> failed.startsWith(text + ": ")))
+                .filter(text -> report.failedDirectories().stream()
+                        .noneMatch(failed -> failed.path().equals(text)))
                 .map(text -> new ClusterFinding.DirectoryFull(
                         report.broker(),
                         text,

@@ -180,8 +180,7 @@ public final class PartitionCauses {
         return switch (outage.end()) {
             case OPENING -> new ReplicaTrouble.Opening();
             case ROOM -> new ReplicaTrouble.DiskFull(outage.message());
-            case DIRECTORY -> new ReplicaTrouble.Failed(outage.message(), true);
-            case REPAIR -> new ReplicaTrouble.Failed(outage.message(), false);
+            case DIRECTORY, JOURNAL, REPAIR -> new ReplicaTrouble.Failed(outage.message(), outage.end());
         };
     }
 

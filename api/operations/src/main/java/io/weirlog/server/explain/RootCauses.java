@@ -8,6 +8,7 @@ import io.weirlog.server.explain.finding.PartitionFinding;
 import io.weirlog.server.explain.finding.PartitionFinding.ReplicaTrouble;
 import io.weirlog.server.explain.finding.PartitionName;
 import io.weirlog.server.explain.finding.RecoveryFinding;
+import io.weirlog.server.status.ReplicaReport.End;
 import io.weirlog.server.status.ReportedWords;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -96,14 +97,14 @@ final class RootCauses {
 
     private Optional<Finding> ofDisk(BrokerId broker, ReplicaTrouble trouble) {
         return switch (trouble) {
-            // A replica can fail while its directory works, so compare the paths. `directory` is "path: reason".
-            case ReplicaTrouble.Failed(var message, var withDirectory) ->
+            // A replica can fail while its directory works, so compare the paths.
+            case ReplicaTrouble.Failed(var message, var end) ->
                 first(
                         failed,
                         one -> one.broker().equals(broker)
-                                && (withDirectory
+                                && (end == End.DIRECTORY
                                         || ReportedWords.nameDirectory(
-                                                message, one.directory().split(": ", 2)[0])));
+                                                message, one.directory().path())));
             case ReplicaTrouble.DiskFull _ -> first(full, one -> one.broker().equals(broker));
             case ReplicaTrouble.Behind _,
                     ReplicaTrouble.Opening _,

@@ -105,7 +105,9 @@ public final class ClusterHealth {
                 HealthProblemKind.HEALTH_PROBLEM_KIND_FAILED_DIRECTORIES,
                 "data directory is offline",
                 "data directories are offline",
-                found(ClusterFinding.DirectoryFailed.class, one -> "broker " + one.broker() + ": " + one.directory()));
+                found(
+                        ClusterFinding.DirectoryFailed.class,
+                        one -> "broker " + one.broker() + ": " + one.directory().text()));
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_LATE_DIRECTORIES,
                 "directory is on a disk that hangs or is too slow",

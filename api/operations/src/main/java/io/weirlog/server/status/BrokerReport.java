@@ -19,7 +19,7 @@ import java.util.Map;
 /// @param failedDirectories the directories that are out of service, each with the reason
 /// @param loadingGroupPartitions the number of `__offsets` partitions whose groups the broker cannot serve yet
 /// @param loadingSince how long ago the first of these partitions began to load
-/// @param directoriesSince when each directory became full or failed, keyed by its entry in those lists; some may be
+/// @param directoriesSince when each directory became full or failed, keyed by its text in those lists; some may be
 ///     missing
 /// @param replicas the states of the partitions asked for, and of some others that are out of service there, or whose
 ///     appends are slow
@@ -28,7 +28,7 @@ public record BrokerReport(
         BrokerId broker,
         Map<TopicPartition, LogEnd> logs,
         List<String> fullDirectories,
-        List<String> failedDirectories,
+        List<FailedDirectory> failedDirectories,
         int loadingGroupPartitions,
         Duration loadingSince,
         Map<String, Instant> directoriesSince,

@@ -7,7 +7,6 @@ import io.weirlog.internal.v1.ClientTroubles;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.replication.ReplicaManager;
-import io.weirlog.replication.directory.DirectoryAdvice;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.partition.DiskReserve;
@@ -60,17 +59,20 @@ public final class BrokerReporter {
             time.ifPresent(at -> since.put(directory.toString(), at));
         });
         var advice = new ArrayList<>(partitions.disks().uncertainDirectories());
-        var failed = new ArrayList<>(advice.stream().map(DirectoryAdvice::text).toList());
+        var failed = new ArrayList<>(advice.stream()
+                .map(one -> new FailedDirectory(one.directory(), one.problem(), false))
+                .toList());
         partitions.disks().configured().forEach(directory -> directory.advice().ifPresent(advice::add));
         var failedAt = partitions.disks().directoriesFailedAtMillis();
         partitions
                 .disks()
                 .dataDirectories()
                 .forEach((directory, reason) -> reason.ifPresent(cause -> {
-                    var text = directory + ": " + cause;
-                    failed.add(text);
+                    var one = new FailedDirectory(
+                            directory.toString(), cause, partitions.disks().isUnreplayed(directory));
+                    failed.add(one);
                     Optional.ofNullable(failedAt.get(directory))
-                            .ifPresent(millis -> since.put(text, Instant.ofEpochMilli(millis)));
+                            .ifPresent(millis -> since.put(one.text(), Instant.ofEpochMilli(millis)));
                 }));
         var loading = groups.loading();
         return new BrokerReport(

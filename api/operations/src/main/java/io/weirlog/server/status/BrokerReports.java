@@ -119,11 +119,16 @@ public final class BrokerReports {
     static DescribeBrokerResponse response(BrokerReport report) {
         var response = DescribeBrokerResponse.newBuilder()
                 .addAllFullDirectories(report.fullDirectories())
-                .addAllFailedDirectories(report.failedDirectories())
                 .setLoadingGroupPartitions(report.loadingGroupPartitions())
                 .setLoadingMillis(report.loadingSince().toMillis())
                 .setClients(report.clients())
                 .setVitals(report.vitals().message());
+        report.failedDirectories()
+                .forEach(one -> response.addFailedDirectories(one.text())
+                        .addDirectoryFailuresBuilder()
+                        .setDirectory(one.path())
+                        .setReason(one.reason())
+                        .setJournalNotReplayed(one.journalNotReplayed()));
         report.advice()
                 .forEach(one -> response.addRemediesBuilder()
                         .setDirectory(one.directory())
@@ -178,7 +183,7 @@ public final class BrokerReports {
                 broker,
                 logs,
                 response.getFullDirectoriesList(),
-                response.getFailedDirectoriesList(),
+                failedDirectories(response),
                 response.getLoadingGroupPartitions(),
                 Duration.ofMillis(response.getLoadingMillis()),
                 since,
@@ -188,5 +193,16 @@ public final class BrokerReports {
                 response.getRemediesList().stream()
                         .map(one -> new DirectoryAdvice(one.getDirectory(), one.getCause(), one.getRemedy()))
                         .toList());
+    }
+
+    static List<FailedDirectory> failedDirectories(DescribeBrokerResponse response) {
+        return response.getDirectoryFailuresCount() == 0
+                ? response.getFailedDirectoriesList().stream()
+                        .map(ReportedWords::directory)
+                        .toList()
+                : response.getDirectoryFailuresList().stream()
+                        .map(one ->
+                                new FailedDirectory(one.getDirectory(), one.getReason(), one.getJournalNotReplayed()))
+                        .toList();
     }
 }

@@ -34,6 +34,8 @@ public record ReplicaReport(
         ROOM,
         /// An operator repairs the data directory, with which the replica has failed.
         DIRECTORY,
+        /// An operator lets the broker replay the journal of the data directory.
+        JOURNAL,
         /// An operator intervenes in another way.
         REPAIR
     }

@@ -95,6 +95,7 @@ public final class ReplicaReporter {
         return switch (cause) {
             case NO_ROOM -> End.ROOM;
             case DIRECTORY -> End.DIRECTORY;
+            case JOURNAL -> End.JOURNAL;
             case OTHER -> End.REPAIR;
         };
     }

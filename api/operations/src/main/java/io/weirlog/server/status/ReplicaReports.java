@@ -32,11 +32,12 @@ final class ReplicaReports {
         report.outage()
                 .ifPresent(outage -> message.setFailure(outage.message())
                         .setDirectoryFailed(outage.end() == End.DIRECTORY)
+                        .setJournalNotReplayed(outage.end() == End.JOURNAL)
                         .setOutage(
                                 switch (outage.end()) {
                                     case OPENING -> OutageKind.OUTAGE_KIND_OPENING;
                                     case ROOM -> OutageKind.OUTAGE_KIND_FULL;
-                                    case DIRECTORY, REPAIR -> OutageKind.OUTAGE_KIND_UNSPECIFIED;
+                                    case DIRECTORY, JOURNAL, REPAIR -> OutageKind.OUTAGE_KIND_UNSPECIFIED;
                                 }));
         report.lags()
                 .forEach((follower, lag) -> message.addLags(FollowerLag.newBuilder()
@@ -97,10 +98,12 @@ final class ReplicaReports {
         return switch (message.getOutage()) {
             case OUTAGE_KIND_OPENING -> End.OPENING;
             case OUTAGE_KIND_FULL -> End.ROOM;
-            case OUTAGE_KIND_UNSPECIFIED, UNRECOGNIZED ->
-                message.getDirectoryFailed() || ReportedWords.blameOwnDirectory(message.getFailure())
-                        ? End.DIRECTORY
-                        : End.REPAIR;
+            case OUTAGE_KIND_UNSPECIFIED, UNRECOGNIZED -> {
+                if (message.getDirectoryFailed()) {
+                    yield End.DIRECTORY;
+                }
+                yield message.getJournalNotReplayed() ? End.JOURNAL : ReportedWords.end(message.getFailure());
+            }
         };
     }
 

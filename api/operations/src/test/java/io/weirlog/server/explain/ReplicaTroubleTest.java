@@ -142,7 +142,7 @@ class ReplicaTroubleTest {
     @Test
     void aDiskWithAJournalThatCannotBeReplayedIsKept() {
         var reason = "its journal cannot be replayed: java.io.IOException: No space left on device";
-        var replica = out(End.REPAIR, "its data directory /data/b is offline: " + reason);
+        var replica = out(End.JOURNAL, "its data directory /data/b is offline: " + reason);
         scene.becomes(Optional.of(ONE), ONE, TWO).says(THREE, List.of(), List.of("/data/b: " + reason), replica);
         var disk = Explanations.broker(scene.snapshot(), THREE, List.of(), 0, LATER)
                 .findings()

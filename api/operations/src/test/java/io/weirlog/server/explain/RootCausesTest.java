@@ -11,6 +11,8 @@ import io.weirlog.server.explain.finding.ClusterFinding;
 import io.weirlog.server.explain.finding.PartitionFinding;
 import io.weirlog.server.explain.text.FindingTexts;
 import io.weirlog.server.explain.text.PartitionTexts;
+import io.weirlog.server.status.FailedDirectory;
+import io.weirlog.server.status.ReplicaReport.End;
 import io.weirlog.v1.FindingSeverity;
 import java.util.List;
 import java.util.Map;
@@ -107,13 +109,13 @@ class RootCausesTest {
     void aFailedDiskExplainsOnlyItsOwnReplicas(String message, boolean withDirectory, boolean explained) {
         var snapshot = scene.snapshot();
         var disk = new ClusterFinding.DirectoryFailed(
-                TWO, "/disk1: Input/output error", Optional.empty(), Optional.empty());
+                TWO, new FailedDirectory("/disk1", "Input/output error", false), Optional.empty(), Optional.empty());
         var replica = new PartitionFinding.OutOfSync(
                 snapshot.name(ORDERS).orElseThrow(),
                 TWO,
                 false,
                 Optional.empty(),
-                new PartitionFinding.ReplicaTrouble.Failed(message, withDirectory));
+                new PartitionFinding.ReplicaTrouble.Failed(message, withDirectory ? End.DIRECTORY : End.REPAIR));
         assertEquals(
                 explained,
                 new RootCauses(snapshot.image(), List.of(disk, replica))

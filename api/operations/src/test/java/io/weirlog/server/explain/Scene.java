@@ -19,6 +19,7 @@ import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.status.BrokerReport;
 import io.weirlog.server.status.BrokerReports;
 import io.weirlog.server.status.ReplicaReport;
+import io.weirlog.server.status.ReportedWords;
 import io.weirlog.server.status.Vitals;
 import java.time.Duration;
 import java.time.Instant;
@@ -176,7 +177,7 @@ final class Scene {
                 id,
                 Map.of(),
                 full,
-                failed,
+                failed.stream().map(ReportedWords::directory).toList(),
                 0,
                 Duration.ZERO,
                 since,

@@ -24,6 +24,7 @@ import io.weirlog.server.explain.TroubleTimes;
 import io.weirlog.server.explain.Voters;
 import io.weirlog.server.status.BrokerReport;
 import io.weirlog.server.status.BrokerReports;
+import io.weirlog.server.status.FailedDirectory;
 import io.weirlog.server.status.Vitals;
 import io.weirlog.v1.HealthProblem;
 import java.time.Duration;
@@ -51,7 +52,7 @@ class ClusterHealthTest {
                 ONE,
                 Map.of(),
                 List.of("/data/a"),
-                List.of("/data/b: Input/output error"),
+                List.of(new FailedDirectory("/data/b", "Input/output error", false)),
                 3,
                 Duration.ofSeconds(70),
                 Map.of(),

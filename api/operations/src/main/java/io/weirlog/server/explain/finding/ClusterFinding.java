@@ -5,6 +5,7 @@ import io.weirlog.internal.v1.RegistryVitals;
 import io.weirlog.replication.directory.DirectoryAdvice;
 import io.weirlog.server.config.TlsMode;
 import io.weirlog.server.peer.Contact;
+import io.weirlog.server.status.FailedDirectory;
 import io.weirlog.server.status.Vitals;
 import java.time.Instant;
 import java.util.List;
@@ -46,9 +47,8 @@ public sealed interface ClusterFinding extends Finding {
     /// The broker leads only what no other can, because of a [LinkLate] that may have ended.
     public record Demoted(BrokerId broker) implements ClusterFinding {}
 
-    /// @param directory the path, a colon and the reason
     public record DirectoryFailed(
-            BrokerId broker, String directory, Optional<Since> since, Optional<DirectoryAdvice> advice)
+            BrokerId broker, FailedDirectory directory, Optional<Since> since, Optional<DirectoryAdvice> advice)
             implements ClusterFinding {}
 
     /// A directory's disk hangs, or has missed a deadline lately.

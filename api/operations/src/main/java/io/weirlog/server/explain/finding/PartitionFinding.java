@@ -7,6 +7,7 @@ import io.weirlog.replication.partition.ReplicaDamage;
 import io.weirlog.server.metrics.SlowestAppends;
 import io.weirlog.server.partition.RefusedAppends;
 import io.weirlog.server.peer.Contact;
+import io.weirlog.server.status.ReplicaReport.End;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -72,8 +73,7 @@ public sealed interface PartitionFinding extends Finding {
         /// The replica has no fault of its own, but no leader to fetch from.
         record Leaderless() implements ReplicaTrouble {}
 
-        /// @param withDirectory whether the replica has failed together with its data directory
-        record Failed(String message, boolean withDirectory) implements ReplicaTrouble {}
+        record Failed(String message, End end) implements ReplicaTrouble {}
 
         /// @param message how full the disk is
         record DiskFull(String message) implements ReplicaTrouble {}

@@ -7,7 +7,7 @@ import io.weirlog.server.config.Units;
 import io.weirlog.server.explain.finding.ClusterFinding;
 import io.weirlog.server.peer.Contact;
 import io.weirlog.server.status.EmptyControllers;
-import io.weirlog.server.status.ReportedWords;
+import io.weirlog.server.status.FailedDirectory;
 import io.weirlog.server.status.Vitals;
 import io.weirlog.v1.FindingKind;
 import java.time.Duration;
@@ -198,22 +198,19 @@ public final class ClusterTexts {
                 usual.about());
     }
 
-    /// @param pathAndReason the path, a colon and the reason
-    private static FindingText failed(BrokerId broker, String pathAndReason) {
-        var parts = pathAndReason.split(": ", 2);
-        var reason = parts.length > 1 ? parts[1] : "a read or write has failed";
-        var remedy = ReportedWords.blameJournal(reason)
+    private static FindingText failed(BrokerId broker, FailedDirectory directory) {
+        var remedy = directory.journalNotReplayed()
                 ? KEEP_THE_JOURNAL
                 : "Check the kernel log for disk errors. Repair or replace the disk, and restart the broker: it"
                         + " fetches the records that other replicas have. Or move its partitions to other brokers."
                         + " Keep the old disk if a partition has no other complete replica.";
         return new FindingText(
                 FindingKind.FINDING_KIND_DIRECTORY_FAILED,
-                "Data directory " + parts[0] + " of broker " + broker + " is offline.",
-                "The broker cannot use it: " + reason + ".",
+                "Data directory " + directory.path() + " of broker " + broker + " is offline.",
+                "The broker cannot use it: " + directory.reason() + ".",
                 remedy,
                 List.of(evacuate(broker)),
-                about(broker, pathAndReason));
+                about(broker, directory.text()));
     }
 
     /// The broker names the remedy for a directory that is missing, or that holds a second copy of a log.

@@ -7,7 +7,7 @@ import io.weirlog.server.explain.finding.PartitionFinding.ReplicaTrouble;
 import io.weirlog.server.explain.finding.PartitionName;
 import io.weirlog.server.metrics.SlowestAppends.Slowest;
 import io.weirlog.server.peer.Contact;
-import io.weirlog.server.status.ReportedWords;
+import io.weirlog.server.status.ReplicaReport.End;
 import io.weirlog.v1.FindingKind;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -179,8 +179,7 @@ public final class PartitionTexts {
             case ReplicaTrouble.Demoted() -> "Repair the broker's links. The replica then rejoins automatically.";
             case ReplicaTrouble.Opening() ->
                 "Wait. After a crash, the log's tail is recovered. If that takes long, the disk is slow.";
-            case ReplicaTrouble.Failed(var message, var _)
-            when ReportedWords.blameJournal(message) -> ClusterTexts.KEEP_THE_JOURNAL;
+            case ReplicaTrouble.Failed(var _, var end) when end == End.JOURNAL -> ClusterTexts.KEEP_THE_JOURNAL;
             // A failed replica keeps the leadership if no other replica can take over.
             case ReplicaTrouble.Failed _
             when leads ->
