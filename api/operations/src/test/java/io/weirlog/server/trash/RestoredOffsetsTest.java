@@ -27,6 +27,16 @@ class RestoredOffsetsTest {
     }
 
     @Test
+    void aSecondCopyRunsTheJobsFromWhichItMeetsNoneOfTheFirst() {
+        assertEquals(new QueueStart(6, 6, 3, 0, 0), start(lost(0, 10), new Span(3, 6), false));
+        assertEquals(new QueueStart(0, 0, 0, 0, 0), start(lost(0, 10), new Span(10, 15), false));
+
+        var loss = lost(0, 4);
+        loss.addRangesBuilder().setFromOffset(6).setToOffset(8);
+        assertEquals(new QueueStart(6, 0, 0, 2, 0), start(loss, new Span(0, 4), false));
+    }
+
+    @Test
     void routineRecordsInADeletedTopicDoNotRunAgain() {
         var loss = lost(0, 3);
         loss.addRangesBuilder().setFromOffset(7).setToOffset(Long.MAX_VALUE);
