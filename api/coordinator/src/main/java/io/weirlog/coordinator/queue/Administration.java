@@ -161,7 +161,7 @@ final class Administration {
                                     .getOrDefault(source.partition(), Offset.ZERO)
                                     .value());
                 }
-                losses.sought(queue, source, changes);
+                losses.sought(queue, source, seek.logStarts().getOrDefault(source.partition(), Offset.ZERO), changes);
                 source.store(source.jobCounts().sought(moved, seek.restores()), changes);
                 queue.feed().restart(source, changes);
                 queue.letters().sought(source, changes);

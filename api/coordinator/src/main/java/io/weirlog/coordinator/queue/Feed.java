@@ -222,7 +222,6 @@ final class Feed {
 
     /// Counts the records that retention has deleted. Held ones stay, because their worker may have read them.
     private void dropBefore(Source source, long logStart, Changes changes) {
-        source.logStartsAt(logStart);
         queue.losses().deleted(queue, source, firstUnheld(source, logStart), logStart, changes);
         if (logStart > source.offset()) {
             long gaps = source.lookahead().dropDeleted(source.offset(), logStart);

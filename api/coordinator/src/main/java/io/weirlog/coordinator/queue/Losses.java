@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.KeptPositions;
@@ -68,10 +69,13 @@ final class Losses {
         }
     }
 
-    /// Notes the deleted jobs that are still open because a worker held them. The seek ends their leases, so no later
-    /// offer can note them.
-    void sought(WorkQueue queue, Source source, Changes changes) {
-        source.firstOpen().ifPresent(open -> deleted(queue, source, open.start(), source.logStart(), changes));
+    /// Notes the deleted jobs that a worker holds, or that no offer has reported yet. It must precede the seek's new
+    /// cursor, after which no offer can note them.
+    void sought(WorkQueue queue, Source source, Offset logStart, Changes changes) {
+        if (source.cursor().unresolved().isEmpty()
+                || source.jobCounts().confirmedStart().isPresent()) {
+            deleted(queue, source, firstUnfinished(source), logStart.value(), changes);
+        }
     }
 
     /// Notes that the queue no longer reads the partition. It must precede the removal of the cursor.

@@ -51,8 +51,6 @@ final class Source {
     private String topic = "";
     private int priority;
     private long turn;
-    /// The start of the log in the latest offer, or 0 before the first.
-    private long logStart;
     /// The number of consecutive takes that retries filled before any new job was leased.
     private long crowdedTakes;
 
@@ -201,14 +199,6 @@ final class Source {
         var before = slots.lowerEntry(from);
         long first = before != null && before.getValue().end() > from ? before.getKey() : from;
         return new ArrayList<>(slots.subMap(first, to).values());
-    }
-
-    long logStart() {
-        return logStart;
-    }
-
-    void logStartsAt(long offset) {
-        logStart = offset;
     }
 
     List<OpenSlot> slots() {

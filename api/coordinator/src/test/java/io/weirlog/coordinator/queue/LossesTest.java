@@ -6,6 +6,7 @@ import static io.weirlog.coordinator.queue.QueueBench.settings;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.common.Offset;
 import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LostJobs;
 import io.weirlog.coordinator.queue.message.LostJobs.Range;
@@ -75,10 +76,35 @@ class LossesTest {
         bench.pass(5_000);
         bench.reload();
         bench.pass(5_000);
-        bench.ask(new QueueRequest.Seek(QUEUE, bench.id(), Map.of(bench.mail.id, Start.EARLIEST), Optional.empty()));
+        seek(9);
         bench.pass(5_000);
         bench.reload();
         assertEquals(List.of(new Range(4, 9)), lostMail());
+    }
+
+    @Test
+    void aSeekBeforeTheFirstOfferRemembersTheDeletedJobsButNotThoseThatItSkips() {
+        bench.silent.add(bench.mail);
+        bench.mail.deleteBefore(9);
+        bench.reload();
+        seek(11);
+        bench.reload();
+        assertEquals(List.of(new Range(4, 9)), lostMail());
+
+        bench.mail.deleteBefore(12);
+        seek(12);
+        assertEquals(List.of(new Range(4, 9), new Range(11, 12)), lostMail());
+    }
+
+    private void seek(long offset) {
+        bench.ask(new QueueRequest.Seek(
+                QUEUE,
+                bench.id(),
+                Map.of(bench.mail.id, new Start.At(new Offset(offset))),
+                Optional.empty(),
+                false,
+                Map.of(),
+                Map.of(bench.mail.id, new Offset(bench.mail.logStart()))));
     }
 
     private List<Range> lostMail() {

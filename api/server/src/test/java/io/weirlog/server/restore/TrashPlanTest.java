@@ -25,6 +25,7 @@ import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.QueueTopic;
 import io.weirlog.v1.RecordForm;
+import io.weirlog.v1.SeekQueueRequest;
 import io.weirlog.v1.TrashEntry;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -132,6 +133,22 @@ class TrashPlanTest {
         await(() -> queue.figures().getGone() == 6);
 
         assertSays("queue 'mixed' repeats up to 4 finished jobs", plan(TrashRestore.of("mixed")));
+    }
+
+    @Test
+    void aSeekRightAfterAPurgeLeavesThePurgedJobsToTheRestore() {
+        fill("sought", 5);
+        var queue = new TestQueue(node.channel, "sought").create(TestQueue.settings());
+        queue.done(queue.takeOne());
+        deleteBefore("sought", 5);
+        var seek = SeekQueueRequest.newBuilder().setQueue("sought");
+        seek.addSeeksBuilder().getPositionBuilder().getEarliestBuilder();
+        queue.stub().seekQueue(seek.build());
+
+        restore(TrashRestore.of("sought"));
+
+        assertEquals(List.of("sought", "sought.restored"), topics(queue));
+        assertEquals("1", TestQueue.value(queue.takeOne()));
     }
 
     @Test

@@ -67,16 +67,18 @@ public sealed interface QueueRequest {
     /// @param others applies to all partitions that `starts` does not name, except those of the dead topic
     /// @param restores whether the positions come from a checkpoint, so that the records before them were finished
     /// @param beginnings for a restore, where the queue began, if not at the start of the log
+    /// @param logStarts where the logs began when the seek was made; the queue may not have heard of that yet
     record Seek(
             String queue,
             UUID request,
             Map<TopicPartition, Start> starts,
             Optional<Start> others,
             boolean restores,
-            Map<TopicPartition, Offset> beginnings)
+            Map<TopicPartition, Offset> beginnings,
+            Map<TopicPartition, Offset> logStarts)
             implements ToQueue {
         public Seek(String queue, UUID request, Map<TopicPartition, Start> starts, Optional<Start> others) {
-            this(queue, request, starts, others, false, Map.of());
+            this(queue, request, starts, others, false, Map.of(), Map.of());
         }
     }
 

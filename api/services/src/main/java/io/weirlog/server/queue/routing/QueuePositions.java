@@ -29,6 +29,7 @@ import io.weirlog.v1.QueueSeek;
 import io.weirlog.v1.StartPosition;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -130,7 +131,7 @@ public final class QueuePositions {
                 names.forEach(check.andThen(name -> addQueries(queries, name, seek)));
             }
         }
-        return findAll(queries, queue.getSettings().getIsolation());
+        return findAll(queries.values(), queue.getSettings().getIsolation());
     }
 
     /// Returns the offsets in the dead topic that a creation names. Fails unless the log has them all.
@@ -145,12 +146,11 @@ public final class QueuePositions {
             seek.getPositionBuilder().setOffset(offset);
             addQueries(queries, request.getSettings().getDeadTopic(), seek.build());
         });
-        return findAll(queries, request.getSettings().getIsolation());
+        return findAll(queries.values(), request.getSettings().getIsolation());
     }
 
-    private CompletableFuture<List<Found>> findAll(
-            Map<TopicPartition, ListOffsetsPartition> queries, Isolation isolation) {
-        var ordered = queries.values().stream()
+    private CompletableFuture<List<Found>> findAll(Collection<ListOffsetsPartition> queries, Isolation isolation) {
+        var ordered = queries.stream()
                 .sorted(Comparator.comparing(ListOffsetsPartition::getTopic)
                         .thenComparingInt(ListOffsetsPartition::getPartition))
                 .toList();
@@ -161,6 +161,21 @@ public final class QueuePositions {
                     .map(ListedOffset::getProblem)
                     .findFirst());
             return found;
+        });
+    }
+
+    /// Adds the starts of the logs to a seek, so that the queue can tell deleted jobs from skipped ones. A restore's
+    /// seek
+    /// needs none. Fails unless all offsets are found.
+    CompletableFuture<ChangeQueueRequest> withLogStarts(List<Found> targets, ChangeQueueRequest.Builder change) {
+        var queries = targets.stream()
+                .filter(_ -> !change.getRestores())
+                .map(one ->
+                        one.query().toBuilder().setPosition(Positions.EARLIEST).build())
+                .toList();
+        return findAll(queries, Isolation.ISOLATION_READ_UNCOMMITTED).thenApply(found -> {
+            found.forEach(one -> change.addLogStarts(one.offset()));
+            return change.build();
         });
     }
 

@@ -177,7 +177,8 @@ public final class QueueRpcs {
                         starts,
                         Optional.empty(),
                         message.getRestores(),
-                        offsets(message.getBeginningsList()));
+                        offsets(message.getBeginningsList()),
+                        offsets(message.getLogStartsList()));
             }
             case DELETE -> new QueueRequest.Delete(queue, request);
             case SET_PAUSED -> control.apply(new Action.SetPaused(message.getSetPaused()));

@@ -295,7 +295,9 @@ public final class RoutedQueues implements Queues {
                             response.setDroppedJobs(QueueControls.skippedJobs(queue, response.getPositionsList()));
                             return request.getValidateOnly() || found.isEmpty()
                                     ? CompletableFuture.completedFuture(response.build())
-                                    : calls.call(QueueRpcs.CHANGE, message.build())
+                                    : positions
+                                            .withLogStarts(found, message)
+                                            .thenCompose(change -> calls.call(QueueRpcs.CHANGE, change))
                                             .thenApply(_ -> response.build());
                         }));
     }
