@@ -3,10 +3,15 @@ package io.weirlog.simulation;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
+import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.replication.trash.Holdings;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Follows the offsets that the brokers' trash can restore, for all topics. A broker that does not answer counts with
 /// the offsets that it had last.
@@ -15,7 +20,9 @@ final class TrashCensus {
     private final Map<Integer, Held> byNode = new TreeMap<>();
     private boolean isWhole;
 
-    private record Held(SimLife life, Map<TopicPartition, RangeSet<Long>> offsets) {}
+    /// @param logs those of deleted topics
+    private record Held(
+            SimLife life, Map<TopicPartition, RangeSet<Long>> offsets, Map<TopicPartition, Holdings.Replica> logs) {}
 
     TrashCensus(ClusterSim cluster) {
         this.cluster = cluster;
@@ -45,8 +52,35 @@ final class TrashCensus {
         return isWhole;
     }
 
+    /// Leaves out the offsets above the high watermark of a stale replica that has missed a change of leaders. The new
+    /// leader may have written other records there, so a restore must not use them.
     RangeSet<Long> offsets(TopicPartition id) {
-        return union().getOrDefault(id, TreeRangeSet.create());
+        var lastEpochs = completeReplicas(id).stream()
+                .flatMap(broker -> Stream.ofNullable(byNode.get(broker.value())))
+                .flatMap(held -> Stream.ofNullable(held.logs().get(id)))
+                .map(log -> log.extent().lastEpoch())
+                .toList();
+        var all = TreeRangeSet.<Long>create();
+        for (var held : byNode.values()) {
+            var log = held.logs().get(id);
+            var own = held.offsets().getOrDefault(id, TreeRangeSet.create());
+            if (log == null
+                    || lastEpochs.isEmpty()
+                    || lastEpochs.contains(log.extent().lastEpoch())) {
+                all.addAll(own);
+            } else {
+                all.addAll(own.subRangeSet(Range.lessThan(log.highWatermark())));
+            }
+        }
+        return all;
+    }
+
+    /// Returns the replicas that had all acknowledged records when their topic was deleted.
+    private List<BrokerId> completeReplicas(TopicPartition id) {
+        return MetadataImage.of(cluster.metadata.latest()).trash().deletedTopic(id.topicId()).stream()
+                .map(topic -> topic.partitions().get(id.partition()))
+                .flatMap(one -> Stream.concat(one.inSyncReplicas().stream(), one.eligibleLeaderReplicas().stream()))
+                .toList();
     }
 
     private Map<TopicPartition, RangeSet<Long>> union() {
@@ -64,15 +98,17 @@ final class TrashCensus {
         }
         var holdings = life.partitions().trashKeeper().holdings();
         var offsets = new TreeMap<TopicPartition, RangeSet<Long>>();
+        var logs = new TreeMap<TopicPartition, Holdings.Replica>();
         try (var _ = life.disk().faults().spared()) {
             for (var id : holdings.partitions()) {
                 var own = TreeRangeSet.<Long>create();
-                holdings.of(id).stream()
-                        .flatMap(holding -> holding.ranges().stream())
-                        .forEach(range -> own.add(Range.closedOpen(range.start(), range.end())));
+                holdings.of(id).ifPresent(holding -> {
+                    holding.ranges().forEach(range -> own.add(Range.closedOpen(range.start(), range.end())));
+                    holding.replica().ifPresent(log -> logs.put(id, log));
+                });
                 offsets.put(id, own);
             }
         }
-        return Optional.of(new Held(life, offsets));
+        return Optional.of(new Held(life, offsets, logs));
     }
 }
