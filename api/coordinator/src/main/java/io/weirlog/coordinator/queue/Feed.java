@@ -92,7 +92,8 @@ final class Feed {
     private void ask(Source source, Changes changes) {
         var ahead = source.lookahead();
         var cursor = source.cursor();
-        int records = wantsRecords(source) ? ahead.missingRecords(recordsTarget()) : 0;
+        boolean wantsRecords = wantsRecords(source);
+        int records = wantsRecords && !needsEpoch(source) ? ahead.missingRecords(recordsTarget()) : 0;
         var demand = new Demand(
                 queue.name(),
                 source.partition(),
@@ -106,13 +107,25 @@ final class Feed {
                 joinsKeys(source),
                 queue.settings().committedOnly() || source.ofDeadTopic(),
                 source.ofDeadTopic());
-        if (records > 0 && ahead.isExpected()) {
+        if (wantsRecords && ahead.isExpected()) {
             expected.add(source.partition());
         } else {
             expected.remove(source.partition());
         }
         ahead.asked(demand);
         changes.demand(demand);
+    }
+
+    /// Whether the first offer must be empty, so that it names the epoch before the cursor. `retention.queue` deletes
+    /// nothing without that epoch, and no worker may come to take a job.
+    private static boolean needsEpoch(Source source) {
+        var cursor = source.cursor();
+        var from = cursor.unresolved().orElse(new Start.At(new Offset(source.offset())));
+        return source.lookahead().end().isEmpty()
+                && cursor.position().lastEpoch().isEmpty()
+                && !source.ofDeadTopic()
+                && !from.equals(Start.EARLIEST)
+                && !from.equals(new Start.At(Offset.ZERO));
     }
 
     /// Whether to ask for long offers, with one hash for a run of equal keys. That helps a partition with parked jobs,

@@ -2,6 +2,7 @@ package io.weirlog.coordinator.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.QueueRequest;
@@ -25,6 +26,29 @@ class UnofferedRecordsTest {
                 bench.id(),
                 Map.of(bench.mail.id, new Start.At(new Offset(offset))),
                 Optional.empty()));
+    }
+
+    @Test
+    void aSeekFindsTheEpochThatRetentionNeedsBeforeAnyJobIsTaken() {
+        bench.raise();
+        QueueBench.put(bench.mail, 5);
+        bench.mail.elect(5, 0);
+        QueueBench.put(bench.mail, 5);
+        bench.create(QueueBench.settings());
+
+        seek(5);
+        assertEquals(Optional.of(new LeaderEpoch(0)), lastEpoch());
+
+        bench.silent.add(bench.mail);
+        seek(7);
+        bench.silent.clear();
+        bench.reload();
+        assertEquals(Optional.of(new LeaderEpoch(1)), lastEpoch());
+        assertEquals("mail 7-10", bench.text(bench.take(9)));
+    }
+
+    private Optional<LeaderEpoch> lastEpoch() {
+        return bench.describe().partitions().getFirst().epoch();
     }
 
     @Test
