@@ -127,12 +127,14 @@ public final class TrashKeeper {
         return holdings;
     }
 
-    /// Waits until the logs of the partitions that are no longer hosted are in the trash, or deleted.
+    /// Waits until the logs of the partitions that are no longer hosted are in the trash, or deleted, and until
+    /// the owners of the others have tried to follow their archives' starts.
     ///
     /// @return false on timeout
     public boolean awaitDisposals(Predicate<TopicPartition> concerned, Duration timeout) throws InterruptedException {
         try {
-            return execution.await(disposals(concerned), timeout.toMillis());
+            var done = CompletableFuture.allOf(disposals(concerned), hosted.settled(behindArchive(concerned)));
+            return execution.await(done, timeout.toMillis());
         } catch (ExecutionException e) {
             throw new IllegalStateException("a host always leaves its directory", e);
         }
@@ -143,9 +145,24 @@ public final class TrashKeeper {
                 && !hosted.find(host.assignment().id()).equals(Optional.of(host)));
     }
 
-    /// Whether deleted records of these partitions may lie in a data directory or a log that is out of service.
+    /// Returns the partitions whose archive has moved its start past records that are still in their logs. No topic
+    /// serves these, and they enter the trash only once the replica has a role and knows that they are committed.
+    private List<TopicPartition> behindArchive(Predicate<TopicPartition> concerned) {
+        return hosted.byId().keySet().stream()
+                .filter(concerned)
+                .filter(id -> hosted.soundLog(id)
+                        .filter(log -> !log.config().held()
+                                && log.logStartOffset().isBefore(log.tier().start())
+                                && log.logStartOffset().isBefore(log.logEndOffset()))
+                        .isPresent())
+                .toList();
+    }
+
+    /// Whether deleted records of these partitions may lie in a data directory or a log that is out of service, or have
+    /// yet to leave their log.
     public boolean mayHoldMore(Predicate<TopicPartition> concerned) {
         return trash.isPartlyUnknown()
+                || !behindArchive(concerned).isEmpty()
                 || holdings.partitions().stream()
                         .filter(concerned)
                         .anyMatch(id -> hosted.find(id).isPresent()

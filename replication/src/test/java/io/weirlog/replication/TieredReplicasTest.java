@@ -2,6 +2,7 @@ package io.weirlog.replication;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.common.Offset;
@@ -232,5 +233,25 @@ class TieredReplicasTest extends TieredBrokers {
         appended(ONE);
         awaitLogs(ALL, 1000, 1002);
         assertEquals(2, controller().current().metadata().partitionEpoch(), "no replica has left");
+    }
+
+    @Test
+    void theTrashIsPartialUntilTheLogHasFollowedTheStartOfItsArchive() throws Exception {
+        write(ALL_BYTES);
+        var keeper = broker(ONE).trashKeeper();
+        controller().restartWith(List.of());
+        await(() -> !(view(ONE) instanceof PartitionView.Leading));
+
+        controller().archive(6, 6, 0);
+
+        await(() -> keeper.mayHoldMore(ID::equals));
+        assertEquals(
+                0,
+                broker(ONE).hosted().soundLog(ID).orElseThrow().logStartOffset().value());
+        assertFalse(keeper.mayHoldMore(id -> !id.equals(ID)));
+
+        controller().restartWith(ALL);
+        await(() -> localStart(ONE) == 6);
+        assertFalse(keeper.mayHoldMore(ID::equals));
     }
 }
