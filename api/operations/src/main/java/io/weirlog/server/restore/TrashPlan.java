@@ -188,6 +188,10 @@ final class TrashPlan {
         source.target()
                 .ifPresent(target -> positions = ClusterCalls.concurrently(
                         numbers().toList(), partition -> new PartitionCopy(calls, target, partition).logEnd()));
+        if (leaveOutServed()) {
+            notes.accept("the copy leaves out records that only followers have deleted, because topic %s still has them"
+                    .formatted(source.topic().name()));
+        }
         checkName();
         checkReset();
         noteArchive();
@@ -204,6 +208,23 @@ final class TrashPlan {
                             + " copies them. Until it has ended, erasing topic %s or its records loses them for good")
                     .formatted(name));
         }
+    }
+
+    /// A follower can delete records before its leader does. Readers of the source and the copy would get those twice,
+    /// and so would the readers of a later copy, because the restore cannot erase them.
+    ///
+    /// @return whether there were such records
+    private boolean leaveOutServed() {
+        if (source.isDeleted()) {
+            return false;
+        }
+        var whole = source.partitions();
+        var deleted = new ArrayList<>(whole);
+        TrashApi.logStarts(calls, source.topic())
+                .forEach((number, start) ->
+                        deleted.set(number, whole.get(number).before(Math.max(start, position(number)))));
+        source = new TrashedTopic(source.image(), source.topic(), source.holdings(), deleted);
+        return !deleted.equals(whole);
     }
 
     /// Chooses the brokers of the copy.
@@ -385,9 +406,10 @@ final class TrashPlan {
                 .filter(one -> one.isDeleted() == wasDeleted)
                 .findFirst()
                 .orElseThrow(() -> RestoreProblems.refused("the entry has left the trash, or its topic was deleted"));
+        leaveOutServed();
     }
 
-    /// A follower can delete records before its leader does, and those must not be erased yet.
+    /// A new leader may still serve records that its predecessor had deleted, and those must not be erased yet.
     Map<Integer, Long> erasedBefore() {
         var ends = new TreeMap<Integer, Long>();
         if (!source.isDeleted()) {

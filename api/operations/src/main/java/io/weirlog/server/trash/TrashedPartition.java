@@ -143,6 +143,25 @@ public record TrashedPartition(
         return new TrashedPartition(start, end, all, gaps(all, start, end, losses), isEndUnknown, mayHaveMore);
     }
 
+    /// Leaves out the offsets from `limit` on.
+    public TrashedPartition before(long limit) {
+        var kept = pieces.stream()
+                .filter(piece -> piece.start() < limit)
+                .map(piece -> new Piece(
+                        piece.start(),
+                        Math.min(piece.end(), limit),
+                        piece.bytesBetween(0, limit),
+                        piece.holders(),
+                        piece.copy()))
+                .toList();
+        var lacking = gaps.stream()
+                .filter(gap -> gap.start() < limit)
+                .map(gap -> new Gap(gap.start(), Math.min(gap.end(), limit), gap.isLoss()))
+                .toList();
+        return new TrashedPartition(
+                Math.min(start, limit), Math.min(end, limit), kept, lacking, isEndUnknown, mayHaveMore);
+    }
+
     public long offsets() {
         return pieces.stream().mapToLong(piece -> piece.end() - piece.start()).sum();
     }

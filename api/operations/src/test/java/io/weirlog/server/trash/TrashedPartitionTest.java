@@ -210,6 +210,25 @@ class TrashedPartitionTest {
     }
 
     @Test
+    void aCopyEndsAtTheLeadersStartAlthoughAFollowerHasDeletedMore() {
+        var follower = BROKERS.get(1);
+        var ahead = ranges(0, 12, 13, 14).toBuilder();
+        ahead.addEvictedBuilder().setStartOffset(12).setEndOffset(13);
+        var held = Map.of(LEADER, ranges(0, 8), follower, ahead.build());
+        var whole = TrashedPartition.of(image(BROKERS), false, 0, held, Set.of());
+        assertTrue(whole.losesFrom(0));
+
+        var pieces = List.of(
+                new TrashedPartition.Piece(0, 8, 0, List.of(LEADER, follower)),
+                new TrashedPartition.Piece(8, 10, 0, List.of(follower)));
+        assertEquals(new TrashedPartition(0, 10, pieces, List.of(), false, false), whole.before(10));
+        assertEquals(whole, whole.before(14));
+
+        var rest = TrashedPartition.of(image(BROKERS), false, 10, held, Set.of());
+        assertEquals(new TrashedPartition(10, 10, List.of(), List.of(), false, false), rest.before(10));
+    }
+
+    @Test
     void aReaderFallsBackAndFindsTheEndOfDamage() {
         var asked = new ArrayList<BrokerId>();
         var piece = new TrashedPartition.Piece(0, 1_000, 0, BROKERS.subList(0, 2));
