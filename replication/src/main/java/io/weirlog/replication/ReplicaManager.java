@@ -9,6 +9,7 @@ import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ProducerTable;
 import io.weirlog.log.cache.ArchiveCache;
 import io.weirlog.log.storage.Storage;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.record.TransactionMarker;
 import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendRefusal;
@@ -187,6 +188,11 @@ public final class ReplicaManager implements AutoCloseable {
         this.trashKeeper = new TrashKeeper(disks, hosted, logs, config.room(), clock, execution);
         trashKeeper.start();
         logs.disposal().leftovers().finishDeletions();
+    }
+
+    /// Returns the node's account of its heap and its open files.
+    public HeapAccount account() {
+        return config.account();
     }
 
     /// Returns the clock of the partitions, by which the broker stamps and checks records.

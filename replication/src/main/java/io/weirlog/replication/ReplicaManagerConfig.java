@@ -1,6 +1,7 @@
 package io.weirlog.replication;
 
 import io.weirlog.log.CleanerConfig;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
@@ -24,6 +25,7 @@ import java.util.OptionalLong;
 /// @param cleaner how logs are compacted
 /// @param reassignmentBytesPerSecond the rate limit for replicas that reassignments add; empty if there is none
 /// @param room checks the free space of the disks
+/// @param account the node's account of its heap and its open files
 public record ReplicaManagerConfig(
         List<DataDirectory> dataDirectories,
         AbsentDirectories absent,
@@ -37,7 +39,8 @@ public record ReplicaManagerConfig(
         Duration closeGrace,
         CleanerConfig cleaner,
         OptionalLong reassignmentBytesPerSecond,
-        DiskSpace room) {
+        DiskSpace room,
+        HeapAccount account) {
     public ReplicaManagerConfig {
         dataDirectories = List.copyOf(dataDirectories);
     }

@@ -4,6 +4,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.Storage;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
@@ -58,7 +59,8 @@ final class BrokerSetup {
                 closeGrace,
                 cleaner,
                 OptionalLong.empty(),
-                room);
+                room,
+                HeapAccount.unlimited());
         return execution.isPresent()
                 ? new ReplicaManager(self, storage, config, clock, transport, controller, execution.get())
                 : new ReplicaManager(self, storage, config, clock, transport, controller);

@@ -6,6 +6,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.Storage;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Cordon;
@@ -99,7 +100,8 @@ public final class SomeBrokers {
                 Duration.ofSeconds(1),
                 CleanerConfig.DEFAULTS,
                 OptionalLong.empty(),
-                DiskSpace.UNKNOWN);
+                DiskSpace.UNKNOWN,
+                HeapAccount.unlimited());
         return new ReplicaManager(
                 new BrokerId(1), storage, config, ReplicationClock.SYSTEM, ReplicaTransport.NONE, IsrController.NONE);
     }

@@ -7,6 +7,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.fault.CrashException;
 import io.weirlog.log.fault.FaultyStorage;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
@@ -61,6 +62,8 @@ final class SimLife extends SimHost {
     /// Its ends of the gRPC calls in flight.
     final Set<SimCallEnd> calls = new LinkedHashSet<>();
 
+    final HeapAccount account;
+
     private final SimNode node;
     private final FaultyStorage disk;
     private final int ordinal;
@@ -89,6 +92,7 @@ final class SimLife extends SimHost {
         this.lookedAt = new PartitionView[SimPlan.PARTITIONS_MAX];
         this.endsSeen = new long[SimPlan.PARTITIONS_MAX];
         this.feed = new SimFeed(this, cluster.metadata, random(), metadataPosition);
+        this.account = new HeapAccount(node.heapBytes, node.filesMax, task -> new SimExecutor(this, 1).execute(task));
         this.hangs = new SimDisk(this);
         this.quorum = new SimQuorumAccess(this, SimConfigs.of(node.number(), cluster.plan));
     }
@@ -303,7 +307,8 @@ final class SimLife extends SimHost {
                         metadata(),
                         control.map(port -> port.meters),
                         new SimDevices(this, node),
-                        new SimExecutor(this, Integer.MAX_VALUE));
+                        new SimExecutor(this, Integer.MAX_VALUE),
+                        account);
             } catch (NodeStartException e) {
                 throw new ClusterOracle.Violation("n" + number() + " cannot start: " + e);
             }

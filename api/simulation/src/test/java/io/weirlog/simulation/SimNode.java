@@ -35,6 +35,11 @@ final class SimNode {
 
     private static final List<LossMode> LOSS_MODES = List.of(LossMode.values());
 
+    /// The limits of its next life's account.
+    long heapBytes = 1L << 30;
+
+    long filesMax = 1 << 20;
+
     private final ClusterSim cluster;
     private final SimWorld world;
     private final int number;
@@ -250,7 +255,8 @@ final class SimNode {
                         OptionalLong.empty(),
                         isDefault ? configured.cleaner().backoff() : Duration.ofMillis(700)),
                 configured.reassignmentBytesPerSecond(),
-                configured.room());
+                configured.room(),
+                configured.account());
     }
 
     boolean isDiskFull() {

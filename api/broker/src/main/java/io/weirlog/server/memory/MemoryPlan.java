@@ -3,6 +3,8 @@ package io.weirlog.server.memory;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.memory.FixedPool;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.Holder;
 import io.weirlog.record.UnpackedBatch;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.CommonMemory;
@@ -23,8 +25,11 @@ import java.util.function.Supplier;
 /// borrow nothing either, so clients cannot take their memory.
 public final class MemoryPlan {
     private static final String COMMON = "common";
+    private static final long IDLE_NODE_BYTES = 24 << 20;
+    private static final long IDLE_NODE_FILES = 128;
 
     private final NodeConfig config;
+    private final HeapAccount account;
     private final CommonMemory common;
     private final Map<Pool, RequestMemory> requests = new EnumMap<>(Pool.class);
     private final List<Row> rows = new ArrayList<>();
@@ -32,13 +37,21 @@ public final class MemoryPlan {
     /// @param reserveBytes the part of `bytesMax` that no other pool can take
     record Row(String name, long bytesMax, long reserveBytes) {}
 
+    /// Plans for a part that runs without a node, and whose account is never full.
     public MemoryPlan(NodeConfig config) {
-        this(config, FixedPool.HEAP_BYTES);
+        this(config, HeapAccount.unlimited());
+    }
+
+    public MemoryPlan(NodeConfig config, HeapAccount account) {
+        this(config, account, FixedPool.HEAP_BYTES);
         // The codecs cannot look up their pool's size, because the client's jar has them but not FixedPool.
         UnpackedBatch.limitPool(FixedPool.UNPACKING.bytesMax());
     }
 
-    MemoryPlan(NodeConfig config, long heapBytes) {
+    MemoryPlan(NodeConfig config, HeapAccount account, long heapBytes) {
+        this.account = account;
+        account.heap().charge(Holder.NODE, IDLE_NODE_BYTES);
+        account.files().charge(Holder.NODE, IDLE_NODE_FILES);
         this.config = config;
         // Each pool alone can reach its limit, and all can if the heap is large for them.
         long commonBytes = Math.max(Pool.ARRIVING.bytesMax(config), heapBytes / 4);
@@ -85,6 +98,10 @@ public final class MemoryPlan {
     /// Returns the node's one account of a pool that counts requests.
     public RequestMemory of(Pool pool) {
         return Objects.requireNonNull(requests.get(pool), () -> pool + " counts no requests");
+    }
+
+    public HeapAccount account() {
+        return account;
     }
 
     List<Row> rows() {

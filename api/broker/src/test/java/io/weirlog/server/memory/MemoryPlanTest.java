@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.ConfigSources;
 import io.weirlog.server.config.NodeConfigLoader;
@@ -29,8 +30,8 @@ class MemoryPlanTest {
             .withFlag(RequestKeys.COORDINATOR_MEMORY_BYTES, "128MiB")
             .withFlag(RequestKeys.SCHEMAS_MAX_BYTES, "64MiB");
 
-    private final MemoryPlan plan =
-            new MemoryPlan(((ConfigResult.Valid) NodeConfigLoader.load(DEFAULTS)).config(), 512 * MIB);
+    private final MemoryPlan plan = new MemoryPlan(
+            ((ConfigResult.Valid) NodeConfigLoader.load(DEFAULTS)).config(), HeapAccount.unlimited(), 512 * MIB);
 
     private static Optional<ClientIdentity> client(int host) {
         return Optional.of(ClientIdentity.at("client", Optional.of(new InetSocketAddress("127.0.0." + host, 1))));

@@ -1,6 +1,7 @@
 package io.weirlog.server.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.controller.LinkTimes;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.BuildInfo;
@@ -37,6 +38,7 @@ final class BrokerContext {
     final MeterRegistry registry;
     final AccessControl access;
     final MemoryPlan memory;
+    final HeapAccount account;
     final ClusterClock clock;
     /// Closes everything that the parts open, in the reverse order.
     final ResourceStack resources;
@@ -71,9 +73,10 @@ final class BrokerContext {
         registry = dependencies.registry();
         access = dependencies.access();
         memory = dependencies.memory();
+        account = memory.account();
         clock = metadata.liveConfig().clock();
         history = new RecentMetrics(clock);
-        storage = resources.opened(new BrokerStorage(config, identity, metadata, devices, registry));
+        storage = resources.opened(new BrokerStorage(config, identity, metadata, devices, registry, account));
         storageSubscription = resources.opened(new ResourceStack());
         partitions = storage.partitions();
         settings = new TopicSettings(config.logs().producerExpiration());

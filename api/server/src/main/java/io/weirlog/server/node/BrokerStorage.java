@@ -3,6 +3,7 @@ package io.weirlog.server.node;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.ReplicaManagerConfig;
@@ -51,7 +52,8 @@ final class BrokerStorage implements AutoCloseable {
             NodeIdentity identity,
             BrokerMetadata metadata,
             BrokerDevices devices,
-            MeterRegistry registry)
+            MeterRegistry registry,
+            HeapAccount account)
             throws NodeStartException {
         this.self = config.nodeId();
         this.metadata = metadata;
@@ -80,7 +82,8 @@ final class BrokerStorage implements AutoCloseable {
                             config.shutdownGrace(),
                             logs.cleaner(),
                             logs.reassignmentBytesPerSecond(),
-                            reserve),
+                            reserve,
+                            account),
                     clock,
                     isrController));
             shareDisksWithTrash();

@@ -3,6 +3,8 @@ package io.weirlog.server.node;
 import io.grpc.BindableService;
 import io.micrometer.core.instrument.Gauge;
 import io.weirlog.common.BrokerId;
+import io.weirlog.memory.FixedPool;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.BuildInfo;
@@ -32,6 +34,7 @@ import io.weirlog.server.security.TokenFiles;
 import io.weirlog.server.status.ClockWatch;
 import io.weirlog.server.status.NodeApi;
 import io.weirlog.server.status.NodeReports;
+import io.weirlog.server.status.OpenFileLimit;
 import io.weirlog.server.status.SetupReporter;
 import io.weirlog.server.tls.NodeTls;
 import java.io.IOException;
@@ -97,7 +100,9 @@ public final class Node implements AutoCloseable {
                     .description("1, labelled with the running version")
                     .tag("version", BuildInfo.VERSION)
                     .register(meters.registry());
-            var memory = new MemoryPlan(config);
+            var account = new HeapAccount(
+                    FixedPool.HEAP_BYTES, OpenFileLimit.ofThisProcess().orElse(Long.MAX_VALUE), executor);
+            var memory = new MemoryPlan(config, account);
             memory.measure(meters.registry());
             var ownHost = reachable(config.cluster().internalHost());
             var tls = resources.opened(

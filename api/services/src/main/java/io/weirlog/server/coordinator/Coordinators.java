@@ -4,6 +4,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.CoordinatorMemory;
 import io.weirlog.coordinator.ExpiryPause;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.command.MetadataEvent;
@@ -46,7 +47,11 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
     ///
     /// @param executor runs tasks that may block
     /// @param timers for short tasks that do not block
-    public record Dependencies(CoordinatorPartitions partitions, Executor executor, ScheduledExecutorService timers) {}
+    public record Dependencies(
+            CoordinatorPartitions partitions,
+            Executor executor,
+            ScheduledExecutorService timers,
+            HeapAccount account) {}
 
     public Coordinators(BrokerId self, CoordinatorKind<Q, R> kind, Dependencies dependencies) {
         this.self = self;

@@ -8,6 +8,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.Storage;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.command.Election;
 import io.weirlog.metadata.command.ElectionReason;
@@ -78,7 +79,8 @@ public final class LoneBroker implements AutoCloseable {
 
     /// Begins coordinators of that kind, which follow the metadata and end with this broker.
     public <Q, R> Coordinators<Q, R> coordinate(CoordinatorKind<Q, R> kind) {
-        var all = new Coordinators<>(SELF, kind, new Coordinators.Dependencies(faults, executor, timers));
+        var all = new Coordinators<>(
+                SELF, kind, new Coordinators.Dependencies(faults, executor, timers, HeapAccount.unlimited()));
         coordinators.add(all);
         all.onSnapshot(feed.image());
         return all;

@@ -5,6 +5,7 @@ import io.grpc.ServerServiceDefinition;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.internal.v1.SetupReport;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.archive.ArchiveLag;
@@ -44,7 +45,8 @@ public final class BrokerPort {
             BrokerMetadata metadata,
             Optional<NodeMeters> meters,
             BrokerDevices devices,
-            ExecutorService executor)
+            ExecutorService executor,
+            HeapAccount account)
             throws NodeStartException {
         var registry = meters.map(NodeMeters::registry).orElseGet(SimpleMeterRegistry::new);
         var clock = metadata.liveConfig().clock();
@@ -57,7 +59,7 @@ public final class BrokerPort {
                 executor);
         var node = new NodeApi(
                 identity, metadata.tls(), metadata.liveConfig().started(), "", SetupReport::getDefaultInstance);
-        var memory = new MemoryPlan(metadata.liveConfig().started());
+        var memory = new MemoryPlan(metadata.liveConfig().started(), account);
         services = new BrokerServices(
                 identity, metadata, devices, new BrokerServices.Dependencies(executor, registry, access, node, memory));
         meters.ifPresent(all -> {

@@ -86,7 +86,8 @@ public final class GroupServices implements AutoCloseable {
         this.coordinators = new Coordinators<>(
                 topics.self(),
                 new GroupKind(config),
-                new Coordinators.Dependencies(CoordinatorPartitions.of(partitions), executor, timers));
+                new Coordinators.Dependencies(
+                        CoordinatorPartitions.of(partitions), executor, timers, partitions.account()));
         var creation = new TopicCreation(OffsetsTopic.TOPIC, topics, metadata, openings::await, executor);
         this.confirmations = new TransactionConfirmations(transactions, topics, creation::attempt);
         this.local = new LocalGroups(coordinators, creation::attempt, confirmations);

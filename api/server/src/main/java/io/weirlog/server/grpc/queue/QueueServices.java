@@ -97,7 +97,8 @@ public final class QueueServices implements AutoCloseable {
         this.coordinators = new Coordinators<>(
                 topics.self(),
                 kind,
-                new Coordinators.Dependencies(CoordinatorPartitions.of(partitions), executor, timers));
+                new Coordinators.Dependencies(
+                        CoordinatorPartitions.of(partitions), executor, timers, partitions.account()));
         var stored = QueuesTopic.with(config.coordination().queueDurability());
         var creation = new TopicCreation(stored, topics, broker.metadata(), broker.openings()::await, executor);
         this.calls = new CoordinatorCalls<>(topics, coordinators, creation, relay, RelayedRpc.QUEUES, executor)

@@ -77,7 +77,10 @@ public final class SchemaServices implements AutoCloseable {
                 topics.self(),
                 kind,
                 new Coordinators.Dependencies(
-                        partitions, executor, broker.relay().timers()));
+                        partitions,
+                        executor,
+                        broker.relay().timers(),
+                        broker.partitions().account()));
         var creation = new TopicCreation(kind.topic(), topics, broker.metadata(), broker.openings()::await, executor);
         routes = new CoordinatorCalls<>(topics, coordinators, creation, broker.relay(), RelayedRpc.SCHEMAS, executor);
         calls = new SchemaCalls(topics, routes);

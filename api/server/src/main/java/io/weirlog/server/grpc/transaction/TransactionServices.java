@@ -68,7 +68,8 @@ public final class TransactionServices implements AutoCloseable {
                 topics.self(),
                 new TransactionKind(
                         config(config), producerIds::nextForTransactions, new MarkerWriter(leaders, executor, timers)),
-                new Coordinators.Dependencies(CoordinatorPartitions.of(partitions), executor, timers));
+                new Coordinators.Dependencies(
+                        CoordinatorPartitions.of(partitions), executor, timers, partitions.account()));
         var creation = new TopicCreation(TransactionsTopic.TOPIC, topics, metadata, openings::await, executor);
         this.calls = new CoordinatorCalls<>(topics, coordinators, creation, relay, RelayedRpc.TRANSACTIONS, executor);
         this.writes = new AtomicWrites(topics, calls, relay, executor);

@@ -1,0 +1,124 @@
+package io.weirlog.memory;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+
+/// Compares the state of one node with its heap and with its limit of open files (ADR 117). Each [Holder] charges an
+/// estimate when it grows, and releases it when it shrinks. Thread-safe.
+///
+/// The account is full at 85 % of either resource. The rest serves requests while they run.
+public final class HeapAccount {
+    private static final int FULL_PERCENT = 85;
+    private static final long UNLIMITED = 1L << 50;
+
+    private final long heapBytes;
+    private final Ledger heap;
+    private final Ledger files;
+    private final List<Yielder> yielders = new CopyOnWriteArrayList<>();
+    private final Map<Holder, Supplier<OwnLimit>> ownLimits = new ConcurrentHashMap<>();
+    private final AtomicBoolean isRelieving = new AtomicBoolean();
+    private final Executor relief;
+
+    private record Yielder(Holder holder, LongConsumer giveWay) {}
+
+    /// The use of a limit that a holder has besides the account's. A holder with several reports the fullest.
+    ///
+    /// @param key the config key that raises the limit
+    public record OwnLimit(long usedBytes, long bytesMax, String key) {}
+
+    /// Ends a registration.
+    public interface Registration extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    /// @param relief runs the holders that give way
+    public HeapAccount(long heapBytes, long filesMax, Executor relief) {
+        this.heapBytes = heapBytes;
+        this.relief = relief;
+        heap = new Ledger(Ledger.Resource.HEAP, roomOf(heapBytes), this::relieve);
+        files = new Ledger(Ledger.Resource.FILES, roomOf(filesMax), () -> {});
+    }
+
+    /// Returns an account that counts but is never full, for code that runs outside a node.
+    public static HeapAccount unlimited() {
+        return new HeapAccount(UNLIMITED, UNLIMITED, Runnable::run);
+    }
+
+    private static long roomOf(long limit) {
+        return Math.min(limit, UNLIMITED) * FULL_PERCENT / 100;
+    }
+
+    /// Returns the size of the whole heap.
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    /// Returns the ledger of the heap, in bytes.
+    public Ledger heap() {
+        return heap;
+    }
+
+    /// Returns the ledger of the open files, which include sockets.
+    public Ledger files() {
+        return files;
+    }
+
+    /// Registers a holder that can drop state when the heap's ledger has no room. Caches are asked first, and the
+    /// others only if the ledger is full without the caches.
+    ///
+    /// @param giveWay gets the number of bytes that are wanted, and releases what it drops, now or later. Each
+    ///     charge of a full ledger may cause a call, so it must be cheap if there is nothing to drop.
+    public Registration whenFull(Holder holder, LongConsumer giveWay) {
+        var yielder = new Yielder(holder, giveWay);
+        yielders.add(yielder);
+        return () -> yielders.remove(yielder);
+    }
+
+    /// Lets health and the metrics show how close a holder is to a limit of its own.
+    ///
+    /// @param use must not block
+    public Registration reportOwnLimit(Holder holder, Supplier<OwnLimit> use) {
+        ownLimits.put(holder, use);
+        return () -> ownLimits.remove(holder, use);
+    }
+
+    private void relieve() {
+        if (!yielders.isEmpty() && isRelieving.compareAndSet(false, true)) {
+            try {
+                relief.execute(this::askYielders);
+            } catch (RejectedExecutionException e) {
+                // The node stops.
+                isRelieving.set(false);
+            }
+        }
+    }
+
+    private void askYielders() {
+        // Holders make a little more room than is missing, or the next charge would ask them again.
+        long slack = heap.room() / 64;
+        try {
+            for (var yielder : yielders) {
+                long wanted = heap.used() + slack - heap.room();
+                if (yielder.holder() == Holder.CACHES && wanted > 0) {
+                    yielder.giveWay().accept(wanted);
+                }
+            }
+            for (var yielder : yielders) {
+                long wanted = heap.used() - heap.used(Holder.CACHES) + slack - heap.room();
+                if (yielder.holder() != Holder.CACHES && wanted > 0) {
+                    yielder.giveWay().accept(wanted);
+                }
+            }
+        } finally {
+            isRelieving.set(false);
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.weirlog.memory;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Counts how much each [Holder] has of one resource of a node: bytes of the heap, or open files. Thread-safe, and
+/// takes no lock.
+///
+/// Caches give way, so their share never causes a refusal for another holder, and never makes the ledger full.
+public final class Ledger {
+    private final Resource resource;
+    private final long room;
+    private final Runnable exceeded;
+    private final Map<Holder, AtomicLong> held = new EnumMap<>(Holder.class);
+    /// The sum of all holders but the caches.
+    private final AtomicLong firm = new AtomicLong();
+
+    enum Resource {
+        HEAP,
+        FILES
+    }
+
+    /// @param exceeded runs after a charge that went beyond the room or was refused
+    Ledger(Resource resource, long room, Runnable exceeded) {
+        this.resource = resource;
+        this.room = room;
+        this.exceeded = exceeded;
+        for (var holder : Holder.values()) {
+            held.put(holder, new AtomicLong());
+        }
+    }
+
+    private AtomicLong of(Holder holder) {
+        return Objects.requireNonNull(held.get(holder));
+    }
+
+    /// Charges state that cannot be refused, such as that of a follower or a replay. A negative amount releases.
+    public void charge(Holder holder, long amount) {
+        of(holder).addAndGet(amount);
+        if (holder != Holder.CACHES) {
+            firm.addAndGet(amount);
+        }
+        if (amount > 0 && used() > room) {
+            exceeded.run();
+        }
+    }
+
+    /// Charges the amount if there is room for it. Otherwise the caller refuses with [#refusal].
+    public boolean tryCharge(Holder holder, long amount) {
+        if (holder == Holder.CACHES) {
+            var fits = used() + amount <= room;
+            of(holder).addAndGet(fits ? amount : 0);
+            return fits;
+        }
+        long before;
+        do {
+            before = firm.get();
+            if (amount > 0 && before + amount > room) {
+                exceeded.run();
+                return false;
+            }
+        } while (!firm.compareAndSet(before, before + amount));
+        of(holder).addAndGet(amount);
+        if (amount > 0 && used() > room) {
+            exceeded.run();
+        }
+        return true;
+    }
+
+    public void release(Holder holder, long amount) {
+        charge(holder, -amount);
+    }
+
+    /// Returns the amount at which the ledger is full.
+    public long room() {
+        return room;
+    }
+
+    /// Returns how much a holder other than the caches can still get.
+    public long free() {
+        return Math.max(0, room - firm.get());
+    }
+
+    public boolean isFull() {
+        return firm.get() >= room;
+    }
+
+    /// Returns the sum of all holders, including the caches.
+    public long used() {
+        return firm.get() + used(Holder.CACHES);
+    }
+
+    public long used(Holder holder) {
+        return of(holder).get();
+    }
+
+    /// Returns the largest of the holders that an operator can make smaller.
+    public Holder largest() {
+        return Arrays.stream(Holder.values())
+                .filter(holder -> !holder.remedy().isEmpty())
+                .max(Comparator.comparingLong(this::used))
+                .orElseThrow();
+    }
+
+    /// Returns the message for a client whose request finds no room for more of `wanted`.
+    public String refusal(Holder wanted) {
+        return "the node has no room for more " + wanted.label() + ": " + advice();
+    }
+
+    /// Names the largest holder, and the actions that give room.
+    public String advice() {
+        var largest = largest();
+        var use = switch (resource) {
+            case HEAP -> (used(largest) >> 20) + " of the " + (room >> 20) + " MiB that it may fill of its heap";
+            case FILES -> used(largest) + " of the " + room + " files that it may keep open";
+        };
+        var more = switch (resource) {
+            case HEAP -> "raise the heap (-Xmx)";
+            case FILES -> "raise the limit of open files (LimitNOFILE, ulimit -n)";
+        };
+        return "its " + largest.label() + " take " + use + "; " + largest.remedy() + ", or " + more;
+    }
+}
