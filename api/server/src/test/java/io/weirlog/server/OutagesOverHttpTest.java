@@ -13,11 +13,13 @@ import io.weirlog.v1.Replicas;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the console's calls answer while another node is away. Each of two brokers has one partition of `orders`.
+/// What calls over HTTP answer while another node is away. Each of two brokers has one partition of `orders`.
 @Timeout(120)
 @Tag("slow")
 class OutagesOverHttpTest {
@@ -55,13 +57,19 @@ class OutagesOverHttpTest {
         client.close();
     }
 
-    private JsonObject get(int node, String path) throws Exception {
+    private HttpRequest.Builder request(int node, String path) {
         var port = cluster.node(node).node.httpPort().orElseThrow();
-        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .timeout(Duration.ofSeconds(30))
-                .build();
-        var response = client.send(request, BodyHandlers.ofString());
-        assertEquals(200, response.statusCode(), response::body);
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                .timeout(Duration.ofSeconds(30));
+    }
+
+    private JsonObject get(int node, String path) throws Exception {
+        return send(request(node, path), 200);
+    }
+
+    private JsonObject send(HttpRequest.Builder request, int status) throws Exception {
+        var response = client.send(request.build(), BodyHandlers.ofString());
+        assertEquals(status, response.statusCode(), response::body);
         return JsonParser.parseString(response.body()).getAsJsonObject();
     }
 
@@ -72,6 +80,35 @@ class OutagesOverHttpTest {
         var newest = get(CONTROLLER, "/v1/topics/orders/search");
         assertEquals("0:0", newest.get("next").getAsString());
         assertEquals(Set.of("1"), newest.getAsJsonObject("errors").keySet());
+    }
+
+    @Test
+    void theOutcomeOfAnAppendCoversAllItsPartitions() throws Exception {
+        var away = Replicas.newBuilder().addBrokerIds(BROKER);
+        var _ = cluster.node(CONTROLLER)
+                .admin()
+                .createTopic(CreateTopicRequest.newBuilder()
+                        .setName("away")
+                        .addReplicas(away)
+                        .addReplicas(away)
+                        .build());
+        cluster.stop(BROKER);
+        await(() ->
+                !cluster.node(CONTROLLER).describe("orders").getPartitions(1).hasLeader());
+        assertEquals("UNKNOWN", outcomeOfAppend("orders"));
+        assertEquals("NOT_APPENDED", outcomeOfAppend("away"));
+    }
+
+    private String outcomeOfAppend(String topic) throws Exception {
+        var records = IntStream.range(0, 20)
+                .mapToObj(i -> "{\"key\": \"key" + i + "\", \"value\": \"x\"}")
+                .toList();
+        var request = request(CONTROLLER, "/v1/topics/" + topic + "/records")
+                .header("Content-Type", "application/json")
+                .POST(BodyPublishers.ofString("{\"records\": " + records + "}"));
+        var answer = send(request, 503);
+        assertEquals(2, answer.getAsJsonArray("results").size(), answer::toString);
+        return answer.getAsJsonObject("error").get("outcome").getAsString();
     }
 
     @Test

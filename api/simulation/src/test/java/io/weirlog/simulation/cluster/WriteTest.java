@@ -1,14 +1,13 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
-import io.weirlog.server.fixture.Shared;
-import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.FetchPartition;
@@ -23,23 +22,20 @@ import io.weirlog.v1.WriteResponse;
 import io.weirlog.wire.Problems;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Requests that are written as a whole, to partitions on several brokers.
-@Timeout(120)
+@VirtualTime
 class WriteTest {
+    private static final String TOPIC = "orders";
     private static final int PARTITIONS = 6;
 
-    @RegisterExtension
-    static final Shared<TestCluster> SHARED = Shared.cluster();
+    private VirtualCluster cluster;
 
-    @BeforeAll
-    static void createTopic() {
-        SHARED.get().createTopic(SHARED.name("orders"), PARTITIONS);
+    @BeforeEach
+    void start() {
+        cluster = VirtualCluster.ofThree(TOPIC, PARTITIONS);
     }
 
     /// The same value to all partitions.
@@ -49,27 +45,25 @@ class WriteTest {
                 .setRequestId(ByteString.copyFromUtf8(id.toString().substring(0, 16)));
         for (int partition = 0; partition < PARTITIONS; partition++) {
             request.addRecords(TopicRecords.newBuilder()
-                    .setTopic(SHARED.name("orders"))
+                    .setTopic(TOPIC)
                     .setPartition(partition)
                     .addRecords(Record.newBuilder().setValue(ByteString.copyFromUtf8(value))));
         }
         return request;
     }
 
-    private static WriteResponse write(int node, WriteRequest.Builder request) {
-        return SHARED.get().node(node).transactions().write(request.build());
+    private WriteResponse write(int node, WriteRequest.Builder request) {
+        return cluster.node(node).transactions().write(request.build());
     }
 
-    private static List<String> committed(int node, int partition) {
-        return SHARED
-                .get()
+    private List<String> committed(int node, int partition) {
+        return cluster
                 .node(node)
                 .consumer()
                 .fetch(FetchRequest.newBuilder()
                         .setIsolation(Isolation.ISOLATION_READ_COMMITTED)
-                        .addPartitions(FetchPartition.newBuilder()
-                                .setTopic(SHARED.name("orders"))
-                                .setPartition(partition))
+                        .addPartitions(
+                                FetchPartition.newBuilder().setTopic(TOPIC).setPartition(partition))
                         .build())
                 .getPartitions(0)
                 .getRecords()
@@ -80,13 +74,10 @@ class WriteTest {
     }
 
     @Test
-    void allPartitionsHaveItOnceHoweverOftenItIsSent() throws InterruptedException {
+    void allPartitionsHaveItOnceHoweverOftenItIsSent() {
         var request = request("once");
         var first = write(1, request);
-        // An answer waits only a second for the markers.
-        await(() -> first.getVisible()
-                || IntStream.range(0, PARTITIONS)
-                        .allMatch(partition -> committed(2, partition).contains("once")));
+        assertTrue(first.getVisible());
         for (int node = 1; node <= 3; node++) {
             var again = write(node, request);
             assertTrue(again.getRepeated());
@@ -101,18 +92,14 @@ class WriteTest {
     @Test
     void offsetsAreThereWithTheRecords() {
         var offsets = GroupOffsets.newBuilder()
-                .setGroupId(SHARED.name("readers"))
-                .addOffsets(OffsetCommit.newBuilder()
-                        .setTopic(SHARED.name("orders"))
-                        .setNextOffset(1));
+                .setGroupId("readers")
+                .addOffsets(OffsetCommit.newBuilder().setTopic(TOPIC).setNextOffset(1));
         write(1, request("with offsets"));
         write(2, request("with offsets").setOffsets(offsets));
-        var found = SHARED.get()
-                .node(3)
+        var found = cluster.node(3)
                 .groups()
-                .fetchOffsets(FetchOffsetsRequest.newBuilder()
-                        .setGroupId(SHARED.name("readers"))
-                        .build());
+                .fetchOffsets(
+                        FetchOffsetsRequest.newBuilder().setGroupId("readers").build());
         assertEquals(1, found.getOffsets(0).getNextOffset());
     }
 
@@ -120,7 +107,7 @@ class WriteTest {
     void nothingIsSeenOfARequestThatIsTooLarge() {
         var request = request("too large");
         request.addRecords(TopicRecords.newBuilder()
-                .setTopic(SHARED.name("orders"))
+                .setTopic(TOPIC)
                 .setPartition(0)
                 .addRecords(Record.newBuilder().setValue(ByteString.copyFrom(new byte[2 << 20]))));
         var failure = assertThrows(StatusRuntimeException.class, () -> write(1, request));

@@ -1,4 +1,4 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -6,10 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.Duration;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.StorageKeys;
-import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.AlterReassignmentsRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchPartition;
@@ -18,45 +19,34 @@ import io.weirlog.v1.FetchedPartition;
 import io.weirlog.v1.PartitionMove;
 import io.weirlog.v1.Replicas;
 import io.weirlog.v1.Routing;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Broker 1 in rack a leads, 2 in rack b follows, 3 in rack c is being added for ever.
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Timeout(120)
 @Tag("slow")
+@VirtualTime
 class FollowerReadsTest {
-    @AutoClose
-    private TestCluster cluster;
+    private static final String TOPIC = "orders";
 
-    private String topic;
+    private VirtualCluster cluster;
 
-    @BeforeAll
-    void start(@TempDir Path folder) {
-        cluster = new TestCluster(folder, 3, 1).with(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, "1KiB");
+    @BeforeEach
+    void start() {
+        cluster = new VirtualCluster(3, 1).with(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, "1KiB");
         cluster.with(ControllerKeys.BROKER_RACK, "a").start(1);
         cluster.with(ControllerKeys.BROKER_RACK, "b").start(2);
         cluster.with(ControllerKeys.BROKER_RACK, "c").start(3);
-    }
-
-    @BeforeEach
-    void write(TestInfo test) {
-        topic = test.getTestMethod().orElseThrow().getName();
-        cluster.node(1).createOn(topic, 1, 2);
+        cluster.node(1).createOn(TOPIC, 1, 2);
         for (int i = 0; i < 3; i++) {
             append("value " + i);
         }
+        await(() -> fetch(2, 3, "b").getHighWatermark() == 3);
     }
 
     @Test
@@ -65,12 +55,11 @@ class FollowerReadsTest {
         assertEquals(3, atLeader.getRecords().getRecordsCount(), "whoever does not go there is served all the same");
         assertEquals(2, atLeader.getPreferredReplica().getBrokerId());
         assertEquals(
-                cluster.node(2).node.clientAddress(),
-                atLeader.getPreferredReplica().getAddress());
+                cluster.node(2).clientAddress(), atLeader.getPreferredReplica().getAddress());
         for (var rack : List.of("", "a", "c", "d")) {
             assertFalse(fetch(1, 0, rack).hasPreferredReplica(), rack);
         }
-        await(() -> fetch(2, 0, "b").getRecords().getRecordsCount() == 3);
+        assertEquals(3, fetch(2, 0, "b").getRecords().getRecordsCount());
         var atFollower = fetch(2, 1, "b");
         assertEquals("value 1", atFollower.getRecords().getRecords(0).getValue().toStringUtf8());
         assertEquals(3, atFollower.getHighWatermark());
@@ -82,14 +71,11 @@ class FollowerReadsTest {
 
     @Test
     void whoWaitsAtAFollowerIsWokenByItsWatermark() throws Exception {
-        await(() -> fetch(2, 3, "b").getHighWatermark() == 3);
         var waiting = CompletableFuture.supplyAsync(
-                () -> fetch(
-                        2,
-                        request(3, "b")
-                                .setMinBytes(1)
-                                .setMaxWait(Duration.newBuilder().setSeconds(20))),
-                task -> Thread.ofPlatform().start(task));
+                () -> fetch(2, request(3, "b").setMinBytes(1).setMaxWait(ProtoTimes.duration(20_000))),
+                Executors.newVirtualThreadPerTaskExecutor());
+        cluster.runFor(Duration.ofSeconds(1));
+        assertFalse(waiting.isDone());
         append("value 3");
         var read = waiting.get(15, TimeUnit.SECONDS);
         assertEquals("value 3", read.getRecords().getRecords(0).getValue().toStringUtf8());
@@ -103,7 +89,7 @@ class FollowerReadsTest {
         cluster.node(1)
                 .admin()
                 .alterReassignments(AlterReassignmentsRequest.newBuilder()
-                        .addMoves(PartitionMove.newBuilder().setTopic(topic).setTarget(replicas(1, 2, 3)))
+                        .addMoves(PartitionMove.newBuilder().setTopic(TOPIC).setTarget(replicas(1, 2, 3)))
                         .build());
         assertNotLeader(fetch(3, 0, "c"));
         assertFalse(fetch(1, 0, "c").hasPreferredReplica());
@@ -112,7 +98,6 @@ class FollowerReadsTest {
     /// A follower that lacks the end of an epoch cannot tell a truncation from its own lag.
     @Test
     void aReaderWithAnotherPastIsSentToTheLeader() throws Exception {
-        await(() -> fetch(2, 3, "b").getHighWatermark() == 3);
         int epoch = fetch(1, 0, "").getLeader().getLeaderEpoch();
         assertFalse(fetch(2, partition(3, epoch), "b").hasProblem());
         assertNotLeader(fetch(2, partition(3, epoch + 7), "b"));
@@ -121,10 +106,9 @@ class FollowerReadsTest {
     /// What the follower cannot tell is asked of the leader, for a reader who takes an answer from any broker.
     @Test
     void whatAFollowerCannotServeIsPassedOn() throws Exception {
-        await(() -> fetch(2, 3, "b").getHighWatermark() == 3);
         int epoch = fetch(1, 0, "").getLeader().getLeaderEpoch();
         for (var unknown :
-                List.of(FetchPartition.newBuilder().setTopic(topic).setOffset(4).build(), partition(3, epoch + 7))) {
+                List.of(FetchPartition.newBuilder().setTopic(TOPIC).setOffset(4).build(), partition(3, epoch + 7))) {
             var told = cluster.node(2)
                     .consumer()
                     .fetch(FetchRequest.newBuilder()
@@ -149,12 +133,12 @@ class FollowerReadsTest {
     }
 
     private void append(String value) {
-        assertTrue(cluster.node(1).append(topic, 0, value).getFirst().hasAppended());
+        assertTrue(cluster.node(1).append(TOPIC, 0, value).getFirst().hasAppended());
     }
 
     private FetchPartition partition(long offset, int lastEpoch) {
         return FetchPartition.newBuilder()
-                .setTopic(topic)
+                .setTopic(TOPIC)
                 .setOffset(offset)
                 .setLastLeaderEpoch(lastEpoch)
                 .build();
@@ -163,7 +147,7 @@ class FollowerReadsTest {
     private FetchRequest.Builder request(long offset, String rack) {
         return FetchRequest.newBuilder()
                 .setRack(rack)
-                .addPartitions(FetchPartition.newBuilder().setTopic(topic).setOffset(offset));
+                .addPartitions(FetchPartition.newBuilder().setTopic(TOPIC).setOffset(offset));
     }
 
     private FetchedPartition fetch(int node, long offset, String rack) {

@@ -1,44 +1,39 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.server.config.ArchiveKeys;
-import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestQueue;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DeleteRecordsPartition;
 import io.weirlog.v1.DeleteRecordsRequest;
 import io.weirlog.v1.DeletedRecords;
 import io.weirlog.v1.DescribeReplicasRequest;
-import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.ListOffsetsPartition;
 import io.weirlog.v1.ListOffsetsRequest;
 import io.weirlog.v1.LocalReplica;
 import io.weirlog.v1.PartitionRef;
 import io.weirlog.v1.Replicas;
 import io.weirlog.v1.StartPosition;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Three brokers, a topic on all of them.
-@Timeout(120)
 @Tag("slow")
+@VirtualTime
 class DeleteRecordsTest {
     private static final String TOPIC = "orders";
 
-    @TempDir
-    private Path folder;
-
     @Test
     void whatIsDeletedIsGoneEverywhereAlsoAfterARestart() throws Exception {
-        try (var cluster = new TestCluster(folder, 3, 1)) {
+        try (var cluster = new VirtualCluster(3, 1)) {
             cluster.start(1, 2, 3);
             cluster.node(1).createOn(TOPIC, 2, 1, 3);
             for (int i = 0; i < 10; i++) {
@@ -57,9 +52,8 @@ class DeleteRecordsTest {
                 await(() -> replica(cluster, node).getLogStartOffset() == 6);
             }
             assertEquals(6, earliest(cluster));
-            cluster.stop(2);
-            cluster.start(2);
-            await(() -> readable(cluster, 6) == 4);
+            cluster.restart(2);
+            assertEquals(4, readable(cluster, 6));
             for (int id = 1; id <= 3; id++) {
                 assertEquals(6, replica(cluster, id).getLogStartOffset(), "broker " + id);
             }
@@ -70,9 +64,9 @@ class DeleteRecordsTest {
     }
 
     @Test
-    void requestsAndQueuesDeleteRecordsThatOnlyTheArchiveHas(@TempDir Path archive) throws Exception {
-        try (var cluster = new TestCluster(folder, 3, 1)) {
-            cluster.with(ArchiveKeys.ARCHIVE_URL, archive.toString())
+    void requestsAndQueuesDeleteRecordsThatOnlyTheArchiveHas() throws Exception {
+        try (var cluster = new VirtualCluster(3, 1)) {
+            cluster.withArchive(new FaultyStore())
                     .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "1000")
                     .startAll();
             var node = cluster.node(1);
@@ -90,11 +84,7 @@ class DeleteRecordsTest {
 
             assertEquals(3, begin(delete(cluster, 1, before(3))));
             assertEquals(3, earliest(cluster));
-            var described = cluster.node(2)
-                    .admin()
-                    .describeTopic(
-                            DescribeTopicRequest.newBuilder().setName(TOPIC).build());
-            assertEquals(3, described.getTopic().getPartitions(0).getLogStartOffset());
+            assertEquals(3, cluster.node(2).describe(TOPIC).getPartitions(0).getLogStartOffset());
 
             cluster.restart(2);
             node.write(TOPIC, 0, 10, 12);
@@ -109,11 +99,11 @@ class DeleteRecordsTest {
             assertEquals(13, begin(delete(cluster, 1, highWatermark())));
             node.write(TOPIC, 0, 13, 14);
             awaitLocalStarts(cluster, 14);
-            await(() -> readable(cluster, 13) == 1);
+            assertEquals(1, readable(cluster, 13));
         }
     }
 
-    private static void awaitLocalStarts(TestCluster cluster, long start) {
+    private static void awaitLocalStarts(VirtualCluster cluster, long start) {
         for (int node : List.of(1, 2, 3)) {
             await(() -> replica(cluster, node).getLogStartOffset() == start);
         }
@@ -129,7 +119,7 @@ class DeleteRecordsTest {
                 .setHighWatermark(DeleteRecordsPartition.HighWatermark.getDefaultInstance());
     }
 
-    private static DeletedRecords delete(TestCluster cluster, int node, DeleteRecordsPartition.Builder wanted) {
+    private static DeletedRecords delete(VirtualCluster cluster, int node, DeleteRecordsPartition.Builder wanted) {
         return cluster.node(node)
                 .admin()
                 .deleteRecords(
@@ -142,18 +132,15 @@ class DeleteRecordsTest {
         return deleted.getLogStartOffset();
     }
 
-    private static int leader(TestCluster cluster) {
+    private static int leader(VirtualCluster cluster) {
         return cluster.node(1).describe(TOPIC).getPartitions(0).getLeader().getBrokerId();
     }
 
-    private static int readable(TestCluster cluster, long from) {
-        int leader = leader(cluster);
-        return leader == 0
-                ? 0
-                : cluster.node(leader).fetch(TOPIC, 0, from).getRecords().getRecordsCount();
+    private static int readable(VirtualCluster cluster, long from) {
+        return cluster.node(leader(cluster)).fetch(TOPIC, 0, from).getRecords().getRecordsCount();
     }
 
-    private static LocalReplica replica(TestCluster cluster, int node) {
+    private static LocalReplica replica(VirtualCluster cluster, int node) {
         return cluster.node(node)
                 .admin()
                 .describeReplicas(DescribeReplicasRequest.newBuilder()
@@ -162,19 +149,15 @@ class DeleteRecordsTest {
                 .getReplicas(0);
     }
 
-    private static long earliest(TestCluster cluster) {
+    private static long earliest(VirtualCluster cluster) {
         var request = ListOffsetsRequest.newBuilder()
                 .addPartitions(ListOffsetsPartition.newBuilder()
                         .setTopic(TOPIC)
                         .setPosition(
                                 StartPosition.newBuilder().setEarliest(StartPosition.Earliest.getDefaultInstance())))
                 .build();
-        for (int node = 1; node <= 3; node++) {
-            var listed = cluster.node(node).consumer().listOffsets(request).getOffsets(0);
-            if (!listed.hasProblem()) {
-                return listed.getOffset();
-            }
-        }
-        throw new AssertionError("nobody leads the partition");
+        var listed = cluster.node(1).consumer().listOffsets(request).getOffsets(0);
+        assertFalse(listed.hasProblem(), listed::toString);
+        return listed.getOffset();
     }
 }

@@ -1,4 +1,4 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -6,31 +6,26 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.server.fixture.TestNode;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.CreateTopicResponse;
 import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.ElectLeadersRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Problems;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Clients that send an administrative request again, and such that take one `request_id` for all they do.
-@Timeout(60)
+@VirtualTime
 class RequestIdTest {
     private static final ByteString ID = ByteString.copyFromUtf8("0123456789abcdef");
 
-    @TempDir
-    private Path folder;
-
     @Test
     void aRequestThatWaitsForBrokersCanBeSentUntilTheyAreThere() {
-        try (var cluster = new TestCluster(folder, 2, 1)) {
+        try (var cluster = new VirtualCluster(2, 1)) {
             cluster.start(1);
             assertRefused(ErrorReason.ERROR_REASON_INVALID_REPLICATION_FACTOR, () -> create(cluster.node(1), "t", 2));
             cluster.start(2);
@@ -42,8 +37,9 @@ class RequestIdTest {
     }
 
     @Test
-    void anotherRequestUnderTheSameIdIsAnsweredWithAnError() throws Exception {
-        try (var node = TestNode.start(folder)) {
+    void anotherRequestUnderTheSameIdIsAnsweredWithAnError() {
+        try (var cluster = new VirtualCluster(1, 1).startAll()) {
+            var node = cluster.node(1);
             create(node, "t", 1);
             assertRefused(ErrorReason.ERROR_REASON_INVALID_REQUEST, () -> create(node, "other", 1));
             assertRefused(
@@ -62,7 +58,7 @@ class RequestIdTest {
         }
     }
 
-    private static CreateTopicResponse create(TestNode node, String topic, int replicationFactor) {
+    private static CreateTopicResponse create(VirtualNode node, String topic, int replicationFactor) {
         return node.admin()
                 .createTopic(CreateTopicRequest.newBuilder()
                         .setName(topic)

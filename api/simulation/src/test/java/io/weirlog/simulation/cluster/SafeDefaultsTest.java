@@ -1,4 +1,4 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -7,25 +7,26 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.common.BrokerId;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.config.ControllerKeys;
-import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.StorageKeys;
-import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.server.fixture.TestNode;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.AppendRequest;
-import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@VirtualTime
 class SafeDefaultsTest {
     @Test
-    void aTopicThatChangesToCompactionIsCleanedOnlyAfterItsGrace(@TempDir Path folder) {
-        try (var cluster = new TestCluster(folder, 1, 1)
+    void aTopicThatChangesToCompactionIsCleanedOnlyAfterItsGrace() {
+        try (var cluster = new VirtualCluster(1, 1)
                 .with(StorageKeys.LOG_CLEANER_BACKOFF_MS, "20")
                 .startAll()) {
             var node = cluster.node(1);
@@ -46,7 +47,7 @@ class SafeDefaultsTest {
         }
     }
 
-    private static void writeOneKey(TestNode node, String topic) {
+    private static void writeOneKey(VirtualNode node, String topic) {
         long firstMillis = System.currentTimeMillis() - 60_000;
         for (int i = 0; i < 10; i++) {
             var request = AppendRequest.newBuilder().setTopic(topic).setPartition(0);
@@ -60,9 +61,8 @@ class SafeDefaultsTest {
     }
 
     @Test
-    void aTopicFromARestartGetsThreeReplicasAndHealthNamesWeakDefaults(@TempDir Path folder) {
-        try (var cluster = new TestCluster(folder, 3, 1)
-                .with(2, NodeKeys.CLIENT_ADVERTISED_HOST, "localhost")
+    void aTopicFromARestartGetsThreeReplicasAndHealthNamesWeakDefaults() {
+        try (var cluster = new VirtualCluster(3, 1)
                 .with(2, ControllerKeys.BROKER_RACK, "west")
                 .startAll()) {
             var node = cluster.node(1);
@@ -87,11 +87,8 @@ class SafeDefaultsTest {
             node.client().admin().drainBroker(new BrokerId(1));
             await(() -> admin.checkStop(new BrokerId(1)).leadershipsToMove() == 0);
             IntStream.range(0, 3)
-                    .forEach(partition -> await(() -> cluster.node(3)
-                                    .fetch("t", partition, 0)
-                                    .getRecords()
-                                    .getRecordsCount()
-                            == 1));
+                    .forEach(partition ->
+                            assertEquals(List.of("early"), cluster.node(3).values("t", partition)));
         }
     }
 }

@@ -1,13 +1,15 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.fixture.SomeRequests.initRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.weirlog.server.InternalTopics;
 import io.weirlog.server.config.ControllerKeys;
-import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.server.fixture.TestNode;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.CheckHealthRequest;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.FetchOffsetsRequest;
@@ -17,24 +19,21 @@ import io.weirlog.v1.ListReassignmentsRequest;
 import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.PlanReassignmentRequest;
 import io.weirlog.v1.PlannedMove;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// The internal topics follow a cluster that grows from one broker to three.
 @Tag("slow")
-@Timeout(180)
+@VirtualTime
 class GrowingClusterTest {
-    private static boolean hasReplicas(TestNode node, int count) {
+    private static boolean hasReplicas(VirtualNode node, int count) {
         return List.of(InternalTopics.OFFSETS, InternalTopics.TRANSACTIONS).stream()
                 .flatMap(name -> node.describe(name).getPartitionsList().stream())
                 .allMatch(partition -> partition.getInSyncReplicasCount() == count);
     }
 
-    private static List<String> problems(TestNode node) {
+    private static List<String> problems(VirtualNode node) {
         return node.cluster().checkHealth(CheckHealthRequest.getDefaultInstance()).getProblemsList().stream()
                 .filter(problem ->
                         problem.getKind() == HealthProblemKind.HEALTH_PROBLEM_KIND_INCOMPLETE_INTERNAL_TOPICS)
@@ -43,8 +42,8 @@ class GrowingClusterTest {
     }
 
     @Test
-    void theInternalTopicsGetTheirReplicasAndHealthNamesThemUntilThen(@TempDir Path folder) {
-        try (var cluster = new TestCluster(folder, 3, 1).with(ControllerKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "1h")) {
+    void theInternalTopicsGetTheirReplicasAndHealthNamesThemUntilThen() {
+        try (var cluster = new VirtualCluster(3, 1).with(ControllerKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "1h")) {
             cluster.start(1);
             var first = cluster.node(1);
             first.create("orders", 1);
@@ -63,7 +62,7 @@ class GrowingClusterTest {
                                     List.of(
                                             "2 internal topics are less replicated than the cluster allows: __offsets has 1 of 3 replicas, __transactions has 1 of 3 replicas")));
 
-            cluster.with(ControllerKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "100ms").restart(1);
+            cluster.with(ControllerKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "1s").restart(1);
             var node = cluster.node(1);
             await(() -> hasReplicas(node, 3) && problems(node).isEmpty());
 

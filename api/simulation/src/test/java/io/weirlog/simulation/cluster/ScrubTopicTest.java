@@ -1,4 +1,4 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -6,26 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicId;
-import io.weirlog.server.fixture.Shared;
-import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.BrokerScrub;
 import io.weirlog.v1.ScrubTopicRequest;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Timeout(120)
+@VirtualTime
 class ScrubTopicTest {
-    @RegisterExtension
-    static final Shared<TestCluster> SHARED = Shared.cluster();
-
     @Test
     void everyReplicaIsReadAndAnyBrokerKnowsTheResult() {
-        var cluster = SHARED.get();
-        var topic = SHARED.name("scrubbed");
-        cluster.createTopic(topic, 2);
+        var topic = "scrubbed";
+        var cluster = VirtualCluster.ofThree(topic, 2);
         cluster.node(1).write(topic, 1, 0, 10);
         var request = ScrubTopicRequest.newBuilder()
                 .setTopic(topic)

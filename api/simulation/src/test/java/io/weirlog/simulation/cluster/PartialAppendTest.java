@@ -1,15 +1,13 @@
-package io.weirlog.server.grpc.produce;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.fixture.Refusals.problemOf;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
-import io.weirlog.server.config.NodeKeys;
-import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.CreateTopicRequest;
@@ -17,43 +15,28 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.Replicas;
 import io.weirlog.wire.Problems;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// An append whose records go to two partitions. Broker 1 gets the calls and forwards them, and broker 3 is stopped.
 @Tag("slow")
-@Timeout(120)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@VirtualTime
 class PartialAppendTest {
     private static final List<String> KEYS =
             IntStream.range(0, 20).mapToObj(i -> "key" + i).toList();
 
-    @AutoClose
-    private TestCluster cluster;
+    private VirtualCluster cluster;
 
-    @BeforeAll
-    void start(@TempDir Path folder) {
-        cluster = new TestCluster(folder, 3, 1)
-                .with(NodeKeys.HTTP_PORT, "0")
-                .with(NodeKeys.HTTP_RECORDS_ENABLE, "true")
-                .startAll();
+    @BeforeEach
+    void start() {
+        cluster = new VirtualCluster(3, 1).startAll();
         create("whole", 1, 2);
         create("half", 2, 3);
         create("none", 3, 3);
         cluster.stop(3);
-        await(() -> !cluster.node(1).describe("half").getPartitions(1).hasLeader());
     }
 
     private void create(String topic, int... leaders) {
@@ -100,30 +83,5 @@ class PartialAppendTest {
     @Test
     void aCallThatHasAppendedNothingSaysSo() {
         assertNoLeader("NOT_APPENDED", problemOf(() -> append("none", true)));
-    }
-
-    @Test
-    void overHttpTheOutcomeCoversAllPartitionsToo() throws Exception {
-        assertEquals("UNKNOWN", outcomeOverHttp("half"));
-        assertEquals("NOT_APPENDED", outcomeOverHttp("none"));
-    }
-
-    private String outcomeOverHttp(String topic) throws Exception {
-        var records = KEYS.stream()
-                .map(key -> "{\"key\": \"" + key + "\", \"value\": \"x\"}")
-                .toList();
-        var port = cluster.node(1).node.httpPort().orElseThrow();
-        var request = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + port + "/v1/topics/" + topic + "/records"))
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString("{\"records\": " + records + "}"))
-                .build();
-        try (var client = HttpClient.newHttpClient()) {
-            var response = client.send(request, HttpResponse.BodyHandlers.ofString());
-            assertEquals(503, response.statusCode(), response::body);
-            var answer = JsonParser.parseString(response.body()).getAsJsonObject();
-            assertEquals(2, answer.getAsJsonArray("results").size(), response::body);
-            return answer.getAsJsonObject("error").get("outcome").getAsString();
-        }
     }
 }
