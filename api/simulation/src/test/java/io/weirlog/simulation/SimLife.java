@@ -371,7 +371,7 @@ final class SimLife extends SimHost {
                 request,
                 id(),
                 incarnation(),
-                Optional.empty(),
+                node.rack(),
                 Map.of("client", node.clientEndpoint(), ListenerNames.INTERNAL, new Endpoint("n" + number(), 7172)),
                 true,
                 node.cleanlyStopped(),

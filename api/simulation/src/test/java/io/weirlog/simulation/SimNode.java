@@ -118,6 +118,10 @@ final class SimNode {
         return setup;
     }
 
+    Optional<String> rack() {
+        return setup.flatMap(own -> own.config().cluster().rack());
+    }
+
     Endpoint clientEndpoint() {
         return new Endpoint(toString(), setup.map(Setup::clientPort).orElse(7171));
     }
