@@ -111,12 +111,12 @@ final class ImageCodec {
 
     static PartitionRecord record(PartitionImage partition) {
         var record = PartitionRecord.newBuilder()
-                .addAllReplicas(Fields.numbers(partition.replicas()))
-                .addAllInSyncReplicas(Fields.numbers(partition.inSyncReplicas()))
                 .setLeaderEpoch(partition.leaderEpoch().value())
-                .setPartitionEpoch(partition.partitionEpoch())
-                .addAllLostPower(Fields.numbers(partition.lostPower()))
-                .addAllEligibleLeaderReplicas(Fields.numbers(partition.eligibleLeaderReplicas()));
+                .setPartitionEpoch(partition.partitionEpoch());
+        partition.replicas().forEach(broker -> record.addReplicas(broker.value()));
+        partition.inSyncReplicas().forEach(broker -> record.addInSyncReplicas(broker.value()));
+        partition.lostPower().forEach(broker -> record.addLostPower(broker.value()));
+        partition.eligibleLeaderReplicas().forEach(broker -> record.addEligibleLeaderReplicas(broker.value()));
         partition.leader().ifPresent(leader -> record.setLeader(leader.value()));
         if (!partition.review().equals(PartitionReview.NONE)) {
             record.setReview(HistoryCodec.encoded(partition.review()));

@@ -87,12 +87,15 @@ final class DirectoryRules {
 
     /// Forgets the replicas of these partitions, except those on the brokers that stay.
     static TreePMap<BrokerId, ReplicaDirectories> afterRemoval(
-            MetadataState before, TopicId topic, List<PartitionImage> partitions, List<BrokerId> staying) {
+            MetadataState before,
+            TopicId topic,
+            List<PartitionImage> partitions,
+            Function<PartitionImage, List<BrokerId>> staying) {
         var table = before.replicaDirectories();
         for (var partition : table.isEmpty() ? List.<PartitionImage>of() : partitions) {
             var id = new TopicPartition(topic, partition.partition());
             for (var broker : replicas(before, id)) {
-                table = staying.contains(broker) ? table : without(table, broker, List.of(id));
+                table = staying.apply(partition).contains(broker) ? table : without(table, broker, List.of(id));
             }
         }
         return table;

@@ -1,9 +1,9 @@
 package io.weirlog.metadata.core;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.image.BrokerLists;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /// Chooses a partition's leader among candidate replicas.
 final class LeaderChooser {
@@ -13,7 +13,7 @@ final class LeaderChooser {
     ///
     /// @param candidates in the order of preference
     static Optional<BrokerId> choose(MetadataState state, List<BrokerId> candidates) {
-        return first(candidates, state::isServing).or(() -> first(candidates, state::isLive));
+        return BrokerLists.first(candidates, state::isServing).or(() -> BrokerLists.first(candidates, state::isLive));
     }
 
     /// Chooses the leader among the live in-sync replicas, which are certain to hold all acknowledged records (R2). The
@@ -23,12 +23,8 @@ final class LeaderChooser {
     /// @param current the current leader, if it may stay
     static Optional<BrokerId> chooseInSync(MetadataState state, List<BrokerId> candidates, Optional<BrokerId> current) {
         return current.filter(state::isServing)
-                .or(() -> first(candidates, state::isServing))
+                .or(() -> BrokerLists.first(candidates, state::isServing))
                 .or(() -> current)
                 .or(() -> choose(state, candidates));
-    }
-
-    private static Optional<BrokerId> first(List<BrokerId> candidates, Predicate<BrokerId> condition) {
-        return candidates.stream().filter(condition).findFirst();
     }
 }

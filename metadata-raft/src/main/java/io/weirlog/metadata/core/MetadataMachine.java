@@ -29,9 +29,7 @@ public final class MetadataMachine {
         }
         var refusal = FeatureGate.refusalOfCommand(current.featureLevel(), command);
         var decision = refusal.isPresent() ? Decision.reject(refusal.get()) : decide(current, command, state.index());
-        for (var event : decision.events()) {
-            current = current.evolve(event);
-        }
+        current = current.evolve(decision.events());
         long skipped = current.history().skipped() - state.history().skipped();
         if (skipped > 0) {
             current = current.advancedTo(index + skipped);

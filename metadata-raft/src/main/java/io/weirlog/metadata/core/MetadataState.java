@@ -12,10 +12,12 @@ import io.weirlog.metadata.core.BrokerLoads.BrokerLoad;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.ControllerImage;
 import io.weirlog.metadata.image.MetadataLineage;
+import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.ReplicaDirectories;
 import io.weirlog.metadata.image.SettingImage;
 import io.weirlog.metadata.image.TrashTable;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -228,9 +230,7 @@ public final class MetadataState {
                 with(topics.configured(changed.topicId(), changed.configs()))
                         .withTrash(TrashRules.afterChange(this, changed.topicId(), changed.configs()));
             case MetadataEvent.PartitionChanged(var topic, var _, var partition, var _) ->
-                with(nodes.withDirectories(
-                                DirectoryRules.afterRemoval(this, topic, List.of(partition), partition.replicas())))
-                        .with(topics.with(topic, partition));
+                with(topic, List.of(partition));
             case MetadataEvent.DirectoriesAssigned(var id, var version, var changes) ->
                 with(nodes.withDirectories(
                         replicaDirectories().plus(id, replicaDirectories(id).with(version, changes))));
@@ -276,6 +276,44 @@ public final class MetadataState {
         };
     }
 
+    /// Returns the state after all events. Consecutive changes of a topic's partitions replace the topic only once,
+    /// because the loss of a zone changes every partition of the cluster.
+    MetadataState evolve(List<MetadataEvent> events) {
+        var state = this;
+        for (int next = 0; next < events.size(); ) {
+            if (events.get(next) instanceof MetadataEvent.PartitionChanged first) {
+                var changed = ascendingChanges(first.topicId(), events.subList(next, events.size()));
+                state = state.with(first.topicId(), changed);
+                next += changed.size();
+            } else {
+                state = state.evolve(events.get(next++));
+            }
+        }
+        return state;
+    }
+
+    /// Returns the leading changes of the topic's partitions, as long as their numbers rise.
+    private static List<PartitionImage> ascendingChanges(TopicId topic, List<MetadataEvent> events) {
+        var changed = new ArrayList<PartitionImage>();
+        for (var event : events) {
+            if (!(event instanceof MetadataEvent.PartitionChanged change)
+                    || !change.topicId().equals(topic)
+                    || (!changed.isEmpty()
+                            && change.partition().partition()
+                                    <= changed.getLast().partition())) {
+                break;
+            }
+            changed.add(change.partition());
+        }
+        return changed;
+    }
+
+    /// @param changed each partition at most once
+    private MetadataState with(TopicId topic, List<PartitionImage> changed) {
+        return with(nodes.withDirectories(DirectoryRules.afterRemoval(this, topic, changed, PartitionImage::replicas)))
+                .with(topics.with(topic, changed));
+    }
+
     private MetadataState withSetting(Nodes changed) {
         var next = with(changed);
         return next.withTrash(TrashRules.afterSetting(this, next));
@@ -299,7 +337,7 @@ public final class MetadataState {
     private MetadataState without(TopicId deleted) {
         var topic = topics.existing(deleted);
         var rest = with(nodes.withDirectories(
-                        DirectoryRules.afterRemoval(this, deleted, topic.partitions(), List.of())))
+                        DirectoryRules.afterRemoval(this, deleted, topic.partitions(), _ -> List.of())))
                 .with(topics.minus(deleted))
                 .withArchives(archives().afterDeletion(topic, index))
                 .withTrash(TrashRules.afterDeletion(this, topic));
@@ -331,11 +369,7 @@ public final class MetadataState {
 
     /// Applies the `events` of the log entry at index `at`. Nodes outside the quorum follow the metadata this way.
     public MetadataState followed(long at, List<MetadataEvent> events) {
-        var followed = advancedTo(at);
-        for (var event : events) {
-            followed = followed.evolve(event);
-        }
-        return followed;
+        return advancedTo(at).evolve(events);
     }
 
     /// Returns this state without the cached replies, which nodes outside the quorum do not need.

@@ -5,6 +5,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.metadata.command.Election;
 import io.weirlog.metadata.command.ElectionReason;
 import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.image.BrokerLists;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.Reassignment;
 import io.weirlog.metadata.image.TopicImage;
@@ -187,7 +188,7 @@ final class PartitionChange {
     private Result outcome(PartitionImage before, Layout layout, List<BrokerId> wanted) {
         var complete = complete(before, layout);
         var inSync = filter(layout, replica -> wanted.contains(replica) && mayStay(before, replica, complete));
-        var live = inSync.stream().filter(state::isLive).toList();
+        var live = BrokerLists.those(inSync, state::isLive);
         if (!live.isEmpty()) {
             var current = (reason == ElectionReason.HANDED_OVER ? candidate : before.leader())
                     .filter(live::contains)
@@ -211,7 +212,7 @@ final class PartitionChange {
     private Result outcome(Layout layout, List<BrokerId> inSync, List<BrokerId> complete, Optional<BrokerId> leader) {
         var eligible = inSync.size() >= rules.minInSync(layout.settled().size())
                 ? List.<BrokerId>of()
-                : complete.stream().filter(replica -> !inSync.contains(replica)).toList();
+                : BrokerLists.those(complete, replica -> !inSync.contains(replica));
         return new Result(inSync, eligible, leader, true);
     }
 
@@ -246,6 +247,6 @@ final class PartitionChange {
     }
 
     private static List<BrokerId> filter(Layout layout, Predicate<BrokerId> condition) {
-        return layout.replicas().stream().filter(condition).toList();
+        return BrokerLists.those(layout.replicas(), condition);
     }
 }

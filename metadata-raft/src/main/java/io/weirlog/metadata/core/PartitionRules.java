@@ -4,6 +4,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.command.ElectionReason;
 import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.image.BrokerLists;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,7 +48,7 @@ final class PartitionRules {
             // Reuse each PartitionChange within a topic, because parsing its configs costs more than the change.
             var byLosses = new HashMap<Losses, PartitionChange>();
             for (var partition : topic.partitions()) {
-                if (partition.replicas().stream().anyMatch(brokers::contains)) {
+                if (BrokerLists.first(partition.replicas(), brokers::contains).isPresent()) {
                     byLosses.computeIfAbsent(
                                     losses.apply(new TopicPartition(topic.id(), partition.partition())),
                                     lost -> new PartitionChange(state, topic, reason, lost))

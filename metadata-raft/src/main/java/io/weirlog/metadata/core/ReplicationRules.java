@@ -2,6 +2,7 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
+import io.weirlog.metadata.image.BrokerLists;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.List;
@@ -37,11 +38,10 @@ record ReplicationRules(EffectiveConfigs configs, boolean unclean, boolean survi
     /// @param known the replicas that were complete before the losses
     List<BrokerId> sound(MetadataState state, PartitionImage partition, List<BrokerId> known, Losses losses) {
         boolean single = partition.settledReplicas().size() == 1;
-        var sound = known.stream()
-                .filter(replica -> !losses.incomplete().contains(replica))
-                .filter(replica ->
-                        (synced && survivesCrash) || !losses.doubtful().contains(replica))
-                .toList();
+        var sound = BrokerLists.those(
+                known,
+                replica -> !losses.incomplete().contains(replica)
+                        && ((synced && survivesCrash) || !losses.doubtful().contains(replica)));
         if (synced) {
             // A sole replica stays complete, because no other replica has records to preserve.
             return single && sound.isEmpty() ? known : sound;

@@ -170,9 +170,26 @@ public final class TopicTable {
         return new TopicTable(topics, ids, namesByCollisionKey, loads, partitionCount, kept, leaderless);
     }
 
-    TopicTable with(TopicId id, PartitionImage changed) {
+    TopicTable with(TopicId id, List<PartitionImage> changes) {
         var topic = existing(id);
-        var before = topic.partitions().get(changed.partition());
+        var nowLoads = loads;
+        var nowLeaderless = leaderless;
+        for (var changed : changes) {
+            var before = topic.partitions().get(changed.partition());
+            checkEpochs(before, changed);
+            topic = topic.with(changed);
+            if (!before.replicas().equals(changed.replicas())) {
+                nowLoads = nowLoads.minus(List.of(before)).plus(List.of(changed));
+            }
+            if (before.leader().isEmpty() != changed.leader().isEmpty()) {
+                var key = new TopicPartition(id, changed.partition());
+                nowLeaderless = changed.leader().isEmpty() ? nowLeaderless.plus(key) : nowLeaderless.minus(key);
+            }
+        }
+        return with(topic, nowLoads, partitionCount, nowLeaderless);
+    }
+
+    private static void checkEpochs(PartitionImage before, PartitionImage changed) {
         Invariant.check(
                 changed.partitionEpoch() > before.partitionEpoch(),
                 "R9: partition epoch %s after %s",
@@ -187,18 +204,6 @@ public final class TopicTable {
                 changed.leaderEpoch(),
                 before.leader(),
                 before.leaderEpoch());
-        var key = new TopicPartition(id, changed.partition());
-        return with(
-                topic.with(changed),
-                moved(before, changed),
-                partitionCount,
-                changed.leader().isEmpty() ? leaderless.plus(key) : leaderless.minus(key));
-    }
-
-    private BrokerLoads moved(PartitionImage before, PartitionImage after) {
-        return before.replicas().equals(after.replicas())
-                ? loads
-                : loads.minus(List.of(before)).plus(List.of(after));
     }
 
     TopicTable grown(TopicId id, List<PartitionImage> added) {

@@ -1,9 +1,10 @@
 package io.weirlog.metadata.image;
 
 import io.weirlog.common.BrokerId;
+import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -23,15 +24,37 @@ public final class BrokerLists {
         return those(list, other -> !other.equals(broker));
     }
 
+    /// The loss of a zone calls this method and the two below for every partition, so they use no streams.
     public static List<BrokerId> those(Collection<BrokerId> brokers, Predicate<BrokerId> condition) {
-        return brokers.stream().filter(condition).toList();
+        var kept = new BrokerId[brokers.size()];
+        int count = 0;
+        for (var broker : brokers) {
+            if (condition.test(broker)) {
+                kept[count++] = broker;
+            }
+        }
+        return count == brokers.size() ? List.copyOf(brokers) : List.of(Arrays.copyOf(kept, count));
+    }
+
+    public static Optional<BrokerId> first(List<BrokerId> brokers, Predicate<BrokerId> condition) {
+        for (var broker : brokers) {
+            if (condition.test(broker)) {
+                return Optional.of(broker);
+            }
+        }
+        return Optional.empty();
+    }
+
+    static boolean distinct(List<BrokerId> brokers) {
+        for (int i = 1; i < brokers.size(); i++) {
+            if (brokers.indexOf(brokers.get(i)) != i) {
+                return false;
+            }
+        }
+        return true;
     }
 
     static List<BrokerId> sorted(List<BrokerId> list) {
         return list.isEmpty() ? List.of() : list.stream().distinct().sorted().toList();
-    }
-
-    static boolean distinct(List<BrokerId> brokers) {
-        return brokers.size() <= 1 || new HashSet<>(brokers).size() == brokers.size();
     }
 }

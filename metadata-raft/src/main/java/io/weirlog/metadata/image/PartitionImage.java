@@ -3,6 +3,7 @@ package io.weirlog.metadata.image;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.LeaderEpoch;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -55,7 +56,7 @@ public record PartitionImage(
                 leader,
                 inSyncReplicas);
         Invariant.check(
-                eligibleLeaderReplicas.stream().noneMatch(inSyncReplicas::contains)
+                Collections.disjoint(eligibleLeaderReplicas, inSyncReplicas)
                         && BrokerLists.distinct(eligibleLeaderReplicas)
                         && replicas.containsAll(eligibleLeaderReplicas),
                 "R11: eligible replicas %s beside the in-sync %s of %s",
