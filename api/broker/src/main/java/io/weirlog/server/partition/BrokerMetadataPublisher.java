@@ -19,12 +19,12 @@ import io.weirlog.server.InternalTopics;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
@@ -90,6 +90,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
         assigned = image;
         applyCordon(image);
         trashPolicies.publish(image, partitions.disks().trash());
+        var standings = new HashSet<BrokerId>();
         for (var event : events) {
             switch (event) {
                 case MetadataEvent.TopicCreated(var topic) -> assign(image, topic.id());
@@ -108,12 +109,12 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                     LOG.debug("producer ids are allocated up to {}", next);
                 case MetadataEvent.SchemaIdsLeaped _ -> LOG.debug("schema ids have leaped");
                 case MetadataEvent.SchemaIdsReserved(var next) -> LOG.debug("schema ids are reserved up to {}", next);
-                case MetadataEvent.BrokerChanged(var broker) -> standingChanged(image, broker.id());
+                case MetadataEvent.BrokerChanged(var broker) -> standings.add(broker.id());
                 case MetadataEvent.GenerationsChanged(var broker, var generations) ->
                     LOG.debug("the directories of broker {} have the generations {}", broker, generations);
                 case MetadataEvent.DirectoriesAssigned _ -> LOG.debug("directories of replicas were recorded");
                 case MetadataEvent.BrokerUnregistered(var id) -> LOG.debug("broker {} unregistered", id);
-                case MetadataEvent.BrokerRegistered(var broker) -> standingChanged(image, broker.id());
+                case MetadataEvent.BrokerRegistered(var broker) -> standings.add(broker.id());
                 case MetadataEvent.PartitionsCreated created -> assign(image, created.topicId());
                 case MetadataEvent.TopicConfigsChanged changed -> assign(image, changed.topicId());
                 case MetadataEvent.SettingsChanged _ -> LOG.debug("settings changed");
@@ -125,6 +126,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                 case MetadataEvent.AccessChanged _ -> LOG.debug("users, tokens, rules or quotas changed");
             }
         }
+        standingsChanged(image, standings);
         // The level applies last, because a topic of the image may reuse the name of one that these events delete.
         if (events.stream().anyMatch(MetadataEvent.FeatureLevelFinalized.class::isInstance)) {
             image.topics().forEach(topic -> assign(image, topic));
@@ -207,29 +209,34 @@ public final class BrokerMetadataPublisher implements MetadataListener {
     public synchronized void bar(Map<BrokerId, Set<TopicPartition>> replicas) {
         var before = barred;
         barred = replicas;
-        var brokers = new TreeSet<>(before.keySet());
+        var brokers = new HashSet<>(before.keySet());
         brokers.addAll(replicas.keySet());
-        brokers.stream()
-                .filter(broker -> !Objects.equals(before.get(broker), replicas.get(broker)))
-                .forEach(broker -> standingChanged(assigned, broker));
+        brokers.removeIf(broker -> Objects.equals(before.get(broker), replicas.get(broker)));
+        standingsChanged(assigned, brokers);
     }
 
-    /// Updates the partitions led here that have a replica on `broker`. Their leaders need its broker epoch, and
-    /// whether it may join in-sync sets. This broker's own standing matters to its eligible replicas, which cut no
-    /// records while it is fenced.
-    private void standingChanged(MetadataImage image, BrokerId broker) {
-        for (var topic : image.topics()) {
-            for (var partition : topic.partitions()) {
-                boolean isConcerned = broker.equals(self)
-                        ? partition.isHostedBy(self)
-                                && partition.eligibleLeaderReplicas().contains(self)
-                        : partition.leader().equals(Optional.of(self))
-                                && partition.replicas().contains(broker);
-                if (isConcerned) {
-                    partitions.assignments().assign(assignment(image, topic, partition));
-                }
-            }
+    /// Updates the partitions led here that have a replica on one of the brokers. Their leaders need its broker
+    /// epoch, and whether it may join in-sync sets. This broker's own standing matters to its eligible replicas,
+    /// which cut no records while it is fenced.
+    private void standingsChanged(MetadataImage image, Set<BrokerId> brokers) {
+        if (brokers.isEmpty()) {
+            return;
         }
+        partitions.hosted().ids().stream()
+                .filter(id -> image.partition(id)
+                        .filter(partition -> needsStanding(partition, brokers))
+                        .isPresent())
+                .sorted()
+                .forEach(id -> assign(image, image.topic(id.topicId()).orElseThrow(), id.partition()));
+    }
+
+    private boolean needsStanding(PartitionImage partition, Set<BrokerId> brokers) {
+        if (partition.leader().equals(Optional.of(self))) {
+            return partition.replicas().stream().anyMatch(other -> !other.equals(self) && brokers.contains(other));
+        }
+        return brokers.contains(self)
+                && partition.isHostedBy(self)
+                && partition.eligibleLeaderReplicas().contains(self);
     }
 
     private List<PartitionImage> hosted(TopicImage topic) {
