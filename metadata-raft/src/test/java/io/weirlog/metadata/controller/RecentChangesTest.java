@@ -3,27 +3,32 @@ package io.weirlog.metadata.controller;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.internal.v1.FollowMetadataResponse;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.codec.FeedCodec;
+import io.weirlog.metadata.codec.FeedReader;
 import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.metadata.controller.RecentChanges.Next;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.RandomCommands;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class RecentChangesTest {
+    private int snapshots;
+    private int changes;
+
     /// However far behind a follower falls and whatever is kept, it comes to the same state.
     @Test
-    void everyFollowerComesToTheNewestState() {
-        int snapshots = 0;
-        int changes = 0;
+    void everyFollowerComesToTheNewestState() throws Exception {
         for (long seed = 0; seed < 300; seed++) {
             var random = new Random(seed);
-            var recent = new RecentChanges(1 + random.nextInt(12));
+            var recent = new RecentChanges(random.nextInt(6_000));
             var commands = new RandomCommands(seed);
             var state = MetadataState.EMPTY;
-            var followed = MetadataState.EMPTY;
+            var followed = new MetadataState[] {state, state};
             long index = 0;
             for (int step = 0; step < 60; step++) {
                 index += 1 + random.nextInt(3); // Raft's own entries take indexes too.
@@ -32,47 +37,79 @@ class RecentChangesTest {
                 if (random.nextInt(20) == 0) {
                     recent.reset(MetadataImage.of(state));
                 } else {
-                    recent.add(MetadataImage.of(state), applied.events());
+                    recent.add(MetadataImage.of(state), FeedCodec.change(state.index(), applied.events()));
                 }
                 for (int reads = random.nextInt(4); reads > 0; reads--) {
-                    switch (recent.next(followed.index())) {
-                        case Next.Nothing() -> assertEquals(state.index(), followed.index(), "seed " + seed);
-                        case Next.Snapshot(var image) -> {
-                            followed = image.state().withoutRequests();
-                            snapshots++;
-                        }
-                        case Next.Change(var at, var events) -> {
-                            followed = followed.followed(at, events);
-                            changes++;
-                        }
-                    }
+                    int follower = random.nextInt(followed.length);
+                    followed[follower] = step(recent, followed[follower]);
                 }
             }
-            while (!(recent.next(followed.index()) instanceof Next.Nothing)) {
-                followed = switch (recent.next(followed.index())) {
-                    case Next.Nothing() -> followed;
-                    case Next.Snapshot(var image) -> image.state().withoutRequests();
-                    case Next.Change(var at, var events) -> followed.followed(at, events);
-                };
+            for (var last : followed) {
+                while (last.index() < state.index()) {
+                    last = step(recent, last);
+                }
+                assertEquals(SnapshotCodec.hash(state.withoutRequests()), SnapshotCodec.hash(last), "seed " + seed);
             }
-            assertEquals(SnapshotCodec.hash(state.withoutRequests()), SnapshotCodec.hash(followed), "seed " + seed);
         }
         assertTrue(snapshots > 100 && changes > 100, snapshots + " snapshots, " + changes + " changes");
     }
 
-    @Test
-    void aFollowerWithoutMetadataSeesNoPastState() {
-        var recent = new RecentChanges(100);
-        var commands = new RandomCommands(1);
-        for (long index = 1; index <= 3; index++) {
-            var applied = MetadataMachine.apply(recent.newest().state(), index, commands.next());
-            recent.add(MetadataImage.of(applied.state()), applied.events());
+    private MetadataState step(RecentChanges recent, MetadataState followed) throws Exception {
+        switch (recent.next(followed.index(), 0)) {
+            case Next.Nothing() -> assertEquals(recent.newest().index(), followed.index());
+            case Next.Encode _ -> share(recent);
+            case Next.Update(var index, var messages) -> {
+                var reader = new FeedReader();
+                for (var message : messages) {
+                    var parsed = FollowMetadataResponse.parseFrom(message.toByteArray());
+                    snapshots += parsed.hasSnapshot() ? 1 : 0;
+                    changes += parsed.hasChanges() ? 1 : 0;
+                    followed = reader.read(followed, parsed)
+                            .map(FeedReader.Received::state)
+                            .orElse(followed);
+                }
+                assertEquals(index, followed.index());
+            }
         }
-        assertEquals(new Next.Snapshot(recent.newest()), recent.next(0));
+        return followed;
+    }
+
+    private static Next.Update share(RecentChanges recent) {
+        var snapshot = new Next.Update(
+                recent.newest().index(), FeedCodec.snapshot(recent.newest().state()));
+        recent.share(snapshot);
+        return snapshot;
+    }
+
+    private static void add(RecentChanges recent, int entries) {
+        for (int i = 0; i < entries; i++) {
+            var state = recent.newest().state().followed(recent.newest().index() + 1, List.of());
+            recent.add(MetadataImage.of(state), FeedCodec.change(state.index(), List.of()));
+        }
+    }
+
+    @Test
+    void aFollowerWithoutMetadataSeesNoStateFromBeforeItsConnection() {
+        var recent = new RecentChanges(100_000);
+        add(recent, 3);
+        var shared = share(recent);
+        add(recent, 1);
+
+        assertEquals(shared, recent.next(0, 3));
+        assertEquals(new Next.Encode(recent.newest()), recent.next(0, 4));
+    }
+
+    @Test
+    void aChangeStaysUntilLaterOnesFillTheBuffer() {
+        var recent = new RecentChanges(1);
+        add(recent, 3);
+
+        assertEquals(new Next.Update(3, FeedCodec.change(3, List.of())), recent.next(2, 0));
+        assertEquals(new Next.Encode(recent.newest()), recent.next(1, 0));
     }
 
     @Test
     void aFollowerAheadWaits() {
-        assertEquals(new Next.Nothing(), new RecentChanges(1).next(5));
+        assertEquals(new Next.Nothing(), new RecentChanges(1).next(5, 0));
     }
 }

@@ -10,8 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -37,7 +39,7 @@ public final class Controllers implements MetadataListener {
     private final Optional<Supplier<QuorumRole>> role;
 
     private Optional<BrokerId> told = Optional.empty();
-    private int turn;
+    private OptionalInt turn = OptionalInt.empty();
     private final LongSupplier nanos;
     private long answeredNanos;
     private long lookedNanos;
@@ -178,11 +180,13 @@ public final class Controllers implements MetadataListener {
         return active().orElseGet(this::next);
     }
 
-    /// Returns the next controller in round-robin order. Skips this node unless it is the only one.
+    /// Returns the next controller in round-robin order. Skips this node unless it is the only one. The order
+    /// begins at random, so that the brokers spread over the controllers.
     synchronized BrokerId next() {
         var all = others();
-        turn = (turn + 1) % all.size();
-        return all.get(turn);
+        int last = turn.orElseGet(() -> ThreadLocalRandom.current().nextInt(all.size()));
+        turn = OptionalInt.of((last + 1) % all.size());
+        return all.get(turn.getAsInt());
     }
 
     private List<BrokerId> others() {

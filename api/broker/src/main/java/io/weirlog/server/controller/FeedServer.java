@@ -1,18 +1,13 @@
 package io.weirlog.server.controller;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.internal.v1.FeedHeartbeat;
 import io.weirlog.internal.v1.FollowMetadataResponse;
-import io.weirlog.internal.v1.MetadataChanges;
-import io.weirlog.internal.v1.SnapshotChunk;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
-import io.weirlog.metadata.codec.EventCodec;
-import io.weirlog.metadata.codec.SnapshotCodec;
+import io.weirlog.metadata.codec.FeedCodec;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.controller.RecentChanges;
 import io.weirlog.metadata.controller.RecentChanges.Next;
@@ -33,25 +28,24 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Streams the metadata to nodes that follow them. A follower gets its next update whenever its transport is ready, so
-/// a slow follower retains only its own snapshot.
+/// a slow follower retains only the update that it is reading. Each update is encoded once for all followers.
 public final class FeedServer implements MetadataListener, AutoCloseable {
     static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(500);
 
     private static final Logger LOG = LoggerFactory.getLogger(FeedServer.class);
-    private static final int EVENTS_KEPT_MAX = 50_000;
+    private static final long KEPT_BYTES_MAX = 8 << 20;
     private static final int FOLLOWERS_MAX = 2_000;
-    private static final int CHUNK_BYTES_MAX = 256 * 1024;
-    private static final int EVENTS_A_MESSAGE_MAX = 500;
 
     private final ScheduledExecutorService thread = Timers.named("weirlog-feed");
     /// Guards `recent`. The feed's thread and the sending thread hold it only briefly.
     private final ReentrantLock lock = new ReentrantLock();
 
-    private final RecentChanges recent = new RecentChanges(EVENTS_KEPT_MAX);
+    private final RecentChanges recent = new RecentChanges(KEPT_BYTES_MAX);
     private final AtomicBoolean due = new AtomicBoolean();
     private final Set<Follower> followers = ConcurrentHashMap.newKeySet();
     private final BooleanSupplier informed;
@@ -62,14 +56,20 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
         final ServerCallStreamObserver<FollowMetadataResponse> call;
         /// The unsent messages of the update last taken from [RecentChanges].
         final Deque<FollowMetadataResponse> parts = new ArrayDeque<>();
+        final long connectedAt;
         long known;
         /// The position of the follower, until this history is known to contain it.
         Optional<HistoryPosition> unconfirmed = Optional.empty();
         boolean spoke;
 
-        Follower(ServerCallStreamObserver<FollowMetadataResponse> call, long known) {
+        Follower(ServerCallStreamObserver<FollowMetadataResponse> call, long known, long connectedAt) {
             this.call = call;
+            this.connectedAt = connectedAt;
             this.known = known;
+        }
+
+        boolean isReadingSnapshot() {
+            return !parts.isEmpty() && parts.getFirst().hasSnapshot();
         }
     }
 
@@ -88,7 +88,7 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
             call.onError(Problems.toStatus(ServerProblems.overloaded("followers of the metadata")));
             return;
         }
-        var follower = new Follower(call, known);
+        var follower = new Follower(call, known, locked(recent::newest).index());
         follower.unconfirmed = position;
         call.setOnCancelHandler(() -> followers.remove(follower));
         call.setOnReadyHandler(() -> Timers.tryExecute(thread, () -> send(follower)));
@@ -103,16 +103,30 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
 
     @Override
     public void onEvents(MetadataImage image, List<MetadataEvent> events) {
-        update(() -> recent.add(image, events));
+        var messages = FeedCodec.change(image.index(), events);
+        update(() -> recent.add(image, messages));
     }
 
-    private void update(Runnable change) {
+    private <T> T locked(Supplier<T> query) {
+        lock.lock();
+        try {
+            return query.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void change(Runnable change) {
         lock.lock();
         try {
             change.run();
         } finally {
             lock.unlock();
         }
+    }
+
+    private void update(Runnable change) {
+        change(change);
         if (due.compareAndSet(false, true)) {
             Timers.tryExecute(thread, () -> {
                 due.set(false);
@@ -138,54 +152,27 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
 
     /// Queues the follower's next snapshot or change. Returns false if there is nothing to send.
     private boolean take(Follower follower) {
-        Next next;
-        lock.lock();
-        try {
+        var next = locked(() -> {
             follower.unconfirmed = follower.unconfirmed.filter(
                     position -> !recent.newest().relationTo(position).isPast());
-            next = follower.unconfirmed.isEmpty() ? recent.next(follower.known) : new Next.Nothing();
-        } finally {
-            lock.unlock();
-        }
+            return follower.unconfirmed.isEmpty()
+                    ? recent.next(follower.known, follower.connectedAt)
+                    : new Next.Nothing();
+        });
         return switch (next) {
             case Next.Nothing() -> false;
-            case Next.Snapshot(var image) -> {
-                take(follower, image);
-                yield true;
+            case Next.Encode(var image) -> {
+                var snapshot = new Next.Update(image.index(), FeedCodec.snapshot(image.state()));
+                change(() -> recent.share(snapshot));
+                yield take(follower, snapshot);
             }
-            case Next.Change(var index, var events) -> {
-                take(follower, index, events);
-                yield true;
-            }
+            case Next.Update update -> take(follower, update);
         };
     }
 
-    private static void take(Follower follower, MetadataImage image) {
-        var bytes = UnsafeByteOperations.unsafeWrap(
-                SnapshotCodec.encode(image.state().withoutRequests()));
-        for (int from = 0; from < bytes.size(); from += CHUNK_BYTES_MAX) {
-            ByteString data = bytes.substring(from, Math.min(bytes.size(), from + CHUNK_BYTES_MAX));
-            follower.parts.add(FollowMetadataResponse.newBuilder()
-                    .setSnapshot(SnapshotChunk.newBuilder()
-                            .setIndex(image.index())
-                            .setSizeBytes(bytes.size())
-                            .setData(data))
-                    .build());
-        }
-        follower.known = image.index();
-    }
-
-    private static void take(Follower follower, long index, List<MetadataEvent> events) {
-        int from = 0;
-        do {
-            int to = Math.min(events.size(), from + EVENTS_A_MESSAGE_MAX);
-            var changes = MetadataChanges.newBuilder().setIndex(index).setComplete(to == events.size());
-            events.subList(from, to).forEach(event -> changes.addEvents(EventCodec.record(event)));
-            follower.parts.add(
-                    FollowMetadataResponse.newBuilder().setChanges(changes).build());
-            from = to;
-        } while (from < events.size());
-        follower.known = index;
+    private static boolean take(Follower follower, Next.Update update) {
+        follower.known = update.index();
+        return follower.parts.addAll(update.messages());
     }
 
     /// Ends all streams so that followers switch to another controller, because this node gets no more updates.
@@ -208,6 +195,10 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
     }
 
     private void heartbeat() {
+        // A follower without metadata may have connected during the encoding, and not have had its turn.
+        if (followers.stream().noneMatch(follower -> follower.isReadingSnapshot() || follower.known == 0)) {
+            change(recent::forgetSnapshot);
+        }
         if (!informed.getAsBoolean()) {
             return;
         }

@@ -8,26 +8,20 @@ import io.weirlog.common.InvariantViolation;
 import io.weirlog.internal.v1.ControllerServiceGrpc;
 import io.weirlog.internal.v1.FollowMetadataRequest;
 import io.weirlog.internal.v1.FollowMetadataResponse;
-import io.weirlog.internal.v1.MetadataChanges;
-import io.weirlog.internal.v1.SnapshotChunk;
 import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
-import io.weirlog.metadata.codec.EventCodec;
+import io.weirlog.metadata.codec.FeedReader;
+import io.weirlog.metadata.codec.FeedReader.Received;
 import io.weirlog.metadata.codec.MalformedRecordException;
-import io.weirlog.metadata.codec.SnapshotCodec;
-import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.wire.Problems;
-import java.io.ByteArrayOutputStream;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
@@ -48,7 +42,6 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
     private static final Backoff BACKOFF = new Backoff(50, 2_000);
     private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
-    private static final long SNAPSHOT_BYTES_MAX = 1L << 30;
 
     private final NodeIdentity identity;
     private final Controllers controllers;
@@ -180,8 +173,7 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
     /// One stream from one controller.
     private final class Following implements ClientResponseObserver<FollowMetadataRequest, FollowMetadataResponse> {
         private final BrokerId node;
-        private final ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
-        private final List<MetadataEvent> events = new ArrayList<>();
+        private final FeedReader reader = new FeedReader();
         private volatile long heardNanos = System.nanoTime();
         private volatile boolean heard;
         private volatile @Nullable ClientCallStreamObserver<FollowMetadataRequest> call;
@@ -215,11 +207,9 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
                     return;
                 }
                 try {
-                    switch (response.getPartCase()) {
-                        case SNAPSHOT -> chunk(response.getSnapshot());
-                        case CHANGES -> changes(response.getChanges());
-                        case HEARTBEAT, PART_NOT_SET -> {}
-                    }
+                    reader.read(state, response).ifPresent(this::publish);
+                    // The time that a large update took here is no silence of the controller.
+                    heardNanos = System.nanoTime();
                     failures = 0;
                 } catch (MalformedRecordException | InvariantViolation e) {
                     LOG.error("node {} sent metadata that cannot be applied; requesting a snapshot", node, e);
@@ -230,33 +220,11 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
             }
         }
 
-        private void chunk(SnapshotChunk chunk) throws MalformedRecordException {
-            if (chunk.getSizeBytes() > SNAPSHOT_BYTES_MAX
-                    || snapshot.size() + chunk.getData().size() > chunk.getSizeBytes()) {
-                throw new MalformedRecordException("a snapshot of a wrong size");
-            }
-            snapshot.writeBytes(chunk.getData().toByteArray());
-            if (snapshot.size() == chunk.getSizeBytes()) {
-                var received = SnapshotCodec.decode(snapshot.toByteArray());
-                snapshot.reset();
-                if (received.index() < state.index()) {
-                    throw new MalformedRecordException(
-                            "a snapshot of " + received.index() + ", before " + state.index());
-                }
-                state = received;
-                feed.resetUnlessOlder(received);
-            }
-        }
-
-        private void changes(MetadataChanges changes) throws MalformedRecordException {
-            for (var record : changes.getEventsList()) {
-                events.add(EventCodec.event(record));
-            }
-            if (changes.getComplete()) {
-                var all = List.copyOf(events);
-                events.clear();
-                state = state.followed(changes.getIndex(), all);
-                feed.publishIfNewer(state, all);
+        private void publish(Received received) {
+            state = received.state();
+            switch (received) {
+                case Received.Snapshot _ -> feed.resetUnlessOlder(state);
+                case Received.Change change -> feed.publishIfNewer(state, change.events());
             }
         }
 

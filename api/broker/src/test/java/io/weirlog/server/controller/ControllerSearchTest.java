@@ -149,7 +149,8 @@ class ControllerSearchTest {
             var controllers = controllers(Map.of(new BrokerId(1), first.address(), new BrokerId(2), cutOff.address()));
             first.register(1, first.address());
             cutOff.register(1, first.address());
-            try (var feed = new RemoteFeed(BROKER, controllers, connections, new LocalFeed())) {
+            var triedLast = Optional.of(new BrokerId(1));
+            try (var feed = new RemoteFeed(BROKER, controllers, connections, new LocalFeed(), triedLast)) {
                 await(() -> feed.image().index() == 1);
                 first.register(2, cutOff.address());
                 await(() -> feed.image().index() == 2);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.image.Endpoint;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +40,15 @@ class ControllersTest {
                 controllers.outage());
         controllers.answered();
         assertEquals(Optional.empty(), controllers.outage());
+    }
+
+    @Test
+    void brokersBeginWithDifferentControllers() {
+        var chosen = new HashSet<BrokerId>();
+        for (int broker = 0; broker < 100; broker++) {
+            chosen.add(new Controllers(new BrokerId(9), TWO, Optional.empty()).next());
+        }
+        assertEquals(TWO.keySet(), chosen);
     }
 
     @Test
