@@ -80,7 +80,21 @@ public final class MemoryShares {
         return share(Math.max(0, bytesMax - others));
     }
 
-    private static long share(long availableBytes) {
+    /// Whether the node's heap has room for `moreBytes`, whoever holds the rest of it.
+    public boolean fitsHeap(long moreBytes) {
+        return moreBytes <= budget.heapFreeBytes();
+    }
+
+    public long heapFreeBytes() {
+        return budget.heapFreeBytes();
+    }
+
+    public String heapRefusal() {
+        return budget.heapRefusal();
+    }
+
+    /// The part of `availableBytes` that one user may take.
+    public static long share(long availableBytes) {
         return availableBytes / (HELD_PER_FREE_BYTE + 1) * HELD_PER_FREE_BYTE;
     }
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MemorySharesTest {
@@ -43,31 +42,5 @@ class MemorySharesTest {
         shares.add("ann", 1_000_000);
         assertFalse(shares.admits("ann", 1));
         assertEquals(1_200, fill(shares, "bob"));
-    }
-
-    @Test
-    void aMachineBorrowsOnlyFromThePartitionsThatTheBrokerLeads() {
-        var memory = new CoordinatorMemory(32_000, 16);
-        var first = memory.open();
-        assertEquals(2_000, first.bytesMax());
-        var second = memory.open();
-        assertEquals(3_000, first.bytesMax());
-        second.holds(2_500);
-        assertEquals(1_500, first.bytesMax());
-        second.holds(100_000);
-        assertEquals(1_000, first.bytesMax());
-        second.close();
-        second.holds(100_000);
-        assertEquals(2_000, first.bytesMax());
-    }
-
-    @Test
-    void allMachinesTogetherStayWithinTheMemoryAndHaveRoomForAnotherUser() {
-        var memory = new CoordinatorMemory(320_000, 16);
-        var machines =
-                Stream.generate(memory::open).limit(16).map(MemoryShares::new).toList();
-        machines.forEach(machine -> fill(machine, "ann"));
-        assertTrue(machines.stream().mapToLong(MemoryShares::bytes).sum() <= 320_000);
-        machines.forEach(machine -> assertTrue(machine.admits("bob", 1_500)));
     }
 }

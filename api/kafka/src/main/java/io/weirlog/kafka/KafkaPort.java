@@ -37,7 +37,10 @@ public final class KafkaPort implements ClientPort {
         var sessions = fetchSessions.computeIfAbsent(
                 broker.entries(), entries -> new FetchSessions(entries.partitions(), broker.topics()::image));
         var members = consumerMembers.computeIfAbsent(
-                broker.entries(), _ -> new ConsumerMembers(Pool.CONSUMER_MEMBERS.bytesMax(broker.config())));
+                broker.entries(),
+                _ -> new ConsumerMembers(
+                        Pool.CONSUMER_MEMBERS.bytesMax(broker.config()),
+                        broker.entries().partitions().account()));
         var handlers = ServedApis.of(broker, broker.authorizer(), shares, sessions, members);
         return new KafkaListener(
                 broker.dependencies().network().bootstrap(),

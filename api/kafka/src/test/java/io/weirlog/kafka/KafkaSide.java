@@ -62,7 +62,9 @@ public final class KafkaSide implements ClientPort {
                                         guard.get(),
                                         new ShareGroups(served),
                                         new FetchSessions(served.entries().partitions(), served.topics()::image),
-                                        new ConsumerMembers(Pool.CONSUMER_MEMBERS.bytesMax(served.config()))),
+                                        new ConsumerMembers(
+                                                Pool.CONSUMER_MEMBERS.bytesMax(served.config()),
+                                                served.entries().partitions().account())),
                                 AuthMode.ON),
                         KafkaListener.Limits.of(served),
                         served.tls())

@@ -2,7 +2,7 @@ package io.weirlog.coordinator.group;
 
 /// The limits and timeouts of groups. They must be the same on all brokers.
 ///
-/// @param memoryBytes the heap for all groups of a broker that leads all partitions of `__offsets`
+/// @param memoryBytes the heap for all groups of one broker
 /// @param sessionMillisMin the shortest session timeout that a member may ask for
 /// @param heartbeatMillis the heartbeat interval; members with a short session timeout get a shorter one
 /// @param offsetsRetentionMillis how long offsets stay after the group became empty, or after the commit

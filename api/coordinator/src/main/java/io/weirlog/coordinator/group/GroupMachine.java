@@ -19,6 +19,7 @@ import java.util.OptionalLong;
 /// A machine that throws an [io.weirlog.common.InvariantViolation] contradicts itself, and must not be used further.
 public final class GroupMachine {
     private final GroupStore store;
+    private final GroupMemory memory;
     private final SubscribedTopics topics = new SubscribedTopics();
     private final Rules rules;
     private final RequestChecks checks;
@@ -49,7 +50,7 @@ public final class GroupMachine {
     GroupMachine(GroupConfig config, MemoryBudget budget, Rules rules) {
         var shares = new MemoryShares(budget);
         store = new GroupStore(shares);
-        var memory = new GroupMemory(store, shares, budget);
+        memory = new GroupMemory(store, shares, budget);
         this.rules = rules;
         checks = new RequestChecks(config);
         ids = new GroupIdChecks(id -> store.group(id).isPresent());
@@ -104,6 +105,7 @@ public final class GroupMachine {
                 answer(requestNumber, request, changes).ifPresent(reply -> changes.answer(requestNumber, reply));
         }
         heartbeats.settle(changes);
+        memory.settle(changes);
         return changes.outcome();
     }
 
@@ -169,6 +171,7 @@ public final class GroupMachine {
     private void beginWatch(Changes changes) {
         heartbeats.begin(changes);
         classic.begin(changes);
+        memory.begin(changes);
     }
 
     private void tick(Changes changes) {

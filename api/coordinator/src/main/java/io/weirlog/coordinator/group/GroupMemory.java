@@ -3,8 +3,10 @@ package io.weirlog.coordinator.group;
 import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.MemoryShares;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// Admits requests that make groups grow, within the share of their user.
 ///
@@ -14,11 +16,14 @@ import java.util.Optional;
 /// Offsets stay for days, and a log may hold more of them than the budget allows. They must not stop the groups that
 /// exist: these need memory for their members after each restart, and for pending offsets in each transaction. Such
 /// transient state is therefore also admitted beyond the user's share, while all of it fits into half of the budget.
+/// Transient state that was admitted once is admitted again, even if the budget is smaller now or the heap is full.
 final class GroupMemory {
     /// The records of ended transactions take at most the budget divided by this number.
     private static final int ENDED_TRANSACTIONS_DIVISOR = 4;
 
     private static final int TRANSIENT_DIVISOR = 2;
+    /// In a full heap, transient state may still grow by the budget divided by this number, so that transactions go on.
+    private static final int FULL_HEAP_DIVISOR = 32;
 
     private final GroupStore store;
     private final MemoryShares shares;
@@ -27,6 +32,12 @@ final class GroupMemory {
     private final Map<GroupId, Charge> classic = new HashMap<>();
 
     private long classicBytes;
+    /// The most transient state that this machine has loaded, or admitted within one user's share.
+    private long admittedBytes;
+    /// The groups whose members the log does not have. Their size is unknown until they return. Only for lookups.
+    private final Set<GroupId> awaited = new HashSet<>();
+
+    private long awaitedUntilMillis;
 
     private record Charge(String user, long bytes) {}
 
@@ -39,16 +50,63 @@ final class GroupMemory {
         this.budget = budget;
     }
 
+    /// Notes the state that was loaded. Call it when the classic groups have begun.
+    void begin(Changes changes) {
+        remember(budget.bytesMaxAnywhere());
+        awaitedUntilMillis = changes.now().monotonicMillis() + GroupConfig.FIRST_JOIN_MILLIS_MAX;
+        for (var group : store.groups().values()) {
+            if (group.meta().hasMembers()
+                    && group.members().isEmpty()
+                    && group.classic().isEmpty()) {
+                awaited.add(group.id());
+            }
+        }
+    }
+
+    /// Notes the state at the end of a step.
+    void settle(Changes changes) {
+        if (!awaited.isEmpty()) {
+            remember(budget.bytesMaxAnywhere());
+            if (changes.now().monotonicMillis() >= awaitedUntilMillis) {
+                awaited.clear();
+            }
+        } else if (transientBytes() > admittedBytes && shares.fitsHeap(1)) {
+            remember(budget.bytesMax());
+        }
+    }
+
+    /// Only one share counts. Otherwise users who take turns could raise the amount without end.
+    private void remember(long budgetBytes) {
+        admittedBytes = Math.max(admittedBytes, Math.min(transientBytes(), MemoryShares.share(budgetBytes)));
+    }
+
+    private long transientBytes() {
+        return store.transientBytes() + classicBytes;
+    }
+
     /// Makes room for the caller to add `moreBytes` to the group, which is created if necessary, and charges the group
     /// to the caller. Returns the refusal if there is no room.
     Optional<GroupReply.Refused> claim(GroupId id, long moreBytes, Changes changes) {
-        return claim(id, moreBytes, false, changes);
+        return shares.fitsHeap(moreBytes) ? claim(id, moreBytes, false, changes) : heapFull();
     }
 
     /// As [#claim], for members and for pending offsets that will replace committed ones.
     Optional<GroupReply.Refused> claimTransient(GroupId id, long moreBytes, Changes changes) {
-        var fits = store.transientBytes() + classicBytes + moreBytes <= budget.bytesMax() / TRANSIENT_DIVISOR;
-        return claim(id, moreBytes, fits && store.group(id).isPresent(), changes);
+        if (moreBytes <= 0 || store.group(id).isEmpty()) {
+            return claim(id, moreBytes, changes);
+        }
+        long total = transientBytes() + moreBytes;
+        long bytesMax = budget.bytesMax();
+        boolean returns = total <= admittedBytes
+                || (awaited.contains(id) && total <= MemoryShares.share(budget.bytesMaxAnywhere()));
+        if (!returns && !shares.fitsHeap(moreBytes) && total > admittedBytes + bytesMax / FULL_HEAP_DIVISOR) {
+            return heapFull();
+        }
+        return claim(id, moreBytes, returns || total <= bytesMax / TRANSIENT_DIVISOR, changes);
+    }
+
+    private Optional<GroupReply.Refused> heapFull() {
+        return Optional.of(RequestChecks.refused(GroupError.BUSY, shares.heapRefusal()));
     }
 
     private Optional<GroupReply.Refused> claim(GroupId id, long moreBytes, boolean mayExceedShare, Changes changes) {
@@ -76,7 +134,8 @@ final class GroupMemory {
         return refusal;
     }
 
-    /// Returns whether the group can grow within the share of the user who is charged for it.
+    /// Returns whether the group can grow within the share of the user who is charged for it. A full heap does
+    /// not stop the coordinator's own records.
     boolean hasRoom(Group group, long moreBytes) {
         return shares.admits(group.meta().user(), moreBytes);
     }

@@ -59,6 +59,9 @@ final class Administration {
         if (!shares.admits(create.user(), bytes)) {
             return exhausted(create.user(), bytes);
         }
+        if (!shares.fitsHeap(bytes)) {
+            return new QueueReply.Refused(QueueError.BUSY, shares.heapRefusal());
+        }
         var meta = new QueueMeta(
                 create.incarnation(),
                 create.user(),
@@ -103,6 +106,9 @@ final class Administration {
         long moreBytes = growthBytes(queue, after, added, topics);
         if (!shares.admits(queue.meta().user(), moreBytes)) {
             return exhausted(queue.meta().user(), moreBytes);
+        }
+        if (!shares.fitsHeap(moreBytes)) {
+            return new QueueReply.Refused(QueueError.BUSY, shares.heapRefusal());
         }
         var meta = queue.meta().with(after).remembering(alter.request(), 0);
         queue.store(

@@ -98,7 +98,7 @@ final class QueueMemory {
     /// The number of records that may still be opened.
     long roomRecords() {
         long bytes = leavesRoom.getAsBoolean() ? growthBytes(slotBytes(), SLOT_BYTES_PER_FREE) : roomBytes(7);
-        return Math.max(0, RECORDS_MIN - slots.records()) + bytes / RECORD_BYTES;
+        return Math.max(0, RECORDS_MIN - slots.records()) + inHeap(bytes) / RECORD_BYTES;
     }
 
     /// The part of [#roomRecords] that stays reserved, in proportion to the memory that the pages use.
@@ -114,9 +114,9 @@ final class QueueMemory {
 
     /// Returns the memory available for jobs that the source parks without leasing them first.
     long pageRoomBytes(Source source) {
-        return Math.min(
+        return inHeap(Math.min(
                 growthBytes(pageBytes, PAGE_BYTES_PER_FREE),
-                growthBytes(source.pages().bytes(), PARTITION_PAGE_BYTES_PER_FREE));
+                growthBytes(source.pages().bytes(), PARTITION_PAGE_BYTES_PER_FREE)));
     }
 
     /// Returns by how much `heldBytes` may grow until they are `perFree` times the free memory.
@@ -127,15 +127,20 @@ final class QueueMemory {
 
     /// The number of partitions that may still be added.
     long roomPartitions() {
-        return roomBytes(8) / PARTITION_BYTES;
+        return inHeap(roomBytes(8)) / PARTITION_BYTES;
     }
 
     long lookaheadRoomBytes() {
-        return leavesRoom.getAsBoolean() ? growthBytes(lookaheadBytes, 1) : roomBytes(4);
+        return inHeap(leavesRoom.getAsBoolean() ? growthBytes(lookaheadBytes, 1) : roomBytes(4));
     }
 
     boolean admits(long moreBytes) {
-        return moreBytes <= roomBytes(8);
+        return moreBytes <= inHeap(roomBytes(8));
+    }
+
+    /// A queue in a full heap goes on with the records and the lookahead that it always has.
+    private long inHeap(long roomBytes) {
+        return Math.min(roomBytes, shares.heapFreeBytes());
     }
 
     private long roomBytes(int eighths) {

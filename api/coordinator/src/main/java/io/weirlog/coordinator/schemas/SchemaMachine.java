@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.schemas;
 
+import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.schemas.SchemaAnswers.Described;
 import io.weirlog.coordinator.schemas.SchemaRequests.Alteration;
 import io.weirlog.coordinator.schemas.SchemaRequests.Deletion;
@@ -73,6 +74,11 @@ public final class SchemaMachine {
     /// Sets the quotas for the next changes: the bytes that the subjects with each prefix may hold.
     public void setQuotas(Map<String, Long> bytesMaxByPrefix) {
         store.setQuotas(new TreeMap<>(bytesMaxByPrefix));
+    }
+
+    /// Lets the registry grow only while the node's heap has room.
+    public void setHeap(MemoryBudget budget) {
+        store.setHeap(budget);
     }
 
     public SubjectSizes sizes() {

@@ -22,7 +22,9 @@ public final class SchemaRefusal extends RuntimeException {
         NOT_PERMITTED,
         STILL_REFERENCED,
         INVALID_SUBJECT,
-        FULL
+        FULL,
+        /// The node has no room at the moment, although the registry is within its limits.
+        HEAP_FULL
     }
 
     public SchemaRefusal(Reason error, String message) {

@@ -2,6 +2,7 @@ package io.weirlog.coordinator.schemas;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.common.Invariant;
+import io.weirlog.coordinator.MemoryBudget;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -38,6 +39,7 @@ final class SchemaStore {
     private final NavigableMap<Integer, SchemaRecord.Receipt> receipts = new TreeMap<>();
     private long nextId = 1;
     private long nextReceipt;
+    private MemoryBudget heap = () -> Long.MAX_VALUE;
     private long bytes;
     private int schemas;
     private long wallMillis;
@@ -248,6 +250,13 @@ final class SchemaStore {
                                     + " raise schemas.max.bytes")
                             .formatted(bytes, moreBytes, bytesMax));
         }
+        if (moreBytes > heap.heapFreeBytes()) {
+            throw new SchemaRefusal(SchemaRefusal.Reason.HEAP_FULL, heap.heapRefusal());
+        }
+    }
+
+    void setHeap(MemoryBudget budget) {
+        heap = budget;
     }
 
     SubjectSizes sizes() {

@@ -32,6 +32,15 @@ final class Eviction {
         return Optional.empty();
     }
 
+    /// Returns whether the node's heap has room for a new entry. In a full heap, the entry must replace another.
+    boolean makeHeapRoom(String user, long bytes, Changes changes) {
+        return shares.fitsHeap(bytes) || forgetOne(user, changes);
+    }
+
+    TransactionReply.Refused heapFull() {
+        return TransactionRefusals.refused(TransactionError.SHARE_FULL, shares.heapRefusal());
+    }
+
     /// Whether a user holds more than its share, as after an upgrade or with a smaller heap.
     boolean hasSurplus() {
         return shares.largestUser()

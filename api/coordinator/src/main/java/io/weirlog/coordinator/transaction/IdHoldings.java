@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.transaction;
 
+import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.MemoryShares;
 import java.util.Comparator;
 import java.util.NavigableMap;
@@ -27,9 +28,9 @@ final class IdHoldings implements Holdings {
 
     private record Idle(boolean isReused, long keptUntilMillis, TransactionalId id) {}
 
-    IdHoldings(TransactionConfig config) {
+    IdHoldings(TransactionConfig config, MemoryBudget budget) {
         idleMillisMin = config.idleMillisMin();
-        shares = new MemoryShares(config::idBytesMax);
+        shares = new MemoryShares(budget.evenPart(config.idBytesMax()));
     }
 
     void add(TransactionalId id, TransactionState state) {

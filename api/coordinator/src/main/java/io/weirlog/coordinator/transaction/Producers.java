@@ -75,6 +75,9 @@ final class Producers {
         if (full.isPresent()) {
             return full.get();
         }
+        if (!eviction.makeHeapRoom(init.user(), Footprints.of(init.id()), changes)) {
+            return eviction.heapFull();
+        }
         var producer = spare.take();
         if (producer.isEmpty()) {
             return TransactionRefusals.noProducerId();

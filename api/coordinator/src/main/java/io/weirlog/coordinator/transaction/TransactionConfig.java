@@ -6,7 +6,7 @@ package io.weirlog.coordinator.transaction;
 /// ids, 5/16 for the answers to Writes, 4/16 for the partitions of transactions in progress, and 1/16 for the producers
 /// that carry out Writes.
 ///
-/// @param memoryBytes the heap for one partition of `__transactions`
+/// @param memoryBytes the heap for one partition of `__transactions`, on a broker that holds replicas of all
 /// @param writersMax the producers that carry out Writes in one such partition
 /// @param timeoutMillisMax the longest transaction timeout that a producer may ask for
 /// @param idleMillisMin an id may be forgotten to make room once it has been idle for this time, or for its timeout

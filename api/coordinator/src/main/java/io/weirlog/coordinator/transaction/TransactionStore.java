@@ -30,8 +30,8 @@ final class TransactionStore {
 
     /// @param partitionBudget the memory budget for the partitions of transactions that are open or ending
     TransactionStore(TransactionConfig config, MemoryBudget partitionBudget) {
-        idHoldings = new IdHoldings(config);
-        writes = new WriteHoldings(config);
+        idHoldings = new IdHoldings(config, partitionBudget);
+        writes = new WriteHoldings(config, partitionBudget);
         partitionShares = new MemoryShares(partitionBudget);
     }
 

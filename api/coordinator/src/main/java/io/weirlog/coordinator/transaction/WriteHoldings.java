@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.transaction;
 
+import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.MemoryShares;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,8 +30,8 @@ final class WriteHoldings implements Holdings {
     /// @param number orders the answers of all users; those of older versions have no time
     private record Numbered(CommittedWrite write, long number) {}
 
-    WriteHoldings(TransactionConfig config) {
-        shares = new MemoryShares(config::writeBytesMax);
+    WriteHoldings(TransactionConfig config, MemoryBudget budget) {
+        shares = new MemoryShares(budget.evenPart(config.writeBytesMax()));
     }
 
     Optional<CommittedWrite> find(UUID request) {

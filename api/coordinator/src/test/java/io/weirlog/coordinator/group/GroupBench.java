@@ -7,6 +7,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.coordinator.Moment;
+import io.weirlog.coordinator.MovableBudget;
 import io.weirlog.coordinator.RequestNumber;
 import io.weirlog.coordinator.assignment.AssignorKind;
 import io.weirlog.coordinator.assignment.MemberId;
@@ -40,6 +41,7 @@ final class GroupBench {
 
     final List<GroupRecord> log = new ArrayList<>();
     final List<GroupResult.Answer> late = new ArrayList<>();
+    final MovableBudget budget;
     private final GroupConfig config;
     private GroupMachine machine;
     private long nowMillis = 1_000_000;
@@ -49,8 +51,9 @@ final class GroupBench {
 
     GroupBench(GroupConfig config, int orders) {
         this.config = config;
+        budget = new MovableBudget(config::memoryBytes);
         topics = topics(1, Map.of("orders", new Topics.Topic(ORDERS, orders)));
-        machine = new GroupMachine(config, config::memoryBytes);
+        machine = new GroupMachine(config, budget);
         begin(0);
     }
 
@@ -110,7 +113,7 @@ final class GroupBench {
 
     /// The same with a broker that may have coordinated the partition before.
     void failOver(ExpiryPause pause, long topicsLateMillis) {
-        machine = new GroupMachine(config, config::memoryBytes);
+        machine = new GroupMachine(config, budget);
         machine.inherit(pause);
         log.forEach(machine::replay);
         begin(topicsLateMillis);

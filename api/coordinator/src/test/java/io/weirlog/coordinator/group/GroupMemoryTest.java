@@ -11,9 +11,11 @@ import io.weirlog.coordinator.MemoryBudget;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The state of groups is bounded in bytes, with a share for each user.
@@ -184,5 +186,63 @@ class GroupMemoryTest {
         assertTrue(loadedBytes() > 0);
         bench.pass(2 * config.offsetsRetentionMillis());
         assertEquals(0, loadedBytes());
+    }
+
+    @Test
+    void aFullHeapRefusesGrowthRetriablyAndServesWhatExists() {
+        assertOthersWork();
+        bench.budget.heapIsFull = true;
+        bench.failOver();
+        for (var growth : List.of(commit("new", ""), join("new", "a", Subscription.of("orders")))) {
+            var refused = ask("bank", growth).orElseThrow();
+            assertEquals(new GroupReply.Refused(GroupError.BUSY, bench.budget.heapRefusal()), refused);
+        }
+        bench.pass(60_000);
+        assertOthersWork();
+        IntFunction<Optional<GroupReply.Refused>> joins =
+                i -> ask("bank", join("bank", "m" + i, Subscription.of("orders")));
+        assertEquals(
+                GroupError.BUSY,
+                IntStream.range(0, 10)
+                        .mapToObj(joins)
+                        .flatMap(Optional::stream)
+                        .findFirst()
+                        .orElseThrow()
+                        .reason());
+    }
+
+    @Test
+    void membersJoinAgainAtABrokerWithLessRoom() {
+        int members = fill(i -> join("shop", "old-" + i, Subscription.of("orders")));
+        bench.budget.divisor = 16;
+        bench.budget.heapIsFull = true;
+        bench.failOver();
+        bench.pass(120_000);
+        assertTrue(bench.budget.heldBytes < 2_000);
+        for (int i = 0; i < members; i++) {
+            assertEquals(Optional.empty(), ask("shop", join("shop", "new-" + i, Subscription.of("orders"))));
+        }
+    }
+
+    /// A partition of `__offsets` gets a sixteenth of 10,000 groups, give or take a tenth. A heap of 1 GiB has 128 MiB
+    /// for groups, of which a partition gets more than half if its broker leads no other.
+    @Test
+    @Tag("slow")
+    void aPartitionHoldsItsPartOfTenThousandGroups() {
+        var large = new GroupBench(GroupBench.withMemory(64 << 20), 50);
+        for (int number = 0; number < 700; number++) {
+            var group = new GroupId("service-" + number);
+            var offsets = IntStream.range(0, 50)
+                    .mapToObj(i -> new GroupRequest.OffsetCommit(orders(i), 1, OptionalInt.empty(), ""))
+                    .toList();
+            var commit = new GroupRequest.CommitOffsets(
+                    group, Optional.empty(), offsets, Optional.empty(), Optional.empty());
+            var results = large.ask(GroupReply.PartitionResults.class, commit).results();
+            assertTrue(results.stream().allMatch(Optional::isEmpty));
+            for (int i = 0; i < 10; i++) {
+                var join = join(group.value(), new UUID(number, i).toString(), Subscription.of("orders"));
+                var _ = large.ask(GroupReply.Membership.class, join);
+            }
+        }
     }
 }

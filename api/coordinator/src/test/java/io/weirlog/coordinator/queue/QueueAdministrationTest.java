@@ -265,4 +265,19 @@ class QueueAdministrationTest {
         bench.announceTopics();
         assertEquals("mail 1-2", bench.text(bench.take(2)));
     }
+
+    @Test
+    void aFullHeapRefusesNewQueuesAndLetsOthersFinishTheirJobs() {
+        put(bench.mail, 500);
+        bench.create(settings());
+        bench.budget.heapIsFull = true;
+        assertEquals(QueueError.BUSY, bench.error(bench.creation("more", "ann", settings())));
+        for (int i = 0; i < 500; i++) {
+            assertEquals(
+                    Settlement.Outcome.SETTLED,
+                    bench.settle(bench.take(1).getFirst().settle(LeaseVerdict.DONE)));
+        }
+        bench.budget.heapIsFull = false;
+        assertInstanceOf(QueueReply.Described.class, bench.ask(bench.creation("more", "ann", settings())));
+    }
 }

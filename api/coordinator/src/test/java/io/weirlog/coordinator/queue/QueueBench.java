@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.Moment;
+import io.weirlog.coordinator.MovableBudget;
 import io.weirlog.coordinator.RequestNumber;
 import io.weirlog.coordinator.queue.message.Demand;
 import io.weirlog.coordinator.queue.message.LeasedRange;
@@ -40,7 +41,8 @@ final class QueueBench {
     long budgetBytes = 1 << 30;
     private final Map<TopicPartition, Demand> lastDemands = new HashMap<>();
     private final Map<RequestNumber, QueueReply> replies = new HashMap<>();
-    private QueueMachine machine = new QueueMachine(() -> budgetBytes);
+    final MovableBudget budget = new MovableBudget(() -> budgetBytes);
+    private QueueMachine machine = new QueueMachine(budget);
     private long nowMillis;
     private long numbers;
 
@@ -49,7 +51,7 @@ final class QueueBench {
     }
 
     void reload() {
-        machine = new QueueMachine(() -> budgetBytes);
+        machine = new QueueMachine(budget);
         log.forEach(machine::replay);
         step(new QueueEvent.Loaded(now()));
         announceTopics();

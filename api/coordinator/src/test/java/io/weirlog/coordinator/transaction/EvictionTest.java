@@ -277,4 +277,17 @@ class EvictionTest {
         assertEquals(0, idBytes(nobody));
         bench.failOver();
     }
+
+    @Test
+    void aFullHeapAdmitsANewIdOnlyInPlaceOfAnIdleOne() {
+        commit("ann", "known", 1);
+        bench.budget.heapIsFull = true;
+        commit("ann", "known", 2);
+        var refused = bench.ask(TransactionReply.Refused.class, init("ann", "new", HOUR_MILLIS));
+        assertEquals(TransactionError.SHARE_FULL, refused.reason());
+        assertEquals(bench.budget.heapRefusal(), refused.message());
+        bench.pass(900_000);
+        commit("ann", "new", 1);
+        assertFalse(isKnown("known"));
+    }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.Moment;
+import io.weirlog.coordinator.MovableBudget;
 import io.weirlog.coordinator.RequestNumber;
 import io.weirlog.record.TransactionMarker.Outcome;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ final class TransactionBench {
     private long nowMillis = 1_000_000;
     private long wallAheadMillis = 1_700_000_000_000L;
     private long numbers;
+    final MovableBudget budget;
     private long producerIds;
     /// No more are given then.
     private long producerIdsEnd = Long.MAX_VALUE;
@@ -48,7 +50,8 @@ final class TransactionBench {
     /// Loads the log of another coordinator.
     TransactionBench(TransactionConfig config, List<TransactionRecord> records) {
         this.config = config;
-        machine = new TransactionMachine(config, config::partitionBytesMax);
+        budget = new MovableBudget(config::partitionBytesMax);
+        machine = new TransactionMachine(config, budget);
         log.addAll(records);
         records.forEach(machine::replay);
         begin(1);
@@ -77,7 +80,7 @@ final class TransactionBench {
         var copies = List.of(
                 log, SimLog.mixed(log, log.size() / 3), SimLog.mixed(log, log.size() / 2), SimLog.compacted(log));
         for (var records : copies) {
-            machine = new TransactionMachine(config, config::partitionBytesMax);
+            machine = new TransactionMachine(config, budget);
             records.forEach(machine::replay);
             assertEquals(former, machine.records());
         }

@@ -1,11 +1,17 @@
 package io.weirlog.kafka.group;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.RemovalNotification;
 import com.google.common.primitives.Ints;
 import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.GroupConfig;
 import io.weirlog.coordinator.group.GroupId;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.Holder;
+import io.weirlog.memory.Ledger;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -23,17 +29,34 @@ public final class ConsumerMembers {
     final VisibleMatches visibleMatches = new VisibleMatches();
     private final Cache<Key, ConsumerMember> members;
 
+    private final Ledger heap;
+
     private record Key(GroupId group, MemberId member) {}
 
     /// @param bytesMax the memory for groups. The cache needs its own bound, because entries outlive removed members.
     ///     An evicted member is rebuilt from its group's description
-    public ConsumerMembers(long bytesMax) {
+    /// @param account is charged as for the groups themselves. The cache does not give way, because each heartbeat
+    ///     would then describe its whole group
+    public ConsumerMembers(long bytesMax, HeapAccount account) {
+        heap = account.heap();
         members = CacheBuilder.newBuilder()
                 .concurrencyLevel(1)
                 .expireAfterWrite(KEPT)
                 .maximumWeight(bytesMax)
                 .weigher(ConsumerMembers::bytes)
+                .removalListener(this::removed)
                 .build();
+        // An idle cache drops its expired entries only when it is asked to. The registration ends with the node.
+        var _ = account.whenFull(Holder.GROUPS, _ -> members.cleanUp());
+    }
+
+    private void removed(RemovalNotification<Key, ConsumerMember> entry) {
+        heap.release(Holder.GROUPS, bytes(requireNonNull(entry.getKey()), requireNonNull(entry.getValue())));
+    }
+
+    private void put(Key key, ConsumerMember member) {
+        heap.charge(Holder.GROUPS, bytes(key, member));
+        members.put(key, member);
     }
 
     private static int bytes(Key key, ConsumerMember member) {
@@ -65,13 +88,15 @@ public final class ConsumerMembers {
 
     /// Replaces the entry of an earlier incarnation of the member: its epochs may have been higher, if the group was
     /// deleted meanwhile.
-    void joined(GroupId group, MemberId member, ConsumerMember now) {
-        members.put(new Key(group, member), now);
+    synchronized void joined(GroupId group, MemberId member, ConsumerMember now) {
+        put(new Key(group, member), now);
     }
 
     /// Keeps the newest epoch, since answers to repeated requests may arrive in any order.
-    void answered(GroupId group, MemberId member, ConsumerMember now) {
-        members.asMap().merge(new Key(group, member), now, ConsumerMembers::newer);
+    synchronized void answered(GroupId group, MemberId member, ConsumerMember now) {
+        put(
+                new Key(group, member),
+                find(group, member).map(known -> newer(known, now)).orElse(now));
     }
 
     /// The answer to an overtaken heartbeat may have the newest epoch, but it rests on an outdated report.
@@ -79,7 +104,7 @@ public final class ConsumerMembers {
         return known.epoch() > other.epoch() || known.heardEpoch() > other.heardEpoch() ? known : other;
     }
 
-    void left(GroupId group, MemberId member) {
+    synchronized void left(GroupId group, MemberId member) {
         members.invalidate(new Key(group, member));
     }
 }

@@ -1,12 +1,15 @@
 package io.weirlog.kafka.share;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.memory.Holder;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.scheduler.Scheduler;
+import io.weirlog.server.coordinator.CoordinatorMemory;
 import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.memory.Pool;
@@ -18,6 +21,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -35,11 +39,13 @@ public final class ShareGroups {
         this.broker = broker;
         // Members and sessions each get half.
         long bytesMax = Pool.SHARE_GROUPS.bytesMax(broker.config()) / 2;
+        var heap = broker.entries().partitions().account().heap();
+        Supplier<MemoryBudget> memory = () -> new CoordinatorMemory(bytesMax, 1, heap, Holder.QUEUES).open();
         var clock = broker.dependencies().clock();
         this.queues = new ShareQueues(broker.entries().queues(), broker.topics());
         this.consumers = new ConsumerGroups(queues, broker.config(), clock::nanoTime);
-        this.members = new ShareMembers(bytesMax, () -> TimeUnit.NANOSECONDS.toMillis(clock.nanoTime()));
-        this.sessions = new ShareSessions(bytesMax, broker.entries().queues()::settleHeld);
+        this.members = new ShareMembers(memory.get(), () -> TimeUnit.NANOSECONDS.toMillis(clock.nanoTime()));
+        this.sessions = new ShareSessions(memory.get(), broker.entries().queues()::settleHeld);
         // The task ends with the node's timers.
         var _ = Scheduler.every(
                 Duration.ofMillis(LEADER_CHECK_MILLIS),

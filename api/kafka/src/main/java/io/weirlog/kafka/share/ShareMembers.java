@@ -2,6 +2,7 @@ package io.weirlog.kafka.share;
 
 import com.google.common.math.IntMath;
 import io.weirlog.common.TopicId;
+import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.MemoryShares;
 import java.util.HashMap;
 import java.util.List;
@@ -55,9 +56,9 @@ final class ShareMembers {
         }
     }
 
-    ShareMembers(long bytesMax, LongSupplier clockMillis) {
+    ShareMembers(MemoryBudget budget, LongSupplier clockMillis) {
         this.clockMillis = clockMillis;
-        this.memory = new MemoryShares(() -> bytesMax);
+        this.memory = new MemoryShares(budget);
         this.sweptMillis = clockMillis.getAsLong();
     }
 
@@ -91,6 +92,9 @@ final class ShareMembers {
                 - (former != null && former.profile().user().equals(user) ? former.bytes(group) : 0);
         if (!memory.admits(user, moreBytes)) {
             throw Errors.GROUP_MAX_SIZE_REACHED.exception(memory.refusal(user, moreBytes, "members of share groups"));
+        }
+        if (former == null && !memory.fitsHeap(moreBytes)) {
+            throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception(memory.heapRefusal());
         }
         if (former != null) {
             memory.add(former.profile().user(), -former.bytes(group));

@@ -1,6 +1,7 @@
 package io.weirlog.kafka.share;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.MemoryShares;
 import io.weirlog.coordinator.queue.message.Claim;
 import io.weirlog.coordinator.queue.message.LeaseVerdict;
@@ -104,8 +105,8 @@ final class ShareSessions {
         }
     }
 
-    ShareSessions(long bytesMax, Function<QueueRequest.SettleHeld, CompletableFuture<Void>> coordinator) {
-        this.memory = new MemoryShares(() -> bytesMax);
+    ShareSessions(MemoryBudget budget, Function<QueueRequest.SettleHeld, CompletableFuture<Void>> coordinator) {
+        this.memory = new MemoryShares(budget);
         this.coordinator = coordinator;
     }
 
@@ -160,6 +161,9 @@ final class ShareSessions {
         if (!memory.admits(session.key.user(), moreBytes)) {
             throw Errors.SHARE_SESSION_LIMIT_REACHED.exception(
                     memory.refusal(session.key.user(), moreBytes, "share sessions"));
+        }
+        if (session.countedBytes == 0 && !memory.fitsHeap(moreBytes)) {
+            throw Errors.SHARE_SESSION_LIMIT_REACHED.exception(memory.heapRefusal());
         }
         session.partitions = Collections.unmodifiableSet(new HashSet<>(partitions));
         count(session, session.bytes());

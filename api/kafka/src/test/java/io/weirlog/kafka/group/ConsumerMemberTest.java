@@ -10,6 +10,7 @@ import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.MemberMetadata;
 import io.weirlog.coordinator.group.Subscription;
+import io.weirlog.memory.HeapAccount;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -65,7 +66,7 @@ class ConsumerMemberTest {
     /// Its coordinator went elsewhere and came back: what is known here would hide a partition that was given up there.
     @Test
     void isForgottenOnceItHasGoneOnElsewhere() {
-        var members = new ConsumerMembers(1 << 20);
+        var members = new ConsumerMembers(1 << 20, HeapAccount.unlimited());
         var group = new GroupId("readers");
         var id = new MemberId("member");
         members.joined(group, id, member);
@@ -105,7 +106,7 @@ class ConsumerMemberTest {
         var less = more.after(TERMS, 2, more.held(2, UNCHANGED), assigned(3, 0, 1));
         assertEquals(partitions(0, 1, 2), less.held(1, Optional.of(partitions(0, 1))));
 
-        var members = new ConsumerMembers(1 << 20);
+        var members = new ConsumerMembers(1 << 20, HeapAccount.unlimited());
         var group = new GroupId("readers");
         var id = new MemberId("member");
         members.answered(group, id, less);
@@ -115,7 +116,7 @@ class ConsumerMemberTest {
 
     @Test
     void largeSubscriptionsOfFormerMembersAreEvicted() {
-        var members = new ConsumerMembers(1 << 20);
+        var members = new ConsumerMembers(1 << 20, HeapAccount.unlimited());
         var group = new GroupId("readers");
         var large = ConsumerMember.joined(TERMS.with(Subscription.of("x".repeat(600_000))), assigned(1));
         members.joined(group, new MemberId("former"), large);
@@ -126,7 +127,7 @@ class ConsumerMemberTest {
 
     @Test
     void theIntervalAtRestGrowsWithTheMembersOfTheBroker() {
-        var members = new ConsumerMembers(1 << 30);
+        var members = new ConsumerMembers(1 << 30, HeapAccount.unlimited());
         assertEquals(1_000, members.briskHeartbeatMillis());
         for (int i = 0; i < 1_000; i++) {
             members.joined(new GroupId("group-" + i), new MemberId("member"), member);

@@ -20,7 +20,7 @@ class ShareMembersTest {
     private static final int SESSION_MILLIS = 5_000;
 
     private long nowMillis;
-    private final ShareMembers members = new ShareMembers(10_000, () -> nowMillis);
+    private final ShareMembers members = new ShareMembers(() -> 10_000, () -> nowMillis);
 
     private int put(String user, String id, int partitions) {
         var profile = new ShareMembers.Profile(user, "", "", Optional.empty(), List.of("t"));

@@ -44,7 +44,7 @@ class ShareSessionsTest {
 
     private final CompletableFuture<RequestContext.Closed> connection = new CompletableFuture<>();
     private final List<LeaseVerdict> released = new ArrayList<>();
-    private final ShareSessions sessions = new ShareSessions(10_000, request -> {
+    private final ShareSessions sessions = new ShareSessions(() -> 10_000, request -> {
         released.add(request.verdict());
         return CompletableFuture.completedFuture(null);
     });

@@ -2,7 +2,6 @@ package io.weirlog.server.coordinator;
 
 import io.weirlog.common.InvariantViolation;
 import io.weirlog.common.Offset;
-import io.weirlog.coordinator.CoordinatorMemory;
 import io.weirlog.coordinator.Decision;
 import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.coordinator.HeldAnswers;

@@ -1,6 +1,9 @@
 package io.weirlog.server.coordinator;
 
 import io.weirlog.coordinator.MemoryBudget;
+import io.weirlog.coordinator.MemoryShares;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.Holder;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.v1.Problem;
 import java.time.Duration;
@@ -21,9 +24,15 @@ public interface CoordinatorKind<Q, R> {
     /// Creates an empty state machine.
     CoordinatorMachine<Q, R> newMachine(MemoryBudget memory);
 
-    /// The heap for all machines of this kind, if the broker leads all partitions.
-    default long memoryBytes() {
-        return Long.MAX_VALUE;
+    /// The heap for all machines of this kind on one broker.
+    long memoryBytes();
+
+    /// The name under which the machines' state is charged to the node's heap.
+    Holder holder();
+
+    /// Describes how close a machine is to its first refusal, which is that of a user who has the budget alone.
+    default HeapAccount.OwnLimit ownLimit(long usedBytes, long budgetBytes) {
+        return new HeapAccount.OwnLimit(usedBytes, MemoryShares.share(budgetBytes), "coordinator.memory.bytes");
     }
 
     /// Returns the refusal of a coordinator that is not ready yet.

@@ -2,7 +2,6 @@ package io.weirlog.server.coordinator;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.coordinator.CoordinatorMemory;
 import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.MetadataImage;
@@ -32,6 +31,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
     private final CoordinatorKind<Q, R> kind;
     private final Dependencies dependencies;
     private final CoordinatorMemory memory;
+    private final HeapAccount.Registration report;
     /// Guarded by this object.
     private final Map<TopicPartition, Coordinator<Q, R>> running = new HashMap<>();
     /// The reload delays of partitions whose coordinators ended by themselves. Guarded by this object.
@@ -57,7 +57,13 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
         this.self = self;
         this.kind = kind;
         this.dependencies = dependencies;
-        this.memory = new CoordinatorMemory(kind.memoryBytes(), kind.topic().partitions());
+        var account = dependencies.account();
+        this.memory =
+                new CoordinatorMemory(kind.memoryBytes(), kind.topic().partitions(), account.heap(), kind.holder());
+        this.report = account.reportOwnLimit(kind.holder(), () -> {
+            var use = memory.fullest();
+            return kind.ownLimit(use.bytes(), use.bytesMax());
+        });
     }
 
     public CoordinatorKind<Q, R> kind() {
@@ -187,6 +193,9 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
     private void followLeaders() {
         var led = new HashSet<TopicPartition>();
         kind.topic().in(image).ifPresent(topic -> {
+            memory.divideAmong((int) topic.partitions().stream()
+                    .filter(partition -> partition.replicas().contains(self))
+                    .count());
             for (var partition : topic.partitions()) {
                 if (partition.leader().equals(Optional.of(self))) {
                     led.add(new TopicPartition(topic.id(), partition.partition()));
@@ -258,6 +267,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
     @Override
     public synchronized void close() {
         closed = true;
+        report.close();
         running.values().forEach(Coordinator::close);
         running.clear();
         backoffs.clear();

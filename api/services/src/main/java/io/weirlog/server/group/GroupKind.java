@@ -7,6 +7,7 @@ import io.weirlog.coordinator.group.GroupError;
 import io.weirlog.coordinator.group.GroupMachine;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
+import io.weirlog.memory.Holder;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.coordinator.CoordinatorEvent;
 import io.weirlog.server.coordinator.CoordinatorKind;
@@ -31,6 +32,11 @@ public final class GroupKind implements CoordinatorKind<GroupRequest, GroupReply
     @Override
     public CoordinatorTopic topic() {
         return OffsetsTopic.TOPIC;
+    }
+
+    @Override
+    public Holder holder() {
+        return Holder.GROUPS;
     }
 
     @Override

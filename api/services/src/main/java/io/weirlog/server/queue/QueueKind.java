@@ -7,6 +7,7 @@ import io.weirlog.coordinator.queue.message.Offer;
 import io.weirlog.coordinator.queue.message.QueueError;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.memory.Holder;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.coordinator.Answer;
@@ -52,6 +53,11 @@ public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply
     @Override
     public CoordinatorTopic topic() {
         return QueuesTopic.TOPIC;
+    }
+
+    @Override
+    public Holder holder() {
+        return Holder.QUEUES;
     }
 
     @Override

@@ -5,6 +5,8 @@ import io.weirlog.coordinator.schemas.SchemaMachine;
 import io.weirlog.coordinator.schemas.SubjectSizes;
 import io.weirlog.internal.v1.AskRegistryRequest;
 import io.weirlog.internal.v1.AskRegistryResponse;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.Holder;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.CapacityKey;
 import io.weirlog.server.InternalTopicRules;
@@ -71,6 +73,21 @@ public final class SchemaKind implements CoordinatorKind<AskRegistryRequest, Ask
     }
 
     @Override
+    public Holder holder() {
+        return Holder.SCHEMAS;
+    }
+
+    @Override
+    public long memoryBytes() {
+        return bytesMax;
+    }
+
+    @Override
+    public HeapAccount.OwnLimit ownLimit(long usedBytes, long budgetBytes) {
+        return new HeapAccount.OwnLimit(usedBytes, bytesMax, "schemas.max.bytes");
+    }
+
+    @Override
     public Subject subject() {
         return SUBJECT;
     }
@@ -78,9 +95,11 @@ public final class SchemaKind implements CoordinatorKind<AskRegistryRequest, Ask
     @Override
     public CoordinatorMachine<AskRegistryRequest, AskRegistryResponse> newMachine(MemoryBudget memory) {
         var empty = new SchemaMachine(bytesMax, new SubjectSizes(new ConcurrentSkipListMap<>()));
+        empty.setHeap(memory);
         return new SchemaMachineAdapter(empty, ids, this::quotas, machine -> {
             sizes = machine.sizes();
             bytes = machine.bytes();
+            memory.holds(machine.bytes());
             schemas = machine.schemas();
         });
     }

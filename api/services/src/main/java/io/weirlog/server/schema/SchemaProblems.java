@@ -24,8 +24,12 @@ public final class SchemaProblems {
     private SchemaProblems() {}
 
     public static Problem of(SchemaRefusal refusal) {
-        var error = SchemaError.valueOf("SCHEMA_ERROR_" + refusal.error().name());
         var message = shortened(String.valueOf(refusal.getMessage()));
+        if (refusal.error() == SchemaRefusal.Reason.HEAP_FULL) {
+            return ServerProblems.retryable(Problems.problem(
+                    Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED, message, Map.of()));
+        }
+        var error = SchemaError.valueOf("SCHEMA_ERROR_" + refusal.error().name());
         if (error.getNumber() / 100 == NOT_FOUND_STATUS) {
             return Problems.problem(
                     Status.Code.NOT_FOUND,

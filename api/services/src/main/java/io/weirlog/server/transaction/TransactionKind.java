@@ -6,6 +6,7 @@ import io.weirlog.coordinator.transaction.TransactionError;
 import io.weirlog.coordinator.transaction.TransactionMachine;
 import io.weirlog.coordinator.transaction.TransactionReply;
 import io.weirlog.coordinator.transaction.TransactionRequest;
+import io.weirlog.memory.Holder;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.coordinator.CoordinatorKind;
 import io.weirlog.server.coordinator.CoordinatorMachine;
@@ -36,6 +37,11 @@ public final class TransactionKind implements CoordinatorKind<TransactionRequest
     @Override
     public CoordinatorTopic topic() {
         return TransactionsTopic.TOPIC;
+    }
+
+    @Override
+    public Holder holder() {
+        return Holder.TRANSACTIONS;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.weirlog.coordinator.KeyedRecord;
 import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.memory.Holder;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.v1.Problem;
@@ -43,6 +44,16 @@ public record Counters(CoordinatorTopic topic) implements CoordinatorKind<Counte
     public record Refused(String why) implements Reply {}
 
     public record NotYet(String why) implements Reply {}
+
+    @Override
+    public Holder holder() {
+        return Holder.GROUPS;
+    }
+
+    @Override
+    public long memoryBytes() {
+        return 1 << 20;
+    }
 
     @Override
     public Subject subject() {

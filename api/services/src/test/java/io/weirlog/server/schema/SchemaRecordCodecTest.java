@@ -14,6 +14,8 @@ import io.weirlog.coordinator.schemas.SchemaRefusal;
 import io.weirlog.coordinator.schemas.SchemaRequests.Registration;
 import io.weirlog.coordinator.schemas.VersionKey;
 import io.weirlog.metadata.codec.MalformedRecordException;
+import io.weirlog.v1.ErrorReason;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -71,7 +73,9 @@ class SchemaRecordCodecTest {
 
     @Test
     void eachRefusalHasACode() {
-        for (var reason : SchemaRefusal.Reason.values()) {
+        var heapFull = SchemaProblems.of(new SchemaRefusal(SchemaRefusal.Reason.HEAP_FULL, "no room"));
+        assertEquals(ErrorReason.ERROR_REASON_OVERLOADED, heapFull.getReason());
+        for (var reason : EnumSet.complementOf(EnumSet.of(SchemaRefusal.Reason.HEAP_FULL))) {
             var problem = SchemaProblems.of(new SchemaRefusal(reason, "why"));
             assertEquals(
                     "SCHEMA_ERROR_" + reason,
