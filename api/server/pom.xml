@@ -41,12 +41,15 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <!-- The nodes and clusters that the tests of other modules start. -->
+          <!-- The nodes, clusters and helpers that the tests of other modules use. -->
           <execution>
             <id>test-jar</id>
             <phase>${weirlog.test-jar.phase}</phase>
             <goals><goal>test-jar</goal></goals>
-            <configuration><includes><include>io/weirlog/server/fixture/**</include></includes></configuration>
+            <configuration>
+              <includes><include>io/weirlog/server/fixture/**</include><include>**/*.class</include></includes>
+              <excludes><exclude>**/*Test.class</exclude><exclude>**/*Test$*.class</exclude></excludes>
+            </configuration>
           </execution>
         </executions>
       </plugin>
