@@ -20,7 +20,8 @@ public final class SimChance {
     public static UUID randomUUID() {
         // A random UUID has version 4. Other versions mark the topics from the trash.
         long high = (current().random().nextLong() & ~0xF000L) | 0x4000L;
-        return new UUID(high, current().random().nextLong());
+        // Its second half begins with the bits 10, by which a Work stream recognizes its resume tokens.
+        return new UUID(high, (current().random().nextLong() & (-1L >>> 2)) | Long.MIN_VALUE);
     }
 
     @Replaces(ThreadLocalRandom.class)
