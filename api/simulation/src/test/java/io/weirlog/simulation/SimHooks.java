@@ -19,11 +19,14 @@ import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import io.weirlog.server.archive.ArchiveSweeper;
 import io.weirlog.server.peer.NodeConnections;
+import io.weirlog.server.security.CallRights;
 import io.weirlog.server.transaction.LocalMarkers;
+import io.weirlog.server.transaction.LostMarkers;
 import io.weirlog.simulation.runtime.Replaces;
 import io.weirlog.simulation.runtime.SimClocks;
 import io.weirlog.simulation.runtime.SimExecutor;
 import io.weirlog.simulation.runtime.SimProcess;
+import io.weirlog.v1.AbortTransactionRequest;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -137,6 +140,15 @@ public final class SimHooks {
                         .ifPresent(log ->
                                 topic.deletes(life, log, before.orElseThrow().value())));
         return partitions.deleteRecords(id, before);
+    }
+
+    @Replaces(LostMarkers.class)
+    public static CompletableFuture<Void> abort(LostMarkers lost, AbortTransactionRequest request, CallRights rights) {
+        return SimHost.running()
+                .cluster
+                .transactions
+                .markers
+                .operatorAborts(request.getProducerId(), () -> lost.abort(request, rights));
     }
 
     @Replaces(LocalMarkers.Log.class)

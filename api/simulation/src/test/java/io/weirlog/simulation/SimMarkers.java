@@ -22,6 +22,7 @@ final class SimMarkers {
     private final TransactionDeadlines deadlines;
     private final Map<Key, Outcome> outcomes = new HashMap<>();
     private final Set<GroupsEnd> groupsEnds = new HashSet<>();
+    private final Set<Long> producersInAbort = new HashSet<>();
 
     /// How markers name a transaction.
     private record Key(long producerId, int number) {}
@@ -46,6 +47,12 @@ final class SimMarkers {
     /// Whether the groups in a partition of `__offsets` have acknowledged the end of a transaction.
     boolean hasEndedInGroups(TopicPartition coordinated, long producerId, int number) {
         return groupsEnds.contains(new GroupsEnd(coordinated, producerId, number));
+    }
+
+    /// An operator's abort in one partition repeats the number of the producer's last marker, whatever that said.
+    CompletableFuture<Void> operatorAborts(long producerId, Supplier<CompletableFuture<Void>> abort) {
+        producersInAbort.add(producerId);
+        return abort.get().whenComplete((_, _) -> producersInAbort.remove(producerId));
     }
 
     /// @param write gives the marker to the broker
@@ -83,6 +90,9 @@ final class SimMarkers {
     }
 
     private void note(TransactionMarker marker) {
+        if (marker.outcome() == Outcome.ABORT && producersInAbort.contains(marker.producerId())) {
+            return;
+        }
         var key = new Key(marker.producerId(), marker.coordinatorEpoch());
         var before = outcomes.putIfAbsent(key, marker.outcome());
         if (before == null) {
