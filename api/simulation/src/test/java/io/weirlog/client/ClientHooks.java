@@ -2,6 +2,7 @@ package io.weirlog.client;
 
 import static io.weirlog.simulation.runtime.SimProcess.current;
 
+import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -85,6 +87,11 @@ public final class ClientHooks {
         return future.whenCompleteAsync(
                 action,
                 executor instanceof ThreadPoolExecutor ? VirtualRun.running().inPlaceOf(executor) : executor);
+    }
+
+    @Replaces(ListenableFuture.class)
+    public static <T> T get(ListenableFuture<T> future) throws InterruptedException, ExecutionException {
+        return SimThreads.get(future);
     }
 
     @Replaces(Executors.class)

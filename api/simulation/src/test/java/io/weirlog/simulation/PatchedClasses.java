@@ -27,7 +27,8 @@ final class PatchedClasses extends ClassLoader {
     /// For the Java library and the tests in virtual time, which start threads that a broker has no use for.
     private static final Redirects OF_CLIENTS = new Redirects(List.of(ClientHooks.class));
 
-    private static final Pattern CLIENTS = Pattern.compile("io\\.weirlog\\.(client|simulation\\.cluster)\\..*");
+    private static final Pattern CLIENTS =
+            Pattern.compile("io\\.weirlog\\.(client\\.|simulation\\.cluster\\.|server\\.mover\\.MoverScenarios).*");
 
     private final List<Replacement> replacements;
     private final Map<Bug, List<Patch>> patches;

@@ -1,11 +1,18 @@
 package io.weirlog.simulation;
 
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.ListenerNames;
 import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.server.node.BrokerPort;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.RequestOrigin;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +47,13 @@ public final class VirtualNode extends NodeCalls {
     @Override
     public String metrics() {
         return inside(_ -> life.control().orElseThrow().meters.scrape());
+    }
+
+    /// Returns [#channel] for a client with that IP address. Otherwise a simulated client has none.
+    public Channel channelFrom(String ip) {
+        var address = new InetSocketAddress(InetAddress.ofLiteral(ip), 50_000);
+        var identity = ClientIdentity.at(ListenerNames.CLIENT, Optional.of(address));
+        return ClientInterceptors.intercept(channel, RequestOrigin.onBehalfOf(identity));
     }
 
     /// Returns a channel to the port for other nodes.

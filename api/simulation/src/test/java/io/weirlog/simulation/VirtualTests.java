@@ -68,7 +68,7 @@ final class VirtualTests implements InvocationInterceptor {
         callAll(instance, BeforeEach.class);
         call(
                 instance,
-                type.getDeclaredMethod(test.getName(), parameters),
+                copyOf(test.getDeclaringClass()).getDeclaredMethod(test.getName(), parameters),
                 arguments.stream().map(VirtualTests::copyOfValue).toArray());
         // After a failure the whole simulation ends, so nothing is left to clean up.
         callAll(instance, AfterEach.class);

@@ -33,10 +33,10 @@ import org.junit.jupiter.api.Timeout;
 
 /// Delay, receipts in Writes and dead letters, as they behave on any number of nodes.
 @Timeout(120)
-abstract class MoverScenarios {
-    static final long MONTH_MILLIS = Duration.ofDays(30).toMillis();
+public abstract class MoverScenarios {
+    protected static final long MONTH_MILLIS = Duration.ofDays(30).toMillis();
 
-    abstract SomeQueue queue(String name);
+    protected abstract SomeQueue queue(String name);
 
     @Test
     void aPutWithoutDelayNamesItsOffsets() {

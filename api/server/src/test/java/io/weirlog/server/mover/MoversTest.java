@@ -9,7 +9,7 @@ class MoversTest extends MoverScenarios {
     static final Shared<TestNode> SHARED = Shared.node();
 
     @Override
-    SomeQueue queue(String name) {
+    protected SomeQueue queue(String name) {
         return SomeQueue.create(SHARED.get(), SHARED.name(name));
     }
 }

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
-import io.weirlog.server.grpc.queue.TestWorker;
+import io.weirlog.server.fixture.TestWorker;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AclRule;

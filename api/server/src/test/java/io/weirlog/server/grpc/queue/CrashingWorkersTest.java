@@ -1,7 +1,7 @@
 package io.weirlog.server.grpc.queue;
 
 import static io.weirlog.server.fixture.TestQueue.texts;
-import static io.weirlog.server.grpc.queue.TestWorker.credit;
+import static io.weirlog.server.fixture.TestWorker.credit;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,6 +11,7 @@ import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
+import io.weirlog.server.fixture.TestWorker;
 import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.Job;
 import io.weirlog.v1.JobOutcome;

@@ -1,7 +1,7 @@
 package io.weirlog.server.grpc.queue;
 
 import static io.weirlog.server.fixture.SomeRequests.batchAppend;
-import static io.weirlog.server.grpc.queue.TestWorker.credit;
+import static io.weirlog.server.fixture.TestWorker.credit;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +14,7 @@ import io.weirlog.record.RecordBatch;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
+import io.weirlog.server.fixture.TestWorker;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Job;
 import io.weirlog.v1.JobOutcome;

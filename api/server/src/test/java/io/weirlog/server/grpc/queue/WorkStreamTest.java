@@ -1,30 +1,38 @@
 package io.weirlog.server.grpc.queue;
 
 import static io.weirlog.server.fixture.TestQueue.texts;
-import static io.weirlog.server.grpc.queue.TestWorker.credit;
+import static io.weirlog.server.fixture.TestWorker.credit;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.Shared;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestLinks;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
+import io.weirlog.server.fixture.TestWorker;
 import io.weirlog.v1.AlterQueueRequest;
+import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Job;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.QueueTopic;
 import io.weirlog.v1.RefusedReceipt;
+import io.weirlog.v1.Replicas;
 import io.weirlog.v1.Settlement;
 import io.weirlog.v1.WorkResponse;
 import io.weirlog.v1.WorkUpdate;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -212,5 +220,49 @@ class WorkStreamTest {
             }
             workers.forEach(TestWorker::close);
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void aStoppingBrokerGivesBackALeaseThatArrivesAfterItsWorkerHasLeft(@TempDir Path folder) throws Exception {
+        // The long session keeps the coordinator in place while it is silent.
+        var cluster = new TestCluster(folder, 3, 1)
+                .with(ControllerKeys.BROKER_SESSION_TIMEOUT_MS, "120000")
+                .with(RequestKeys.SHUTDOWN_GRACE, "60s");
+        try (var links = new TestLinks(cluster, 3);
+                cluster) {
+            var topic = CreateTopicRequest.newBuilder().setName("jobs").putConfigs("min.insync.replicas", "1");
+            for (int id = 1; id <= 3; id++) {
+                topic.addReplicas(Replicas.newBuilder().addBrokerIds(id));
+            }
+            cluster.startAll().node(1).admin().createTopic(topic.build());
+            at(cluster, 1).create(TestQueue.settings());
+            int coordinator = at(cluster, 1).coordinator();
+            int stopping = coordinator == 2 ? 3 : 2;
+            var queue = at(cluster, coordinator);
+
+            CompletableFuture<Void> stopped;
+            try (var worker = new TestWorker(at(cluster, stopping), credit(1))) {
+                queue.awaitIdleWorkers(1);
+                links.silenceBroker(coordinator);
+                cluster.node(coordinator).append("jobs", coordinator - 1, "job");
+                stopped = CompletableFuture.runAsync(
+                        () -> cluster.stopBeforeItsClients(stopping),
+                        task -> Thread.ofPlatform().start(task));
+                worker.responses.next(WorkResponse::hasDraining);
+                // The libraries cancel their stream now. A broker that does not wait for its take then stops at once.
+            }
+            stopped.copy().completeOnTimeout(null, 3, TimeUnit.SECONDS).join();
+            links.heal();
+            stopped.join();
+
+            var job = queue.takeOne();
+            assertEquals("job", TestQueue.value(job));
+            assertEquals(1, job.getAttempt());
+        }
+    }
+
+    private static TestQueue at(TestCluster cluster, int broker) {
+        return new TestQueue(cluster.node(broker).channel, "jobs");
     }
 }

@@ -1,4 +1,4 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.fixture.SomeRequests.creditOf;
 import static io.weirlog.server.fixture.SomeRequests.openConsume;
@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Duration;
 import io.grpc.stub.StreamObserver;
-import io.weirlog.server.fixture.TestNode;
+import io.weirlog.simulation.VirtualNode;
 import io.weirlog.v1.Assigned;
 import io.weirlog.v1.Batch;
 import io.weirlog.v1.Commit;
@@ -19,8 +19,10 @@ import io.weirlog.v1.GroupSubscription;
 import io.weirlog.v1.Resume;
 import io.weirlog.v1.Revoked;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /// A member of a group for as long as one stream lasts: commits each batch, and tells the group's [Ledger] what it read
 /// and what was acknowledged.
@@ -32,64 +34,56 @@ final class GroupWorker implements StreamObserver<ConsumeResponse> {
     private final Map<Integer, Long> floors = new HashMap<>();
     private final Map<Long, CommitPosition> commits = new HashMap<>();
     private long commitId;
-    private volatile boolean ended;
+    private boolean ended;
 
     /// What all members of one group have seen. Offsets are counted, not values: a producer that sends again may write
     /// a value twice.
     static final class Ledger {
         final String group;
-        private final Map<Integer, Map<Long, Integer>> timesRead = new HashMap<>();
+        private final Map<Integer, Set<Long>> offsetsRead = new HashMap<>();
         private final Map<Integer, Long> acknowledged = new HashMap<>();
         private long records;
-        private long readAgain;
         private String failure = "";
 
         Ledger(String group) {
             this.group = group;
         }
 
-        private synchronized void read(int partition, long offset) {
+        private void read(int partition, long offset) {
             records++;
-            readAgain +=
-                    timesRead.computeIfAbsent(partition, _ -> new HashMap<>()).merge(offset, 1, Integer::sum) > 1
-                            ? 1
-                            : 0;
+            offsetsRead.computeIfAbsent(partition, _ -> new HashSet<>()).add(offset);
         }
 
-        private synchronized void acknowledge(int partition, long nextOffset) {
+        private void acknowledge(int partition, long nextOffset) {
             acknowledged.merge(partition, nextOffset, Math::max);
         }
 
-        synchronized long acknowledged(int partition) {
+        long acknowledged(int partition) {
             return acknowledged.getOrDefault(partition, 0L);
         }
 
-        synchronized Map<Integer, Long> acknowledged() {
+        Map<Integer, Long> acknowledged() {
             return new HashMap<>(acknowledged);
         }
 
-        private synchronized void fail(String what) {
+        private void fail(String what) {
             failure = failure.isEmpty() ? what : failure;
         }
 
-        synchronized void check() {
+        void check() {
             assertTrue(failure.isEmpty(), failure);
         }
 
-        synchronized boolean hasRead(int partition, long offset) {
-            return timesRead.getOrDefault(partition, Map.of()).containsKey(offset);
+        boolean hasRead(int partition, long offset) {
+            return offsetsRead.getOrDefault(partition, Set.of()).contains(offset);
         }
 
-        synchronized long records() {
+        long records() {
             return records;
-        }
-
-        synchronized long readAgain() {
-            return readAgain;
         }
     }
 
-    GroupWorker(TestNode node, String topic, Ledger ledger) {
+    GroupWorker(VirtualNode node, String topic, Ledger ledger) {
         this.ledger = ledger;
         requests = ConsumerServiceGrpc.newStub(node.channel).consume(this);
         requests.onNext(openConsume(ConsumeInitial.newBuilder()

@@ -1,4 +1,4 @@
-package io.weirlog.server.grpc.schema;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -13,10 +13,11 @@ import io.weirlog.client.WeirlogException;
 import io.weirlog.coordinator.schemas.IdBlock;
 import io.weirlog.coordinator.schemas.Policy;
 import io.weirlog.server.InternalTopics;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.RequestKeys;
-import io.weirlog.server.fixture.NodeSetup;
-import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.server.fixture.TestNode;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.ClusterSubject;
 import io.weirlog.v1.CompatibilityLevel;
 import io.weirlog.v1.ErrorReason;
@@ -31,7 +32,6 @@ import io.weirlog.v1.SchemaReference;
 import io.weirlog.v1.SchemaServiceGrpc;
 import io.weirlog.v1.SchemaType;
 import io.weirlog.v1.SchemaVersion;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -44,19 +44,15 @@ import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
-import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(180)
+@Tag("slow")
+@VirtualTime
 class SchemaServiceTest {
     private static final OptionalInt NONE = OptionalInt.empty();
     private static final String A = "{'name':'a','type':'int'}";
     private static final String B = "{'name':'b','type':'int'}";
     private static final String B_WITH_DEFAULT = "{'name':'b','type':'int','default':0}";
-
-    @TempDir
-    private Path folder;
 
     private static SchemaDefinition record(String name, String... fields) {
         var text = "{'type':'record','name':'" + name + "','fields':[" + String.join(",", fields) + "]}";
@@ -70,36 +66,36 @@ class SchemaServiceTest {
     }
 
     @Test
-    @Tag("slow")
-    void oneNodeKeepsItsRulesAcrossARestart() throws Exception {
-        var setup = NodeSetup.in(folder).withSchemas();
-        SchemaVersion deleted;
-        try (var node = setup.start()) {
-            checkLevels(node.client().schemas());
-            checkDescriptors(node);
-            deleted = checkReferencesAndDeletion(node.client().schemas());
-        }
-        try (var node = setup.start()) {
-            var schemas = node.client().schemas();
-            assertEquals(List.of("levels", "proto"), schemas.subjects("", true));
-            int leaped = schemas.register("new", record("New")).getId();
-            assertTrue(leaped > 100 * IdBlock.IDS, () -> "a copy of the node would also give out the id " + leaped);
-            var imported = RegisterSchemaRequest.newBuilder()
-                    .setSubject("old")
-                    .setSchema(record("Old"))
-                    .setVersion(7);
-            refused(
-                    SchemaError.SCHEMA_ERROR_NOT_PERMITTED,
-                    () -> schemas.register(imported.setId(900).build()));
-            schemas.setMode("old", SchemaMode.SCHEMA_MODE_IMPORT, false);
-            refused(
-                    SchemaError.SCHEMA_ERROR_NOT_PERMITTED,
-                    () -> schemas.register(imported.setId(deleted.getId()).build()));
-            assertEquals(
-                    7,
-                    schemas.register(imported.setId(900).build()).getVersion().getVersion());
-            assertEquals(leaped + 1, schemas.register("newer", record("Newer")).getId());
-        }
+    void oneNodeKeepsItsRulesAcrossARestart() {
+        var cluster = withSchemas(1).startAll();
+        var node = cluster.node(1);
+        checkLevels(node.client().schemas());
+        checkDescriptors(node);
+        var deleted = checkReferencesAndDeletion(node.client().schemas());
+
+        cluster.restart(1);
+        var schemas = cluster.node(1).client().schemas();
+        assertEquals(List.of("levels", "proto"), schemas.subjects("", true));
+        int leaped = schemas.register("new", record("New")).getId();
+        assertTrue(leaped > 100 * IdBlock.IDS, () -> "a copy of the node would also give out the id " + leaped);
+        var imported = RegisterSchemaRequest.newBuilder()
+                .setSubject("old")
+                .setSchema(record("Old"))
+                .setVersion(7);
+        refused(
+                SchemaError.SCHEMA_ERROR_NOT_PERMITTED,
+                () -> schemas.register(imported.setId(900).build()));
+        schemas.setMode("old", SchemaMode.SCHEMA_MODE_IMPORT, false);
+        refused(
+                SchemaError.SCHEMA_ERROR_NOT_PERMITTED,
+                () -> schemas.register(imported.setId(deleted.getId()).build()));
+        assertEquals(
+                7, schemas.register(imported.setId(900).build()).getVersion().getVersion());
+        assertEquals(leaped + 1, schemas.register("newer", record("Newer")).getId());
+    }
+
+    private static VirtualCluster withSchemas(int nodes) {
+        return new VirtualCluster(nodes, nodes).with(NodeKeys.SCHEMAS_PORT, "8081");
     }
 
     private static SchemaDefinition large(int number, int bytes) {
@@ -108,42 +104,36 @@ class SchemaServiceTest {
     }
 
     @Test
-    @Tag("slow")
-    void aQuotaStopsOneTeamAndAFillingRegistryIsExplained() throws Exception {
-        try (var node = NodeSetup.in(folder)
-                .withSchemas()
+    void aQuotaStopsOneTeamAndAFillingRegistryIsExplained() {
+        var node = withSchemas(1)
                 .with(RequestKeys.SCHEMAS_MAX_BYTES, "1MiB")
-                .start()) {
-            var schemas = node.client().schemas();
-            var admin = node.client().admin();
-            var limit = Map.of(CapacityKey.SCHEMA_BYTES, 200_000L);
-            admin.access().alterCapacityQuota(new CapacitySubject.Topics("shop-"), limit, Set.of(), Optional.empty());
-            schemas.register("shop-a", large(0, 120_000));
-            var message = refused(SchemaError.SCHEMA_ERROR_FULL, () -> schemas.register("shop-b", large(1, 100_000)));
-            assertTrue(message.contains("quota of 200000"), message);
-            await(
-                    "the quota's use",
-                    () -> admin.access()
-                                    .listCapacityQuotas()
-                                    .getFirst()
-                                    .used()
-                                    .getOrDefault(CapacityKey.SCHEMA_BYTES, 0L)
-                            > 120_000);
+                .startAll()
+                .node(1);
+        var schemas = node.client().schemas();
+        var admin = node.client().admin();
+        var limit = Map.of(CapacityKey.SCHEMA_BYTES, 200_000L);
+        admin.access().alterCapacityQuota(new CapacitySubject.Topics("shop-"), limit, Set.of(), Optional.empty());
+        schemas.register("shop-a", large(0, 120_000));
+        var message = refused(SchemaError.SCHEMA_ERROR_FULL, () -> schemas.register("shop-b", large(1, 100_000)));
+        assertTrue(message.contains("quota of 200000"), message);
+        await(
+                "the quota's use",
+                () -> admin.access().listCapacityQuotas().getFirst().used().getOrDefault(CapacityKey.SCHEMA_BYTES, 0L)
+                        > 120_000);
 
-            for (int i = 1; i <= 8; i++) {
-                schemas.register("other-" + i, large(i, 100_000));
-            }
-            await("the notice", () -> admin.health().notices().toString().contains("the schema registry holds"));
-            var cluster = ExplainRequest.newBuilder()
-                    .setCluster(ClusterSubject.getDefaultInstance())
-                    .build();
-            await(
-                    "the largest subjects",
-                    () -> ExplainServiceGrpc.newBlockingStub(node.channel)
-                            .explain(cluster)
-                            .toString()
-                            .contains("The largest subjects are shop-a with 117.9 KiB, other-1"));
+        for (int i = 1; i <= 8; i++) {
+            schemas.register("other-" + i, large(i, 100_000));
         }
+        await("the notice", () -> admin.health().notices().toString().contains("the schema registry holds"));
+        var cluster = ExplainRequest.newBuilder()
+                .setCluster(ClusterSubject.getDefaultInstance())
+                .build();
+        await(
+                "the largest subjects",
+                () -> ExplainServiceGrpc.newBlockingStub(node.channel)
+                        .explain(cluster)
+                        .toString()
+                        .contains("The largest subjects are shop-a with 117.9 KiB, other-1"));
     }
 
     private static void checkLevels(Schemas schemas) {
@@ -177,7 +167,7 @@ class SchemaServiceTest {
         refused(SchemaError.SCHEMA_ERROR_INVALID_SUBJECT, () -> schemas.register(":.context:s", record("R")));
     }
 
-    private static void checkDescriptors(TestNode node) {
+    private static void checkDescriptors(VirtualNode node) {
         var text = SchemaDefinition.newBuilder()
                 .setType(SchemaType.SCHEMA_TYPE_PROTOBUF)
                 .setText("syntax = \"proto3\"; message M { int32 a = 1; }");
@@ -218,45 +208,40 @@ class SchemaServiceTest {
     }
 
     @Test
-    @Tag("slow")
     void brokersAgreeOnIdsAndSurviveTheCoordinator() throws Exception {
-        try (var cluster =
-                        new TestCluster(folder, 3, 3, dir -> NodeSetup.in(dir).withSchemas()).startAll();
-                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            var calls = IntStream.range(0, 18)
-                    .<Callable<SchemaVersion>>mapToObj(i -> () -> cluster.node(1 + i % 3)
-                            .client()
-                            .schemas()
-                            .register("s", record("R", "{'name':'f" + i / 2 + "','type':'int','default':0}")));
-            var versions = new HashSet<SchemaVersion>();
-            for (var answer : threads.invokeAll(calls.toList())) {
-                versions.add(answer.get());
-            }
-            assertEquals(9, versions.size());
-            assertEquals(
-                    9, versions.stream().map(SchemaVersion::getId).distinct().count());
-            for (int stopped = 1; stopped <= 3; stopped++) {
-                cluster.stop(stopped);
-                var schemas = cluster.node(1 + stopped % 3).client().schemas();
-                versions.forEach(version -> assertEquals(
-                        version.getSchema(), schemas.get(version.getId()).getSchema()));
-                var next = schemas.register("t" + stopped, record("T" + stopped));
-                assertTrue(versions.stream().allMatch(version -> version.getId() < next.getId()));
-                versions.add(next);
-                cluster.start(stopped);
-            }
+        var cluster = withSchemas(3).startAll();
+        var threads = Executors.newVirtualThreadPerTaskExecutor();
+        var calls = IntStream.range(0, 18)
+                .<Callable<SchemaVersion>>mapToObj(i -> () -> cluster.node(1 + i % 3)
+                        .client()
+                        .schemas()
+                        .register("s", record("R", "{'name':'f" + i / 2 + "','type':'int','default':0}")));
+        var versions = new HashSet<SchemaVersion>();
+        for (var answer : calls.map(threads::submit).toList()) {
+            versions.add(answer.get());
+        }
+        assertEquals(9, versions.size());
+        assertEquals(9, versions.stream().map(SchemaVersion::getId).distinct().count());
+        for (int stopped = 1; stopped <= 3; stopped++) {
+            cluster.stop(stopped);
+            var schemas = cluster.node(1 + stopped % 3).client().schemas();
+            versions.forEach(version -> assertEquals(
+                    version.getSchema(), schemas.get(version.getId()).getSchema()));
+            var next = schemas.register("t" + stopped, record("T" + stopped));
+            assertTrue(versions.stream().allMatch(version -> version.getId() < next.getId()));
+            versions.add(next);
+            cluster.start(stopped);
         }
     }
 
     @Test
-    void aBrokerWithoutThePortRefusesAndCreatesNoTopic() throws Exception {
-        try (var node = NodeSetup.in(folder).start()) {
-            var refusal = assertThrows(
-                    WeirlogException.class, () -> node.client().schemas().subjects("", false));
-            assertTrue(refusal.getMessage().contains("schemas.port"), refusal::getMessage);
-            var absent = assertThrows(
-                    WeirlogException.class, () -> node.client().admin().describeTopic(InternalTopics.SCHEMAS));
-            assertEquals(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC, absent.reason());
-        }
+    void aBrokerWithoutThePortRefusesAndCreatesNoTopic() {
+        var node = new VirtualCluster(1, 1).startAll().node(1);
+        var refusal = assertThrows(
+                WeirlogException.class, () -> node.client().schemas().subjects("", false));
+        assertTrue(refusal.getMessage().contains("schemas.port"), refusal::getMessage);
+        var absent =
+                assertThrows(WeirlogException.class, () -> node.client().admin().describeTopic(InternalTopics.SCHEMAS));
+        assertEquals(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC, absent.reason());
     }
 }

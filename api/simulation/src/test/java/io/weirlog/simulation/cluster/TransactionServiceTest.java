@@ -1,4 +1,4 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.fixture.Refusals.refusal;
 import static io.weirlog.server.fixture.SomeRequests.initRequest;
@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
-import io.weirlog.server.fixture.Shared;
-import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.DescribeTransactionRequest;
 import io.weirlog.v1.EndTransactionRequest;
@@ -22,23 +22,27 @@ import io.weirlog.v1.TransactionState;
 import io.weirlog.v1.TransactionSummary;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Producers without records, at any broker of a cluster.
-@Timeout(120)
+@Tag("slow")
+@VirtualTime
 class TransactionServiceTest {
-    @RegisterExtension
-    static final Shared<TestCluster> SHARED = Shared.cluster();
+    private VirtualCluster cluster;
 
-    private static InitTransactionsResponse init(int node, String id) {
-        return SHARED.get().node(node).transactions().initTransactions(initRequest(id));
+    @BeforeEach
+    void start() {
+        cluster = new VirtualCluster(3, 3).startAll();
     }
 
-    private static EndTransactionResponse commit(int node, String id, InitTransactionsResponse producer) {
-        return SHARED.get()
-                .node(node)
+    private InitTransactionsResponse init(int node, String id) {
+        return cluster.node(node).transactions().initTransactions(initRequest(id));
+    }
+
+    private EndTransactionResponse commit(int node, String id, InitTransactionsResponse producer) {
+        return cluster.node(node)
                 .transactions()
                 .endTransaction(EndTransactionRequest.newBuilder()
                         .setTransactionalId(id)
@@ -50,7 +54,7 @@ class TransactionServiceTest {
 
     @Test
     void anyBrokerAnswersForEachId() {
-        for (var id : List.of(SHARED.name("a"), SHARED.name("b"), SHARED.name("c"), SHARED.name("d"))) {
+        for (var id : List.of("a", "b", "c", "d")) {
             var first = init(1, id);
             var second = init(2, id);
             assertEquals(first.getProducerId(), second.getProducerId());
@@ -63,18 +67,12 @@ class TransactionServiceTest {
 
     @Test
     void idsAreListedPageByPage() {
-        var names = List.of(
-                SHARED.name("list-1"),
-                SHARED.name("list-2"),
-                SHARED.name("list-3"),
-                SHARED.name("list-4"),
-                SHARED.name("list-5"));
+        var names = List.of("list-1", "list-2", "list-3", "list-4", "list-5");
         names.forEach(id -> init(1, id));
         var found = new ArrayList<String>();
-        var token = SHARED.name("list-");
+        var token = "list-";
         while (!token.isEmpty()) {
-            var page = SHARED.get()
-                    .node(3)
+            var page = cluster.node(3)
                     .transactions()
                     .listTransactions(ListTransactionsRequest.newBuilder()
                             .setPageSize(2)
@@ -85,7 +83,6 @@ class TransactionServiceTest {
             assertTrue(page.getTransactionsCount() <= 2, page::toString);
             page.getTransactionsList().stream()
                     .map(TransactionSummary::getTransactionalId)
-                    .filter(id -> id.startsWith(SHARED.name("list-")))
                     .forEach(found::add);
             token = page.getNextPageToken();
         }
@@ -94,56 +91,52 @@ class TransactionServiceTest {
 
     @Test
     void anIdIsDescribed() {
-        var producer = init(2, SHARED.name("described"));
-        var described = SHARED.get()
-                .node(1)
+        var producer = init(2, "described");
+        var described = cluster.node(1)
                 .transactions()
                 .describeTransaction(DescribeTransactionRequest.newBuilder()
-                        .setTransactionalId(SHARED.name("described"))
+                        .setTransactionalId("described")
                         .build());
         assertEquals(producer.getProducerId(), described.getSummary().getProducerId());
         assertEquals(60, described.getTimeout().getSeconds());
         assertEquals(
                 ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN,
-                refusal(() -> SHARED.get()
-                        .node(1)
+                refusal(() -> cluster.node(1)
                         .transactions()
                         .abortTransaction(AbortTransactionRequest.newBuilder()
-                                .setTransactionalId(SHARED.name("described"))
+                                .setTransactionalId("described")
                                 .build())));
     }
 
     @Test
     void anInitThatIsSentAgainIsAnsweredAsTheFirst() {
         var request = InitTransactionsRequest.newBuilder()
-                .setTransactionalId(SHARED.name("again"))
+                .setTransactionalId("again")
                 .setRequestId(ByteString.copyFrom(new byte[16]))
                 .build();
-        var first = SHARED.get().node(1).transactions().initTransactions(request);
-        assertEquals(first, SHARED.get().node(2).transactions().initTransactions(request));
+        var first = cluster.node(1).transactions().initTransactions(request);
+        assertEquals(first, cluster.node(2).transactions().initTransactions(request));
     }
 
     @Test
     void badInputIsRefusedByName() {
         var stranger = InitTransactionsResponse.newBuilder().setProducerId(7).build();
         assertEquals(
-                ErrorReason.ERROR_REASON_UNKNOWN_TRANSACTIONAL_ID,
-                refusal(() -> commit(1, SHARED.name("never made"), stranger)));
+                ErrorReason.ERROR_REASON_UNKNOWN_TRANSACTIONAL_ID, refusal(() -> commit(1, "never made", stranger)));
         assertEquals(ErrorReason.ERROR_REASON_INVALID_TRANSACTIONAL_ID, refusal(() -> init(1, "")));
         assertEquals(ErrorReason.ERROR_REASON_INVALID_TRANSACTIONAL_ID, refusal(() -> init(1, "__write-1")));
         var slow = InitTransactionsRequest.newBuilder()
-                .setTransactionalId(SHARED.name("slow"))
+                .setTransactionalId("slow")
                 .setTimeout(Duration.newBuilder().setSeconds(Long.MAX_VALUE));
         assertEquals(
                 ErrorReason.ERROR_REASON_INVALID_REQUEST,
-                refusal(() -> SHARED.get().node(1).transactions().initTransactions(slow.build())));
+                refusal(() -> cluster.node(1).transactions().initTransactions(slow.build())));
         assertEquals(
                 ErrorReason.ERROR_REASON_INVALID_REQUEST,
-                refusal(() -> SHARED.get()
-                        .node(1)
+                refusal(() -> cluster.node(1)
                         .transactions()
                         .endTransaction(EndTransactionRequest.newBuilder()
-                                .setTransactionalId(SHARED.name("a"))
+                                .setTransactionalId("a")
                                 .build())));
     }
 }

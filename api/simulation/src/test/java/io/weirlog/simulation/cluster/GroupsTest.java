@@ -1,4 +1,4 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.fixture.Refusals.refusal;
 import static io.weirlog.server.fixture.SomeRequests.partitionsRequest;
@@ -10,9 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Duration;
 import io.grpc.StatusRuntimeException;
-import io.weirlog.server.fixture.Shared;
-import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.server.fixture.TestNode;
+import io.weirlog.server.InternalTopics;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.DeleteGroupRequest;
@@ -33,60 +34,42 @@ import io.weirlog.v1.SetOffsetsRequest;
 import io.weirlog.v1.StartPosition;
 import io.weirlog.v1.TopicPartitions;
 import io.weirlog.wire.Problems;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Groups through the service for clients that fetch by themselves: over several brokers, any of which is asked.
-@Timeout(120)
+@Tag("slow")
+@VirtualTime
 class GroupsTest {
     private static final int PARTITIONS = 6;
-
-    @RegisterExtension
-    static final Shared<TestCluster> SHARED = Shared.cluster();
-
-    @TempDir
-    private Path folder;
-
-    private String groupId;
-    private String topicName;
-
-    @BeforeEach
-    void name(TestInfo test) {
-        topicName = SHARED.name(test.getTestMethod().orElseThrow().getName());
-        groupId = topicName + "-readers";
-    }
+    private static final String TOPIC = "letters";
+    private static final String GROUP = "readers";
 
     /// A member that owns whatever it may.
-    private final class Member {
+    private static final class Member {
         private final GroupsServiceGrpc.GroupsServiceBlockingStub groups;
         private HeartbeatResponse last = HeartbeatResponse.getDefaultInstance();
 
-        Member(TestNode node) {
+        Member(VirtualNode node) {
             groups = node.groups();
         }
 
         Member heartbeat() {
             var request = HeartbeatRequest.newBuilder()
-                    .setGroupId(groupId)
+                    .setGroupId(GROUP)
                     .setMemberId(last.getMemberId())
                     .setMemberEpoch(last.getMemberEpoch())
                     .addAllOwned(last.getAssignedList())
                     .setMaxWait(Duration.newBuilder().setNanos(200_000_000));
             if (last.getMemberEpoch() == 0) {
                 request.setSubscription(MemberSubscription.newBuilder()
-                        .addTopics(topicName)
+                        .addTopics(TOPIC)
                         .setSessionTimeout(Duration.newBuilder().setSeconds(20)));
             }
             last = groups.withDeadlineAfter(20, TimeUnit.SECONDS).heartbeat(request.build());
@@ -96,7 +79,7 @@ class GroupsTest {
         Set<Integer> partitions() {
             var all = new TreeSet<Integer>();
             for (var topic : last.getAssignedList()) {
-                assertEquals(topicName, topic.getTopic());
+                assertEquals(TOPIC, topic.getTopic());
                 all.addAll(topic.getPartitionsList());
             }
             return all;
@@ -112,22 +95,21 @@ class GroupsTest {
         return members;
     }
 
-    private CommitOffsetsRequest.Builder commit(Member member, int partition, long offset) {
+    private static CommitOffsetsRequest.Builder commit(Member member, int partition, long offset) {
         return CommitOffsetsRequest.newBuilder()
-                .setGroupId(groupId)
+                .setGroupId(GROUP)
                 .setMemberId(member.last.getMemberId())
                 .setMemberEpoch(member.last.getMemberEpoch())
                 .addOffsets(OffsetCommit.newBuilder()
-                        .setTopic(topicName)
+                        .setTopic(TOPIC)
                         .setPartition(partition)
                         .setNextOffset(offset)
                         .setNote("done"));
     }
 
     @Test
-    void membersOfAllBrokersShareThePartitions() throws Exception {
-        var cluster = SHARED.get();
-        cluster.createTopic(topicName, PARTITIONS);
+    void membersOfAllBrokersShareThePartitions() {
+        var cluster = VirtualCluster.ofThree(TOPIC, PARTITIONS);
         var members = new ArrayList<Member>();
         for (int id = 1; id <= 3; id++) {
             members.add(new Member(cluster.node(id)));
@@ -142,7 +124,7 @@ class GroupsTest {
         var group = cluster.node(2)
                 .groups()
                 .describeGroup(
-                        DescribeGroupRequest.newBuilder().setGroupId(groupId).build());
+                        DescribeGroupRequest.newBuilder().setGroupId(GROUP).build());
         assertEquals(GroupState.GROUP_STATE_STABLE, group.getState(), group::toString);
         assertEquals(3, group.getMembersCount());
         assertEquals("", group.getReason());
@@ -151,7 +133,7 @@ class GroupsTest {
         cluster.node(3)
                 .groups()
                 .leave(LeaveRequest.newBuilder()
-                        .setGroupId(groupId)
+                        .setGroupId(GROUP)
                         .setMemberId(leaving.last.getMemberId())
                         .setMemberEpoch(leaving.last.getMemberEpoch())
                         .build());
@@ -163,101 +145,82 @@ class GroupsTest {
     }
 
     @Test
-    @Tag("slow")
-    void committedOffsetsSurviveTheCoordinator() throws Exception {
-        try (var cluster = TestCluster.ofThree(folder, topicName, PARTITIONS)) {
-            var member = settled(List.of(new Member(cluster.node(1)))).getFirst();
-            for (int partition = 0; partition < PARTITIONS; partition++) {
-                cluster.node(2).append(topicName, partition, "a", "b", "c");
-                var committed = cluster.node(partition % 3 + 1)
-                        .groups()
-                        .commitOffsets(commit(member, partition, 2).build());
-                assertFalse(committed.getResults(0).hasProblem(), committed::toString);
-            }
-            int coordinator = member.last.getCoordinator().getBrokerId();
-            int other = coordinator % 3 + 1;
-            cluster.stop(coordinator);
-            var offsets = cluster.node(other)
+    void committedOffsetsSurviveTheCoordinator() {
+        var cluster = VirtualCluster.ofThree(TOPIC, PARTITIONS);
+        var member = settled(List.of(new Member(cluster.node(1)))).getFirst();
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            cluster.node(2).append(TOPIC, partition, "a", "b", "c");
+            var committed = cluster.node(partition % 3 + 1)
                     .groups()
-                    .withDeadlineAfter(30, TimeUnit.SECONDS)
-                    .fetchOffsets(
-                            FetchOffsetsRequest.newBuilder().setGroupId(groupId).build());
-            assertEquals(PARTITIONS, offsets.getOffsetsCount());
-            offsets.getOffsetsList().forEach(offset -> {
-                assertEquals(2, offset.getNextOffset());
-                assertEquals("done", offset.getNote());
-            });
-            var request = DescribeGroupRequest.newBuilder().setGroupId(groupId).build();
-            await("all partitions have a lag, also those with a new leader", () -> {
-                var described =
-                        cluster.node(other).groups().describeGroup(request).getOffsetsList();
-                var known = described.stream()
-                        .filter(offset -> offset.hasLagRecords())
-                        .toList();
-                known.forEach(offset -> assertEquals(1, offset.getLagRecords(), offset::toString));
-                return known.size() == PARTITIONS;
-            });
+                    .commitOffsets(commit(member, partition, 2).build());
+            assertFalse(committed.getResults(0).hasProblem(), committed::toString);
         }
+        int coordinator = member.last.getCoordinator().getBrokerId();
+        int other = coordinator % 3 + 1;
+        cluster.stop(coordinator);
+        var offsets = cluster.node(other)
+                .groups()
+                .fetchOffsets(FetchOffsetsRequest.newBuilder().setGroupId(GROUP).build());
+        assertEquals(PARTITIONS, offsets.getOffsetsCount());
+        offsets.getOffsetsList().forEach(offset -> {
+            assertEquals(2, offset.getNextOffset());
+            assertEquals("done", offset.getNote());
+        });
+        var request = DescribeGroupRequest.newBuilder().setGroupId(GROUP).build();
+        var described = cluster.node(other).groups().describeGroup(request).getOffsetsList();
+        assertEquals(PARTITIONS, described.size());
+        described.forEach(offset -> assertEquals(1, offset.getLagRecords(), offset::toString));
     }
 
     @Test
-    @Tag("slow")
-    void toolsListResetAndDelete() throws Exception {
-        try (var cluster = TestCluster.ofThree(folder, topicName, PARTITIONS)) {
-            cluster.node(1).append(topicName, 0, "a", "b", "c", "d");
-            var groups = cluster.node(3).groups().withDeadlineAfter(60, TimeUnit.SECONDS);
-            var set = groups.setOffsets(SetOffsetsRequest.newBuilder()
-                    .setGroupId(groupId)
-                    .addOffsets(OffsetReset.newBuilder()
-                            .setTopic(topicName)
-                            .setPosition(
-                                    StartPosition.newBuilder().setLatest(StartPosition.Latest.getDefaultInstance())))
-                    .build());
-            assertEquals(PARTITIONS, set.getResultsCount());
-            assertEquals(4, set.getResults(0).getNewOffset());
-            var back = groups.setOffsets(SetOffsetsRequest.newBuilder()
-                    .setGroupId(groupId)
-                    .addOffsets(OffsetReset.newBuilder()
-                            .setTopic(topicName)
-                            .setPartition(0)
-                            .setShiftBy(-3))
-                    .build());
-            assertEquals(4, back.getResults(0).getOldOffset());
-            assertEquals(1, back.getResults(0).getNewOffset());
-            var listed = cluster.node(2).groups().listGroups(ListGroupsRequest.getDefaultInstance());
-            assertEquals(
-                    List.of(groupId),
-                    listed.getGroupsList().stream()
-                            .map(group -> group.getGroupId())
-                            .toList());
-            assertEquals(GroupState.GROUP_STATE_EMPTY, listed.getGroups(0).getState());
-            groups.deleteGroup(
-                    DeleteGroupRequest.newBuilder().setGroupId(groupId).build());
-            assertEquals(
-                    0, groups.listGroups(ListGroupsRequest.getDefaultInstance()).getGroupsCount());
-        }
+    void toolsListResetAndDelete() {
+        var cluster = VirtualCluster.ofThree(TOPIC, PARTITIONS);
+        cluster.node(1).append(TOPIC, 0, "a", "b", "c", "d");
+        var groups = cluster.node(3).groups();
+        var set = groups.setOffsets(SetOffsetsRequest.newBuilder()
+                .setGroupId(GROUP)
+                .addOffsets(OffsetReset.newBuilder()
+                        .setTopic(TOPIC)
+                        .setPosition(StartPosition.newBuilder().setLatest(StartPosition.Latest.getDefaultInstance())))
+                .build());
+        assertEquals(PARTITIONS, set.getResultsCount());
+        assertEquals(4, set.getResults(0).getNewOffset());
+        var back = groups.setOffsets(SetOffsetsRequest.newBuilder()
+                .setGroupId(GROUP)
+                .addOffsets(
+                        OffsetReset.newBuilder().setTopic(TOPIC).setPartition(0).setShiftBy(-3))
+                .build());
+        assertEquals(4, back.getResults(0).getOldOffset());
+        assertEquals(1, back.getResults(0).getNewOffset());
+        var listed = cluster.node(2).groups().listGroups(ListGroupsRequest.getDefaultInstance());
+        assertEquals(
+                List.of(GROUP),
+                listed.getGroupsList().stream().map(group -> group.getGroupId()).toList());
+        assertEquals(GroupState.GROUP_STATE_EMPTY, listed.getGroups(0).getState());
+        groups.deleteGroup(DeleteGroupRequest.newBuilder().setGroupId(GROUP).build());
+        assertEquals(
+                0, groups.listGroups(ListGroupsRequest.getDefaultInstance()).getGroupsCount());
     }
 
     @Test
-    void nonsenseIsRefusedByName() throws Exception {
-        var cluster = SHARED.get();
-        cluster.createTopic(topicName, PARTITIONS);
-        var groups = cluster.node(1).groups().withDeadlineAfter(60, TimeUnit.SECONDS);
+    void nonsenseIsRefusedByName() {
+        var cluster = VirtualCluster.ofThree(TOPIC, PARTITIONS);
+        var groups = cluster.node(1).groups();
         assertEquals(
                 ErrorReason.ERROR_REASON_INVALID_GROUP,
                 refusal(() -> groups.heartbeat(HeartbeatRequest.newBuilder()
                         .setGroupId("")
-                        .setSubscription(MemberSubscription.newBuilder().addTopics(topicName))
+                        .setSubscription(MemberSubscription.newBuilder().addTopics(TOPIC))
                         .build())));
         assertEquals(
                 ErrorReason.ERROR_REASON_INVALID_REQUEST,
                 refusal(() -> groups.heartbeat(
-                        HeartbeatRequest.newBuilder().setGroupId(groupId).build())));
+                        HeartbeatRequest.newBuilder().setGroupId(GROUP).build())));
         var member = settled(List.of(new Member(cluster.node(2)))).getFirst();
         assertEquals(
                 ErrorReason.ERROR_REASON_GROUP_NOT_EMPTY,
                 refusal(() -> groups.deleteGroup(
-                        DeleteGroupRequest.newBuilder().setGroupId(groupId).build())));
+                        DeleteGroupRequest.newBuilder().setGroupId(GROUP).build())));
         var stale = commit(member, 0, 1).setMemberEpoch(member.last.getMemberEpoch() + 1);
         var unknown = commit(member, 0, 1).setMemberId("nobody");
         for (var wrong : List.of(stale, unknown)) {
@@ -291,9 +254,9 @@ class GroupsTest {
         assertEquals(
                 0,
                 groups.fetchOffsets(FetchOffsetsRequest.newBuilder()
-                                .setGroupId(groupId)
+                                .setGroupId(GROUP)
                                 .addPartitions(TopicPartitions.newBuilder()
-                                        .setTopic(topicName)
+                                        .setTopic(TOPIC)
                                         .addPartitions(0))
                                 .build())
                         .getOffsetsCount());
@@ -301,24 +264,22 @@ class GroupsTest {
 
     /// Topics that were deleted while a client read them do not keep it from committing the others.
     @Test
-    @Tag("slow")
-    void unknownPartitionsAreRefusedByThemselves() throws Exception {
-        try (var node = TestNode.start(folder)) {
-            node.createTopic(topicName, 1, Map.of());
-            var request = CommitOffsetsRequest.newBuilder().setGroupId(groupId);
-            for (var topic : List.of("gone", topicName, "gone-too")) {
-                request.addOffsets(OffsetCommit.newBuilder().setTopic(topic));
-            }
-            request.addOffsets(OffsetCommit.newBuilder().setTopic(topicName).setPartition(-1));
-            var results = node.groups().commitOffsets(request.build()).getResultsList();
-            assertFalse(results.get(1).hasProblem(), results::toString);
-            for (var unknown : List.of(results.get(0), results.get(2), results.get(3))) {
-                assertEquals(
-                        ErrorReason.ERROR_REASON_UNKNOWN_PARTITION,
-                        unknown.getProblem().getReason());
-                var named = "partition " + unknown.getPartition() + " of a topic '" + unknown.getTopic() + "'";
-                assertTrue(unknown.getProblem().getMessage().contains(named), unknown::toString);
-            }
+    void unknownPartitionsAreRefusedByThemselves() {
+        var node = new VirtualCluster(1, 1).startAll().node(1);
+        node.createTopic(TOPIC, 1, Map.of());
+        var request = CommitOffsetsRequest.newBuilder().setGroupId(GROUP);
+        for (var topic : List.of("gone", TOPIC, "gone-too")) {
+            request.addOffsets(OffsetCommit.newBuilder().setTopic(topic));
+        }
+        request.addOffsets(OffsetCommit.newBuilder().setTopic(TOPIC).setPartition(-1));
+        var results = node.groups().commitOffsets(request.build()).getResultsList();
+        assertFalse(results.get(1).hasProblem(), results::toString);
+        for (var unknown : List.of(results.get(0), results.get(2), results.get(3))) {
+            assertEquals(
+                    ErrorReason.ERROR_REASON_UNKNOWN_PARTITION,
+                    unknown.getProblem().getReason());
+            var named = "partition " + unknown.getPartition() + " of a topic '" + unknown.getTopic() + "'";
+            assertTrue(unknown.getProblem().getMessage().contains(named), unknown::toString);
         }
     }
 

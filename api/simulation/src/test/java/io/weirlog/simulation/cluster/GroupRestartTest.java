@@ -1,32 +1,32 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
 import io.weirlog.server.config.RequestKeys;
-import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.server.fixture.TestNode;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.testing.Await;
 import io.weirlog.v1.FetchOffsetsRequest;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.TreeMap;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Every broker is restarted in turn while a producer writes and three groups read: none loses a committed offset, none
 /// goes back behind one, and each reads everything.
-@Timeout(180)
+@Tag("slow")
+@VirtualTime
 class GroupRestartTest {
     private static final String TOPIC = "rides";
     private static final int NODES = 3;
@@ -35,21 +35,16 @@ class GroupRestartTest {
     private static final int PROGRESS = 30;
     private static final long PACE_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
 
-    @TempDir
-    private Path folder;
-
     /// Those that can be asked, by id.
-    private final Map<Integer, TestNode> running = new ConcurrentHashMap<>();
+    private final Map<Integer, VirtualNode> running = new TreeMap<>();
     /// By partition, one past the highest offset that was acknowledged to the producer.
-    private final Map<Integer, Long> written = new ConcurrentHashMap<>();
+    private final Map<Integer, Long> written = new TreeMap<>();
     private final List<GroupWorker.Ledger> groups = IntStream.range(0, 3)
             .mapToObj(number -> new GroupWorker.Ledger("group-" + number))
             .toList();
     private final Map<String, GroupWorker> workers = new HashMap<>();
     private final Map<String, Long> fetched = new HashMap<>();
-    private long fetches;
-    private long unanswered;
-    private volatile boolean stopping;
+    private boolean stopping;
 
     private void produce() {
         for (int number = 0; !stopping; number++) {
@@ -72,7 +67,7 @@ class GroupRestartTest {
         }
     }
 
-    private TestNode anyNode(int number) {
+    private VirtualNode anyNode(int number) {
         var nodes = List.copyOf(running.values());
         return nodes.get(number % nodes.size());
     }
@@ -94,28 +89,20 @@ class GroupRestartTest {
 
     private void compare(GroupWorker.Ledger group, int number) {
         var acknowledged = group.acknowledged();
-        try {
-            var offsets = new HashMap<Integer, Long>();
-            anyNode(number)
-                    .groups()
-                    .withDeadlineAfter(20, TimeUnit.SECONDS)
-                    .fetchOffsets(FetchOffsetsRequest.newBuilder()
-                            .setGroupId(group.group)
-                            .build())
-                    .getOffsetsList()
-                    .forEach(offset -> offsets.put(offset.getPartition(), offset.getNextOffset()));
-            acknowledged.forEach((partition, offset) -> assertTrue(
-                    offsets.getOrDefault(partition, -1L) >= offset,
-                    () -> "%s lost %d of partition %d: %s".formatted(group.group, offset, partition, offsets)));
-            offsets.forEach((partition, offset) -> {
-                var before = fetched.merge(group.group + "/" + partition, offset, Math::max);
-                assertEquals(before, offset, "the offset of partition " + partition + " went back");
-            });
-            fetches++;
-        } catch (StatusRuntimeException e) {
-            // By way of a broker that stops, or has no coordinator to ask for too long: the next round tells.
-            unanswered++;
-        }
+        var offsets = new HashMap<Integer, Long>();
+        anyNode(number)
+                .groups()
+                .fetchOffsets(
+                        FetchOffsetsRequest.newBuilder().setGroupId(group.group).build())
+                .getOffsetsList()
+                .forEach(offset -> offsets.put(offset.getPartition(), offset.getNextOffset()));
+        acknowledged.forEach((partition, offset) -> assertTrue(
+                offsets.getOrDefault(partition, -1L) >= offset,
+                () -> "%s lost %d of partition %d: %s".formatted(group.group, offset, partition, offsets)));
+        offsets.forEach((partition, offset) -> {
+            var before = fetched.merge(group.group + "/" + partition, offset, Math::max);
+            assertEquals(before, offset, "the offset of partition " + partition + " went back");
+        });
     }
 
     private void await(String what, BooleanSupplier condition) {
@@ -140,31 +127,27 @@ class GroupRestartTest {
     }
 
     @Test
-    @Tag("slow")
     void noCommittedOffsetIsLostOrGoesBackWhileEveryBrokerIsRestarted() throws Exception {
         // The second stops without waiting until others lead in its place.
-        try (var cluster = new TestCluster(folder, NODES, NODES).with(2, RequestKeys.SHUTDOWN_GRACE, "0s")) {
-            cluster.start(1, 2, 3);
-            for (int id = 1; id <= NODES; id++) {
-                running.put(id, cluster.node(id));
-            }
-            cluster.createTopic(TOPIC, PARTITIONS);
-            var producer = Thread.ofPlatform().start(this::produce);
-            awaitProgress("reading");
-            for (int id = 1; id <= NODES; id++) {
-                restart(cluster, id);
-            }
-            stopping = true;
-            producer.join();
-            await("reading everything", this::everythingIsRead);
-            assertEverythingWasRead();
-            workers.values().forEach(GroupWorker::leave);
-        } finally {
-            stopping = true;
+        var cluster = new VirtualCluster(NODES, NODES).with(2, RequestKeys.SHUTDOWN_GRACE, "0s");
+        cluster.start(1, 2, 3);
+        for (int id = 1; id <= NODES; id++) {
+            running.put(id, cluster.node(id));
         }
+        cluster.createTopic(TOPIC, PARTITIONS);
+        var producer = Executors.newFixedThreadPool(1).submit(this::produce);
+        awaitProgress("reading");
+        for (int id = 1; id <= NODES; id++) {
+            restart(cluster, id);
+        }
+        stopping = true;
+        producer.get();
+        await("reading everything", this::everythingIsRead);
+        assertEverythingWasRead();
+        workers.values().forEach(GroupWorker::leave);
     }
 
-    private void restart(TestCluster cluster, int id) {
+    private void restart(VirtualCluster cluster, int id) {
         running.remove(id);
         cluster.stop(id);
         awaitProgress("reading without node " + id);
@@ -185,12 +168,6 @@ class GroupRestartTest {
             }
         });
         assertEquals(List.of(), all);
-        for (var group : groups) {
-            group.check();
-            System.out.printf(
-                    "%s: %d records read, %d of them again after the last commit; %d looks at committed offsets,"
-                            + " %d without an answer%n",
-                    group.group, group.records(), group.readAgain(), fetches, unanswered);
-        }
+        groups.forEach(GroupWorker.Ledger::check);
     }
 }

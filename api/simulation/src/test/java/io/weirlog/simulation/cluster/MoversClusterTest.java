@@ -1,4 +1,4 @@
-package io.weirlog.server.mover;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.fixture.Refusals.refusal;
 import static io.weirlog.testing.Await.await;
@@ -9,12 +9,13 @@ import io.weirlog.client.CapacityKey;
 import io.weirlog.client.CapacitySubject;
 import io.weirlog.client.TrashRestore;
 import io.weirlog.server.Uuids;
-import io.weirlog.server.config.NodeKeys;
-import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.mover.MoverScenarios;
+import io.weirlog.server.mover.SomeQueue;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.JobOutcome;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,41 +24,31 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// The scenarios on three nodes, and those with outages and quotas.
 @Tag("slow")
+@VirtualTime
 class MoversClusterTest extends MoverScenarios {
-    private static TestCluster cluster;
+    private VirtualCluster cluster;
 
-    @BeforeAll
-    static void start(@TempDir Path folder) {
-        cluster = new TestCluster(folder, 3, 3).with(NodeKeys.HTTP_PORT, "0").startAll();
-        // The internal topics get their replicas while all nodes run.
-        var queue = SomeQueue.create(cluster.node(1), "first");
-        queue.put(queue.request(1, "a"));
-        queue.awaitValues("first", "a");
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
+    @BeforeEach
+    void start() {
+        cluster = new VirtualCluster(3, 3).startAll();
     }
 
     @Override
-    SomeQueue queue(String name) {
+    protected SomeQueue queue(String name) {
         return SomeQueue.create(cluster.node(1), name);
     }
 
-    private static void awaitInSync() {
+    private void awaitInSync() {
         await("all replicas are in sync", () -> metric("weirlog_cluster_partitions_under_replicated", 1, 2, 3) == 0);
     }
 
-    private static long metric(String name, int... nodes) {
+    private long metric(String name, int... nodes) {
         long sum = 0;
         for (int node : nodes) {
             sum += cluster.node(node)
@@ -72,6 +63,10 @@ class MoversClusterTest extends MoverScenarios {
 
     @Test
     void unavailableAndDeletedTopicsHoldUpNoOther() {
+        // The internal topics get their replicas while all nodes run.
+        var first = queue("first");
+        first.put(first.request(1, "a"));
+        first.awaitValues("first", "a");
         var queue = queue("outage");
         var away = CreateTopicRequest.newBuilder().setName("away");
         IntStream.range(0, SomeQueue.PARTITIONS)
@@ -80,18 +75,15 @@ class MoversClusterTest extends MoverScenarios {
         queue.node().createTopic("deleted", 1, Map.of());
         awaitInSync();
         cluster.stop(3);
-        try {
-            queue.put(queue.request(3_600_000, "a", "b", "c").setTopic("deleted"));
-            queue.node().client().admin().deleteTopic("deleted");
-            queue.node().createTopic("deleted", 1, Map.of());
-            queue.put(queue.request(500, "d", "e").setTopic("away"));
-            queue.put(queue.request(500, "f"));
-            queue.awaitValues("outage", "f");
-            await(() -> metric("weirlog_delayed_overdue_jobs", 1, 2) == 2);
-            await(() -> metric("weirlog_delayed_jobs{topic=\"away\"", 1, 2) == 2);
-        } finally {
-            cluster.start(3);
-        }
+        queue.put(queue.request(3_600_000, "a", "b", "c").setTopic("deleted"));
+        queue.node().client().admin().deleteTopic("deleted");
+        queue.node().createTopic("deleted", 1, Map.of());
+        queue.put(queue.request(500, "d", "e").setTopic("away"));
+        queue.put(queue.request(500, "f"));
+        queue.awaitValues("outage", "f");
+        await(() -> metric("weirlog_delayed_overdue_jobs", 1, 2) == 2);
+        await(() -> metric("weirlog_delayed_jobs{topic=\"away\"", 1, 2) == 2);
+        cluster.start(3);
         queue.awaitValues("away", "d", "e");
         await(() -> metric("weirlog_delayed_dropped_jobs", 1, 2, 3) == 3);
         assertEquals(List.of(), queue.node().values("deleted", 0));
@@ -107,22 +99,18 @@ class MoversClusterTest extends MoverScenarios {
         LongSupplier used =
                 () -> access.listCapacityQuotas().getLast().used().getOrDefault(CapacityKey.STORED_BYTES, -1L);
         var jobs = "weirlog_delayed_jobs{topic=\"trashed\"";
-        try {
-            queue.put(queue.request(MONTH_MILLIS, "a", "b"));
-            await(() -> used.getAsLong() > 0 && metric(jobs, 1, 2, 3) == 2);
+        queue.put(queue.request(MONTH_MILLIS, "a", "b"));
+        await(() -> used.getAsLong() > 0 && metric(jobs, 1, 2, 3) == 2);
 
-            client.admin().deleteTopic("trashed");
-            await(() -> used.getAsLong() == 0 && metric(jobs, 1, 2, 3) == 0);
+        client.admin().deleteTopic("trashed");
+        await(() -> used.getAsLong() == 0 && metric(jobs, 1, 2, 3) == 0);
 
-            assertEquals(
-                    List.of(),
-                    client.trash()
-                            .restore(TrashRestore.of("trashed"), Duration.ofMinutes(1), _ -> {})
-                            .problems());
-            await(() -> used.getAsLong() > 0 && metric(jobs, 1, 2, 3) == 2);
-        } finally {
-            access.alterCapacityQuota(subject, Map.of(), Set.of(CapacityKey.STORED_BYTES), Optional.empty());
-        }
+        assertEquals(
+                List.of(),
+                client.trash()
+                        .restore(TrashRestore.of("trashed"), Duration.ofMinutes(1), _ -> {})
+                        .problems());
+        await(() -> used.getAsLong() > 0 && metric(jobs, 1, 2, 3) == 2);
     }
 
     /// A large batch is older than a millisecond when it reaches a leader on another node.

@@ -1,4 +1,4 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.fixture.Refusals.problemOf;
 import static io.weirlog.server.fixture.SomeRequests.initRequest;
@@ -14,10 +14,11 @@ import io.weirlog.coordinator.transaction.TransactionRequest;
 import io.weirlog.coordinator.transaction.TransactionalId;
 import io.weirlog.record.TransactionMarker.Outcome;
 import io.weirlog.server.config.ControllerKeys;
-import io.weirlog.server.config.NodeKeys;
-import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.server.fixture.TestNode;
+import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.server.transaction.ForgottenIds;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResult;
@@ -33,37 +34,28 @@ import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.Replicas;
 import io.weirlog.v1.TransactionOutcome;
 import io.weirlog.v1.TransactionSummary;
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
-import org.junit.jupiter.api.io.TempDir;
 
 /// An unclean election keeps the records of transactions and loses their markers. The operator ends these
 /// transactions as `docs/guides/transactions.md` says.
-@Timeout(120)
 @Tag("slow")
+@VirtualTime
 class LostMarkerTest {
     private static final String TOPIC = "orders";
     private static final int COORDINATOR = 1;
     private static final int LEADER = 2;
     private static final int FOLLOWER = 3;
 
-    private TestCluster cluster;
-    private TestNode coordinator;
-    /// Gives the test what Kafka's port has of the coordinator's broker.
-    private LinePort port;
+    private VirtualCluster cluster;
 
     @BeforeEach
-    void start(@TempDir Path folder) throws NodeStartException {
-        cluster = new TestCluster(folder, 3, 1)
-                .with(ControllerKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "1h")
-                .with(COORDINATOR, NodeKeys.KAFKA_PORT, "0");
-        startCoordinator();
+    void start() {
+        cluster = new VirtualCluster(3, 1).with(ControllerKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "1h");
+        cluster.start(COORDINATOR);
         init("billing"); // Creates `__transactions` while there is no other broker.
         cluster.start(LEADER, FOLLOWER);
         var _ = node().admin()
@@ -76,19 +68,8 @@ class LostMarkerTest {
         assertTrue(node().append(TOPIC, 0, "before").getFirst().hasAppended());
     }
 
-    @AfterEach
-    void stop() {
-        cluster.close();
-        coordinator.close();
-    }
-
-    private void startCoordinator() throws NodeStartException {
-        port = new LinePort();
-        coordinator = TestNode.start(cluster.config(COORDINATOR), List.of(port));
-    }
-
-    private TestNode node() {
-        return coordinator;
+    private VirtualNode node() {
+        return cluster.node(COORDINATOR);
     }
 
     private void init(String id) {
@@ -122,7 +103,7 @@ class LostMarkerTest {
                         .setProducer(ProducerSequence.newBuilder()
                                 .setProducerId(id.getProducerId())
                                 .setProducerEpoch(id.getProducerEpoch()))
-                        .setRecords(TestNode.records(value))
+                        .setRecords(NodeCalls.records(value))
                         .build())
                 .getResults(0);
     }
@@ -152,17 +133,15 @@ class LostMarkerTest {
                 .setProducerId(id.getProducerId());
     }
 
-    private static void abortAt(TestNode node, AbortTransactionRequest.Builder request) {
+    private static void abortAt(VirtualNode node, AbortTransactionRequest.Builder request) {
         var _ = node.transactions().abortTransaction(request.build());
     }
 
-    /// The fetch waits for no records. Without `max_wait` it would give the leader only a second to answer.
     private List<String> committed() {
         var fetched = node().consumer()
                 .fetch(FetchRequest.newBuilder()
                         .addPartitions(FetchPartition.newBuilder().setTopic(TOPIC))
                         .setIsolation(Isolation.ISOLATION_READ_COMMITTED)
-                        .setMaxWait(ProtoTimes.duration(20_000))
                         .build())
                 .getPartitions(0);
         return fetched.getRecords().getRecordsList().stream()
@@ -225,17 +204,17 @@ class LostMarkerTest {
     }
 
     @Test
-    void aForgottenIdIsNoObstacleButASilentCoordinatorIs() throws NodeStartException {
+    void aForgottenIdIsNoObstacleButASilentCoordinatorIs() {
         var lost = billing();
         assertTrue(append(lost, "lost").hasAppended());
         loseMarkers(() -> commit(lost));
-        ForgottenIds.forget(port.broker.join(), "billing");
+        ForgottenIds.forget(node(), "billing");
 
-        coordinator.close();
+        cluster.stop(COORDINATOR);
         assertRefused(
                 ErrorReason.ERROR_REASON_TRANSACTION_UNCONFIRMED,
                 () -> abortAt(cluster.node(FOLLOWER), inPartition(lost)));
-        startCoordinator();
+        cluster.start(COORDINATOR);
         await(() -> node().transactions()
                 .listTransactions(ListTransactionsRequest.getDefaultInstance())
                 .getProblemsList()
@@ -254,8 +233,8 @@ class LostMarkerTest {
         assertTrue(append(lost, "lost").hasAppended());
         var producer = new Producer(lost.getProducerId(), (short) lost.getProducerEpoch());
         var end = new TransactionRequest.End(new TransactionalId("billing"), producer, Outcome.COMMIT, false, 0);
-        var transactions = port.broker.join().entries().transactions();
-        loseMarkers(() -> transactions.ask("billing", end).join());
+        loseMarkers(() -> node().inside(
+                        broker -> broker.transactions().ask("billing", end).join()));
         assertEquals(lost.getProducerEpoch(), billing().getProducerEpoch());
 
         abortAt(cluster.node(FOLLOWER), inPartition(lost));

@@ -1,4 +1,4 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -6,11 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Duration;
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.weirlog.server.fixture.Shared;
-import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.server.fixture.TestNode;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.Assignor;
 import io.weirlog.v1.Commit;
 import io.weirlog.v1.CommitPosition;
@@ -24,7 +23,6 @@ import io.weirlog.v1.GroupMember;
 import io.weirlog.v1.GroupSubscription;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.Revoked;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,46 +30,21 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Whole consumers in one stream each, as a client in any language would write them: through any broker, with
 /// partitions that come and go.
-@Timeout(120)
+@Tag("slow")
+@VirtualTime
 class GroupStreamTest {
     private static final int PARTITIONS = 6;
-
-    @RegisterExtension
-    static final Shared<TestCluster> SHARED = Shared.cluster();
-
-    @TempDir
-    private Path folder;
-
-    private final List<Consumer> opened = new ArrayList<>();
-    private String groupId;
-    private String topicName;
-
-    @BeforeEach
-    void name(TestInfo test) {
-        topicName = SHARED.name(test.getTestMethod().orElseThrow().getName());
-        groupId = topicName + "-readers";
-    }
-
-    @AfterEach
-    void cancelStreams() {
-        opened.forEach(Consumer::cancel);
-    }
+    private static final String TOPIC = "letters";
+    private static final String GROUP = "readers";
 
     /// What all consumers of a test have seen, by partition: how often each value came.
-    private final Map<String, Integer> seen = new ConcurrentHashMap<>();
+    private final Map<String, Integer> seen = new HashMap<>();
 
     /// A consumer that commits each batch and lets go of what it is told to. When its broker stops it goes, unless
     /// it is deaf; if it is told to hold back it commits only then.
@@ -86,22 +59,22 @@ class GroupStreamTest {
         private String memberId = "";
         private Duration grace = Duration.getDefaultInstance();
 
-        Consumer(TestNode node) {
+        Consumer(VirtualNode node) {
             this(node, "");
         }
 
-        Consumer(TestNode node, Assignor assignor) {
+        Consumer(VirtualNode node, Assignor assignor) {
             this(node, subscription().setAssignor(assignor));
         }
 
         /// @param member whom it goes on as; empty: a new one
-        Consumer(TestNode node, String member) {
+        Consumer(VirtualNode node, String member) {
             this(node, subscription().setMemberId(member));
         }
 
-        private Consumer(TestNode node, GroupSubscription.Builder subscription) {
-            requests = ConsumerServiceGrpc.newStub(node.channel).consume(this);
-            opened.add(this);
+        private Consumer(VirtualNode node, GroupSubscription.Builder subscription) {
+            requests =
+                    ConsumerServiceGrpc.newStub(node.channelFrom("127.0.0.7")).consume(this);
             send(ConsumeRequest.newBuilder()
                     .setInitial(ConsumeInitial.newBuilder()
                             .setGroup(subscription)
@@ -114,7 +87,7 @@ class GroupStreamTest {
         }
 
         @Override
-        public synchronized void onNext(ConsumeResponse response) {
+        public void onNext(ConsumeResponse response) {
             switch (response.getResponseCase()) {
                 case ASSIGNED ->
                     response.getAssigned()
@@ -156,40 +129,24 @@ class GroupStreamTest {
             send(ConsumeRequest.newBuilder().setCommit(commit).build());
         }
 
-        synchronized Duration grace() {
-            return grace;
-        }
-
-        synchronized Set<Integer> owned() {
+        Set<Integer> owned() {
             return new TreeSet<>(partitions.values());
         }
 
-        synchronized String memberId() {
-            return memberId;
-        }
-
-        synchronized boolean allCommitted() {
+        boolean allCommitted() {
             return committed == commits;
         }
 
-        synchronized boolean hasEnded() {
-            return ended;
-        }
-
         @Override
-        public synchronized void onError(Throwable failure) {
+        public void onError(Throwable failure) {
             ended = true;
             partitions.clear();
         }
 
         @Override
-        public synchronized void onCompleted() {
+        public void onCompleted() {
             ended = true;
             partitions.clear();
-        }
-
-        synchronized void cancel() {
-            requests.onError(Status.CANCELLED.asException());
         }
 
         void leave() {
@@ -197,8 +154,8 @@ class GroupStreamTest {
         }
     }
 
-    private GroupSubscription.Builder subscription() {
-        return GroupSubscription.newBuilder().setGroupId(groupId).addTopics(topicName);
+    private static GroupSubscription.Builder subscription() {
+        return GroupSubscription.newBuilder().setGroupId(GROUP).addTopics(TOPIC);
     }
 
     private static boolean share(List<Consumer> consumers) {
@@ -214,9 +171,9 @@ class GroupStreamTest {
         return all.size() == PARTITIONS;
     }
 
-    private void write(TestNode node, String prefix) {
+    private static void write(VirtualNode node, String prefix) {
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            node.append(topicName, partition, prefix + partition + "a", prefix + partition + "b");
+            node.append(TOPIC, partition, prefix + partition + "a", prefix + partition + "b");
         }
     }
 
@@ -232,9 +189,8 @@ class GroupStreamTest {
     }
 
     @Test
-    void consumersOfAllBrokersShareTheWork() throws Exception {
-        var cluster = SHARED.get();
-        cluster.createTopic(topicName, PARTITIONS);
+    void consumersOfAllBrokersShareTheWork() {
+        var cluster = VirtualCluster.ofThree(TOPIC, PARTITIONS);
         write(cluster.node(1), "first-");
         var consumers = new ArrayList<Consumer>();
         consumers.add(new Consumer(cluster.node(1)));
@@ -257,9 +213,8 @@ class GroupStreamTest {
 
     /// Two of the three brokers are not the group's coordinator.
     @Test
-    void theGroupDividesAsMostOfItsConsumersAsk() throws Exception {
-        var cluster = SHARED.get();
-        cluster.createTopic(topicName, PARTITIONS);
+    void theGroupDividesAsMostOfItsConsumersAsk() {
+        var cluster = VirtualCluster.ofThree(TOPIC, PARTITIONS);
         var consumers = new ArrayList<Consumer>();
         consumers.add(new Consumer(cluster.node(1), Assignor.ASSIGNOR_UNIFORM));
         consumers.add(new Consumer(cluster.node(2), Assignor.ASSIGNOR_RANGE));
@@ -270,41 +225,37 @@ class GroupStreamTest {
                 .equals(Set.of(Set.of(0, 1), Set.of(2, 3), Set.of(4, 5))));
         var group = GroupsServiceGrpc.newBlockingStub(cluster.node(1).channel)
                 .describeGroup(
-                        DescribeGroupRequest.newBuilder().setGroupId(groupId).build());
+                        DescribeGroupRequest.newBuilder().setGroupId(GROUP).build());
         assertEquals(Assignor.ASSIGNOR_RANGE, group.getAssignor());
         assertEquals(
-                List.of("127.0.0.1", "127.0.0.1", "127.0.0.1"),
+                List.of("127.0.0.7", "127.0.0.7", "127.0.0.7"),
                 group.getMembersList().stream().map(GroupMember::getHost).toList());
     }
 
     @Test
-    @Tag("slow")
-    void othersTakeOverWhenABrokerStopsWithItsConsumers() throws Exception {
-        try (var cluster = TestCluster.ofThree(folder, topicName, PARTITIONS)) {
-            var consumers = new ArrayList<Consumer>();
-            for (int id = 1; id <= 3; id++) {
-                consumers.add(new Consumer(cluster.node(id)));
-            }
-            await(() -> share(consumers));
-            write(cluster.node(1), "first-");
-            await(() -> haveSeen("first-"));
-            cluster.stopBeforeItsClients(3);
-            var lost = consumers.removeLast();
-            await(lost::hasEnded);
-            assertEquals(3, lost.grace().getSeconds(), "it was told, and did not go by itself");
-            await(() -> share(consumers));
-            write(cluster.node(1), "second-");
-            await(() -> haveSeen("second-"));
-            assertFalse(consumers.stream().anyMatch(Consumer::hasEnded));
+    void othersTakeOverWhenABrokerStopsWithItsConsumers() {
+        var cluster = VirtualCluster.ofThree(TOPIC, PARTITIONS);
+        var consumers = new ArrayList<Consumer>();
+        for (int id = 1; id <= 3; id++) {
+            consumers.add(new Consumer(cluster.node(id)));
         }
+        await(() -> share(consumers));
+        write(cluster.node(1), "first-");
+        await(() -> haveSeen("first-"));
+        cluster.stopBeforeItsClients(3);
+        var lost = consumers.removeLast();
+        await(() -> lost.ended);
+        assertEquals(3, lost.grace.getSeconds(), "it was told, and did not go by itself");
+        await(() -> share(consumers));
+        write(cluster.node(1), "second-");
+        await(() -> haveSeen("second-"));
+        assertFalse(consumers.stream().anyMatch(consumer -> consumer.ended));
     }
 
     /// As a client does whose connection broke while its broker lives on.
     @Test
-    @Tag("slow")
-    void aStreamGoesOnAsTheMemberOfOneThatIsStillThere() throws Exception {
-        var cluster = SHARED.get();
-        cluster.createTopic(topicName, PARTITIONS);
+    void aStreamGoesOnAsTheMemberOfOneThatIsStillThere() {
+        var cluster = VirtualCluster.ofThree(TOPIC, PARTITIONS);
         var consumers = new ArrayList<Consumer>();
         consumers.add(new Consumer(cluster.node(1)));
         consumers.add(new Consumer(cluster.node(2)));
@@ -313,9 +264,9 @@ class GroupStreamTest {
         await(() -> haveSeen("first-") && consumers.stream().allMatch(Consumer::allCommitted));
         var former = consumers.getFirst();
         var owned = former.owned();
-        var heir = new Consumer(cluster.node(3), former.memberId());
-        await(() -> heir.owned().equals(owned) && former.hasEnded());
-        assertEquals(former.memberId(), heir.memberId());
+        var heir = new Consumer(cluster.node(3), former.memberId);
+        await(() -> heir.owned().equals(owned) && former.ended);
+        assertEquals(former.memberId, heir.memberId);
         consumers.set(0, heir);
         assertTrue(share(consumers));
         write(cluster.node(2), "second-");

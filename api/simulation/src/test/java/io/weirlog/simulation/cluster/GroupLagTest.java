@@ -1,4 +1,4 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.fixture.SomeRequests.appendRequest;
 import static io.weirlog.server.fixture.SomeRequests.creditOf;
@@ -11,10 +11,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
-import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.StreamProbe;
 import io.weirlog.server.config.TopicKeys;
-import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.server.fixture.TestNode;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.testing.Await;
 import io.weirlog.v1.Commit;
 import io.weirlog.v1.CommitOffsetsRequest;
@@ -28,36 +29,27 @@ import io.weirlog.v1.DescribeGroupRequest;
 import io.weirlog.v1.GroupOffset;
 import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.Record;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// How far a group is behind, in records and in time: in its description, on the streams of its members, in `/metrics`.
-@Timeout(120)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
+@VirtualTime
 class GroupLagTest {
     private static final long HOUR_SECONDS = 3600;
-    private static final long SLACK_SECONDS = 300;
+    private static final long SLACK_SECONDS = 10;
 
-    @AutoClose
-    private TestCluster cluster;
+    private VirtualCluster cluster;
+    private VirtualNode node;
 
-    private TestNode node;
+    @BeforeEach
+    void start() {
+        cluster = new VirtualCluster(2, 1).with(TopicKeys.METRICS_GROUP_LAG_INTERVAL, "1s");
 
-    @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        cluster = new TestCluster(folder, 2, 1)
-                .with(NodeKeys.HTTP_PORT, "0")
-                .with(TopicKeys.METRICS_GROUP_LAG_INTERVAL, "1s");
         cluster.start(1, 2);
         node = cluster.node(2);
     }
@@ -144,8 +136,7 @@ class GroupLagTest {
         commit("postmen", "letters", 0, 0);
         commit("postmen", "letters", 1, 0);
         var records = "weirlog_group_lag_records\\{group=\"postmen\",node=\"[12]\",topic=\"letters\"} 2\\.0";
-        var seconds =
-                "weirlog_group_lag_seconds\\{group=\"postmen\",node=\"[12]\",topic=\"letters\"} 14[45]\\d\\d\\..*";
+        var seconds = "weirlog_group_lag_seconds\\{group=\"postmen\",node=\"[12]\",topic=\"letters\"} 1440\\d\\..*";
         var members = "weirlog_group_members\\{group=\"postmen\",node=\"[12]\"} 0\\.0";
         Await.await(() -> groupMetrics().toString(), () -> {
             var told = groupMetrics();
@@ -171,7 +162,8 @@ class GroupLagTest {
         append("cards", 0, 5);
         append("cards", 0, 3);
         append("cards", 0, 1);
-        var leader = cluster.node(described("cards"));
+        var leader =
+                cluster.node(node.describe("cards").getPartitions(0).getLeader().getBrokerId());
         var responses = new StreamProbe<ConsumeResponse>();
         var requests = ConsumerServiceGrpc.newStub(leader.channel).consume(responses);
         requests.onNext(openConsume(memberOf("slow", "cards").setWithLag(true).setCredit(creditOf(1, 1 << 20))));
@@ -183,17 +175,6 @@ class GroupLagTest {
         var seconds = lag.getAge().getSeconds() - 3 * HOUR_SECONDS;
         assertTrue(seconds >= 0 && seconds < SLACK_SECONDS, lag::toString);
         requests.onCompleted();
-    }
-
-    private int described(String topic) {
-        return node.admin()
-                .describeTopic(io.weirlog.v1.DescribeTopicRequest.newBuilder()
-                        .setName(topic)
-                        .build())
-                .getTopic()
-                .getPartitions(0)
-                .getLeader()
-                .getBrokerId();
     }
 
     @Test

@@ -1,12 +1,12 @@
-package io.weirlog.server.grpc.queue;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.fixture.TestQueue.texts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.server.ProtoTimes;
-import io.weirlog.server.fixture.Shared;
-import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestQueue;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.ListQueuesRequest;
@@ -16,26 +16,21 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Worker, coordinator and partition are at different brokers.
-@Timeout(120)
 @Tag("slow")
+@VirtualTime
 class QueueRoutingTest {
-    @RegisterExtension
-    static final Shared<TestCluster> SHARED = Shared.cluster();
-
     @Test
     void anyBrokerServesAnyPartition() throws Exception {
-        var cluster = SHARED.get();
-        var name = SHARED.name("routed");
+        var cluster = new VirtualCluster(3, 3).startAll();
+        var name = "routed";
         var topic = CreateTopicRequest.newBuilder().setName(name);
         IntStream.rangeClosed(1, 3)
                 .forEach(id ->
                         topic.addReplicas(Replicas.newBuilder().addBrokerIds(id).addBrokerIds(id % 3 + 1)));
         cluster.node(1).admin().createTopic(topic.build());
-        var first = new TestQueue(cluster.node(1).channel, name).create(TestQueue.settings());
+        new TestQueue(cluster.node(1).channel, name).create(TestQueue.settings());
         for (int broker = 1; broker <= 3; broker++) {
             var queue = new TestQueue(cluster.node(broker).channel, name);
             var stub = QueueServiceGrpc.newFutureStub(queue.channel());
@@ -57,10 +52,8 @@ class QueueRoutingTest {
             assertEquals(
                     List.of(6L * broker),
                     queue.stub().listQueues(ListQueuesRequest.getDefaultInstance()).getQueuesList().stream()
-                            .filter(one -> one.getQueue().equals(name))
                             .map(one -> one.getFigures().getDone())
                             .toList());
         }
-        first.delete();
     }
 }
