@@ -66,6 +66,7 @@ final class SimNode {
     private long wallOffsetMillis;
     private boolean hasSteppedClock;
     private boolean diskIsFull;
+    private boolean keepsTwoFolders;
 
     /// What a [VirtualCluster] gives its node.
     record Setup(NodeConfig config, ObjectStore store, int clientPort) {}
@@ -107,11 +108,20 @@ final class SimNode {
                 .toList();
     }
 
-    /// Takes effect at the next start. Such a node has one data directory, and files with times.
+    /// Takes effect at the next start. Such a node has files with times, and as a rule one data directory.
     void configure(Setup next) {
         setup = Optional.of(next);
-        folders = folders.subList(0, 1);
+        folders = folders.subList(0, keepsTwoFolders ? 2 : 1);
         useClock(disk);
+    }
+
+    /// Returns the second data directory.
+    Path keepTwoFolders() {
+        keepsTwoFolders = true;
+        folders = List.of(Path.of("/a"), Path.of("/b"));
+        disk = emptyDisk();
+        directories = newDirectories();
+        return folders.getLast();
     }
 
     Optional<Setup> setup() {

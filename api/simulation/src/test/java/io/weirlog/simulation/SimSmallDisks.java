@@ -5,14 +5,13 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.partition.PartitionView;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// Tells the brokers how much space their disks have, and makes them small for a restore from the trash.
@@ -29,6 +28,7 @@ final class SimSmallDisks {
     /// The segments that each trash has had since the disks became small, with their sizes.
     private final Map<Folder, Map<Path, Long>> everTrashed = new HashMap<>();
 
+    private final Map<Integer, LongSupplier> reported = new HashMap<>();
     private Optional<Space> space = Optional.empty();
 
     private record Folder(int node, Path path) {}
@@ -58,9 +58,14 @@ final class SimSmallDisks {
         everTrashed.clear();
     }
 
+    /// Lets a test decide how many bytes a node's disk has free.
+    void report(int node, LongSupplier bytes) {
+        reported.put(node, bytes);
+    }
+
     long usableBytes(SimLife life, Path folder) {
         if (space.isEmpty()) {
-            return LARGE_BYTES;
+            return reported.getOrDefault(life.number(), () -> LARGE_BYTES).getAsLong();
         }
         var trashed = segments(life.disk(), folder.resolve("trash"));
         var ever = everTrashed.computeIfAbsent(new Folder(life.number(), folder), _ -> new TreeMap<>());
@@ -92,22 +97,14 @@ final class SimSmallDisks {
 
     /// Returns the files with batches below a directory, and their sizes.
     private static Map<Path, Long> segments(FaultyStorage disk, Path directory) {
-        var sizes = new TreeMap<Path, Long>();
-        try (var _ = disk.faults().spared()) {
-            if (disk.exists(directory)) {
-                var files = disk.files(directory);
-                for (var name : disk.list(directory)) {
-                    var path = directory.resolve(name);
-                    if (!files.contains(path)) {
-                        sizes.putAll(segments(disk, path));
-                    } else if ((name.endsWith(".log") || name.endsWith(".segment")) && disk.sizeBytes(path) > 0) {
-                        sizes.put(path, disk.sizeBytes(path));
-                    }
-                }
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        var sizes = disk.sizesBelow(directory);
+        sizes.entrySet()
+                .removeIf(file ->
+                        file.getValue() == 0 || !hasBatches(file.getKey().toString()));
         return sizes;
+    }
+
+    private static boolean hasBatches(String file) {
+        return file.endsWith(".log") || file.endsWith(".segment");
     }
 }

@@ -22,6 +22,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -289,6 +290,16 @@ public final class VirtualCluster implements AutoCloseable {
     /// The node's disk, also while it is stopped. The end of a life replaces the object.
     public FaultyStorage disk(int id) {
         return sim.node(id).disk();
+    }
+
+    /// Tells the node how many bytes its disk has free, also in its later lives.
+    public void reportFreeBytes(int id, LongSupplier bytes) {
+        sim.disks.report(id, bytes);
+    }
+
+    /// Gives a node a second data directory on its [#disk], before its first start.
+    public Path addDataDirectory(int id) {
+        return sim.node(id).keepTwoFolders();
     }
 
     /// The folder on [#disk] that has the partitions.

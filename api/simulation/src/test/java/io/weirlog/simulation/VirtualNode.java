@@ -3,10 +3,13 @@ package io.weirlog.simulation;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.common.BrokerId;
+import io.weirlog.internal.v1.Caller;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.server.node.BrokerPort;
+import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestOrigin;
 import java.net.InetAddress;
@@ -59,6 +62,11 @@ public final class VirtualNode extends NodeCalls {
     /// Returns a channel to the port for other nodes.
     public Channel internalChannel() {
         return SimChannel.toInternalPort(life.cluster, node);
+    }
+
+    /// Returns the identity with which broker 2 calls this node's [#internalChannel].
+    public Caller peerCaller() {
+        return new NodeIdentity(life.identity().clusterId(), new BrokerId(2)).callerTo(life.id());
     }
 
     /// Returns the metadata as this node has them.

@@ -13,8 +13,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /// A disk in memory that knows what is durable apart from what was written.
@@ -90,6 +92,18 @@ public final class FaultyStorage implements Storage {
                 .filter(entry -> entry.getValue() instanceof Node.File)
                 .map(entry -> directory.resolve(entry.getKey()))
                 .toList();
+    }
+
+    /// The files at any depth below a path, or the file itself, with their sizes. No fault hits this call.
+    public synchronized Map<Path, Long> sizesBelow(Path path) {
+        var sizes = new TreeMap<Path, Long>();
+        var node = find(path).orElse(null);
+        if (node instanceof Node.File file) {
+            sizes.put(path, file.sizeBytes());
+        } else if (node instanceof Node.Directory directory) {
+            directory.entries().keySet().forEach(name -> sizes.putAll(sizesBelow(path.resolve(name))));
+        }
+        return sizes;
     }
 
     /// What a file holds.

@@ -23,7 +23,6 @@ import io.weirlog.server.memory.Pool;
 import io.weirlog.server.metrics.NodeMeters;
 import io.weirlog.server.network.InboundRequestLimiter;
 import io.weirlog.server.node.directory.NodeDirectory;
-import io.weirlog.server.partition.DiskReserve;
 import io.weirlog.server.peer.InternalListener;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.replication.ReplicationApi;
@@ -41,7 +40,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +52,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,7 +76,7 @@ public final class Node implements AutoCloseable {
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private volatile boolean closed;
 
-    private Node(LiveConfig live, List<ClientPort> ports, ToLongFunction<Path> usableBytes) throws NodeStartException {
+    private Node(LiveConfig live, List<ClientPort> ports) throws NodeStartException {
         this.config = live.started();
         // Check this before opening anything: a node must not start if a configured protocol is unavailable.
         var protocols = ClientProtocols.configured(config, ports);
@@ -116,7 +113,7 @@ public final class Node implements AutoCloseable {
             http = resources.opened(new NodeHttp(
                     config, memory, meters, tls, () -> readiness.get().state(), access::get));
             metadata = resources.opened(new NodeMetadata(
-                    live, identity, tls, directory.metadata(), usableBytes, executor, meters.registry(), this::waits));
+                    live, identity, tls, directory.metadata(), executor, meters.registry(), this::waits));
             readiness.set(() -> JOINING);
             image.set(metadata.feed()::image);
             watch(metadata.failure());
@@ -211,13 +208,7 @@ public final class Node implements AutoCloseable {
 
     /// Starts a node for a caller that also watches the live settings, such as logger levels.
     public static Node start(LiveConfig config, List<ClientPort> ports) throws NodeStartException {
-        return start(config, ports, DiskReserve.DISKS);
-    }
-
-    /// Starts a node that takes the free space of the disk under a folder from `usableBytes`.
-    public static Node start(LiveConfig config, List<ClientPort> ports, ToLongFunction<Path> usableBytes)
-            throws NodeStartException {
-        return new Node(config, ports, usableBytes);
+        return new Node(config, ports);
     }
 
     private void watch(CompletableFuture<Throwable> source) {

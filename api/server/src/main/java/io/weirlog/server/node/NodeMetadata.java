@@ -34,6 +34,7 @@ import io.weirlog.server.grpc.admin.QuorumApi;
 import io.weirlog.server.http.Readiness;
 import io.weirlog.server.metrics.ClusterMeters;
 import io.weirlog.server.node.directory.Ballast;
+import io.weirlog.server.partition.DiskReserve;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
@@ -110,7 +111,6 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
             NodeIdentity identity,
             NodeTls tls,
             Path directory,
-            ToLongFunction<Path> usableBytes,
             Executor executor,
             MeterRegistry meters,
             Consumer<String> waits)
@@ -119,7 +119,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         this.config = liveConfig.started();
         this.identity = identity;
         this.tls = tls;
-        ballast = resources.opened(new Ballast(roots(config), usableBytes));
+        ballast = resources.opened(new Ballast(roots(config), DiskReserve.DISKS));
         startsEmpty = !Files.exists(directory.resolve("raft"));
         var findings = new VoterFindings(System::nanoTime);
         quorum = new QuorumStart(config, identity, tls, directory, executor, waits)

@@ -5,6 +5,7 @@ import static io.weirlog.server.restore.RestoreScene.assertRefused;
 import static io.weirlog.server.restore.RestoreScene.records;
 import static io.weirlog.server.restore.RestoreScene.restore;
 import static io.weirlog.server.restore.RestoreScene.write;
+import static io.weirlog.server.restore.StoreScene.ONLY_IN_STORE;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -350,7 +351,7 @@ class LaterHistoryTest extends RivalScene {
         write(node.client(), "x", 0, 1);
         scene.awaitBackup(node.client(), "x");
         awaitAccepted(() -> node.client().recoveries().end());
-        awaitSweep(node);
+        scene.awaitSweep(node);
         assertEquals(records.size() + 1, records(node.client(), "x").size());
     }
 
@@ -368,7 +369,7 @@ class LaterHistoryTest extends RivalScene {
             var result = client.backups().resume(true, TIMEOUT);
             assertEquals(List.of(1, 0), List.of(result.getHeadCount(), result.getTakenCount()));
             scene.awaitBackup(client, "x");
-            awaitSweep(copy);
+            scene.awaitSweep(copy);
 
             assertEquals(15, records(client, "x").size());
             assertEquals(1, client.backups().planAdoption(backup, true).getWarningsCount());

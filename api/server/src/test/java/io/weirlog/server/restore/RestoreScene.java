@@ -9,42 +9,44 @@ import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.GroupPosition;
 import io.weirlog.client.Isolation;
 import io.weirlog.client.PartitionRef;
-import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.RestoreReport;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
-import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreLocation;
-import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.backup.BackupFolder;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.v1.Backup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.function.UnaryOperator;
 
-/// One store with the helpers that tests of restores share.
-public record RestoreScene(Path root) {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
+/// A store in a real folder, with the helpers that tests of restores share.
+public final class RestoreScene extends StoreScene {
+    public static final Duration TIMEOUT = Duration.ofSeconds(60);
     public static final Map<String, String> TIERED = Map.of("remote.storage.enable", "true", "retention.ms", "-1");
-    static final Map<String, String> COMPACTED =
+    public static final Map<String, String> COMPACTED =
             Map.of("remote.storage.enable", "true", "cleanup.policy", "compact,delete");
+
+    private final Path root;
+
+    public RestoreScene(Path root) {
+        super(() -> new StoreLocation.Folder(root).open());
+        this.root = root;
+    }
+
+    public Path root() {
+        return root;
+    }
 
     public NodeSetup archiving(NodeSetup setup) {
         return setup.with(ArchiveKeys.ARCHIVE_URL, root.toString())
@@ -64,77 +66,11 @@ public record RestoreScene(Path root) {
         return startNode(name, UnaryOperator.identity());
     }
 
-    /// Writes one batch, which becomes one object, and waits for its checkpoint.
-    void archive(TestNode node, String topic, int count) throws IOException {
-        var options = ProducerOptions.builder().linger(Duration.ofSeconds(5)).build();
-        try (var producer = node.client().producer(options)) {
-            for (int i = 0; i < count; i++) {
-                var _ = producer.send(ProducerRecord.of(topic, UUID.randomUUID().toString(), "value")
-                        .toPartition(0));
-            }
-            producer.flush(TIMEOUT);
-        }
-        awaitBackup(node.client(), topic);
-    }
-
-    public String backupName(WeirlogClient client) {
-        return backupOf(client).name();
-    }
-
-    /// Waits for the cluster's first checkpoint.
-    BackupFolder backupOf(WeirlogClient client) {
-        var names = new ArrayList<String>();
-        await("a checkpoint", () -> {
-            try {
-                return names.addAll(client.backups().list().getBackupsList().stream()
-                        .filter(Backup::getOwn)
-                        .map(Backup::getName)
-                        .toList());
-            } catch (WeirlogException notClaimedYet) {
-                return false;
-            }
-        });
-        return new BackupFolder(new StoreLocation.Folder(root).open(), names.getFirst());
-    }
-
-    /// Waits until the checkpoints that a restore reads have all records of these topics, and the current offsets.
-    public void awaitBackup(WeirlogClient client, String... topics) throws IOException {
-        var backup = backupOf(client);
-        for (var topic : topics) {
-            await("the upload of " + topic, () -> {
-                var newest = backup.newest(backup.checkpoints(), _ -> {});
-                var known = newest.isEmpty()
-                        ? Optional.<TopicImage>empty()
-                        : newest.get().image().topic(topic);
-                return client.admin().describeTopic(topic).partitions().stream()
-                        .allMatch(one -> known.flatMap(found -> found.archiveHead(one.partition()))
-                                .filter(head -> one.highWatermark()
-                                        .equals(OptionalLong.of(head.end().value())))
-                                .isPresent());
-            });
-        }
-        for (int i = 0; i < 3; i++) {
-            var last = backup.checkpoints().getLast();
-            await("another checkpoint", () -> !backup.checkpoints().getLast().equals(last));
-        }
-    }
-
     List<Path> files(String part, String ending) throws IOException {
-        var found = new ArrayList<Path>();
-        collect(new StoreLocation.Folder(root).open(), "", found);
-        return found.stream()
-                .filter(file ->
-                        file.toString().contains(part) && file.toString().endsWith(ending))
+        return keys("", ending).stream()
+                .map(root::resolve)
+                .filter(file -> file.toString().contains(part))
                 .toList();
-    }
-
-    private void collect(ObjectStore store, String folder, List<Path> found) throws IOException {
-        store.forEachPage(folder, page -> {
-            page.objects().forEach(object -> found.add(root.resolve(object.key())));
-            for (var inner : page.folders()) {
-                collect(store, inner, found);
-            }
-        });
     }
 
     public static RestoreReport restore(WeirlogClient client, RestoreOptions options) {
@@ -150,7 +86,7 @@ public record RestoreScene(Path root) {
         }
     }
 
-    static Set<String> records(WeirlogClient client, String topic) {
+    public static Set<String> records(WeirlogClient client, String topic) {
         var records = new TreeSet<String>();
         try (var consumer = client.consumer(ConsumerOptions.builder()
                 .topic(topic)
@@ -187,13 +123,13 @@ public record RestoreScene(Path root) {
                 .toList();
     }
 
-    static void assertRefused(String part, Runnable call) {
+    public static void assertRefused(String part, Runnable call) {
         var message =
                 String.valueOf(assertThrows(WeirlogException.class, call::run).getMessage());
         assertTrue(message.contains(part), message);
     }
 
-    static void assertProblem(String part, RestoreReport report) {
+    public static void assertProblem(String part, RestoreReport report) {
         assertTrue(report.problems().size() == 1 && report.problems().getFirst().contains(part), report::toString);
     }
 }

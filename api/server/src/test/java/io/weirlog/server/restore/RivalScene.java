@@ -10,6 +10,7 @@ import io.weirlog.client.WeirlogException;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Folders;
@@ -20,16 +21,13 @@ import io.weirlog.v1.DescribeArchiveRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /// Starts and copies clusters of one node that share a store.
-abstract class RivalScene {
-    static final String BRIEFLY = "200";
-    static final String A_DAY = "86400000";
-    static final Map<String, String> ONLY_IN_STORE =
-            Map.of("remote.storage.enable", "true", "retention.ms", "-1", "local.retention.bytes", "0");
+public abstract class RivalScene {
+    public static final String BRIEFLY = "200";
+    public static final String A_DAY = "86400000";
 
     final Path folder;
     final RestoreScene scene;
@@ -53,13 +51,7 @@ abstract class RivalScene {
     /// Returns the name of the backup.
     String archiveTen(String... topics) throws Exception {
         try (var old = start("old", A_DAY)) {
-            var name = scene.backupOf(old.client()).name();
-            for (var topic : topics) {
-                old.create(topic, 1, ONLY_IN_STORE);
-                write(old.client(), topic, 0, 10);
-            }
-            scene.awaitBackup(old.client(), topics);
-            return name;
+            return scene.archiveTen(old, topics);
         }
     }
 
@@ -75,34 +67,24 @@ abstract class RivalScene {
         }
     }
 
-    /// Waits until a sweep has seen all earlier changes.
-    void awaitSweep(TestNode node) throws IOException {
-        node.create("swept", 1, ONLY_IN_STORE);
-        var id = node.client().admin().describeTopic("swept").id().toString();
-        write(node.client(), "swept", 0, 1);
-        await("an upload", () -> !scene.files(id, ".manifest").isEmpty());
-        node.client().admin().deleteTopic("swept");
-        await("a sweep", () -> scene.files(id, "").isEmpty());
-    }
-
-    static void awaitStopped(TestNode node, String cause) {
+    public static void awaitStopped(NodeCalls node, String cause) {
         await(cause, () -> status(node).getFolderTaken());
         assertTrue(status(node).getProblem().contains(cause), status(node)::toString);
     }
 
-    static BrokerArchiveStatus status(TestNode node) {
+    public static BrokerArchiveStatus status(NodeCalls node) {
         return node.cluster()
                 .describeArchive(DescribeArchiveRequest.getDefaultInstance())
                 .getBrokers(0);
     }
 
-    static String health(TestNode node) {
+    public static String health(NodeCalls node) {
         return node.cluster()
                 .checkHealth(CheckHealthRequest.getDefaultInstance())
                 .toString();
     }
 
-    static void awaitAccepted(Runnable call) {
+    public static void awaitAccepted(Runnable call) {
         await(() -> {
             try {
                 call.run();
@@ -113,7 +95,7 @@ abstract class RivalScene {
         });
     }
 
-    static RestoreOptions topic(String backup, String name) {
+    public static RestoreOptions topic(String backup, String name) {
         return new RestoreOptions(Optional.of(backup), Optional.of(name), Optional.empty(), true);
     }
 

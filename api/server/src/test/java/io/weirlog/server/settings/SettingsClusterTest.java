@@ -19,12 +19,16 @@ import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DescribeReplicasRequest;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
@@ -139,6 +143,23 @@ class SettingsClusterTest {
                     return false;
                 }
             });
+        }
+    }
+
+    @Test
+    void aRaisedReserveCountsTheTrashAsFree() throws Exception {
+        TestNode.start(folder).close();
+        var name = new UUID(1, 2) + "_0_" + System.currentTimeMillis() + "_1_1_1.topic";
+        var log = Files.createDirectories(folder.resolve("partitions/trash").resolve(name));
+        var reserveBytes = 2 * folder.toFile().getTotalSpace();
+        try (var sparse =
+                new RandomAccessFile(log.resolve("00000000000000000000.log").toFile(), "rw")) {
+            sparse.setLength(2 * reserveBytes);
+        }
+        try (var node = TestNode.start(folder)) {
+            node.client().settings().set(Map.of("disk.reserve", Long.toString(reserveBytes)));
+
+            await(() -> !Files.exists(log.resolve("00000000000000000000.log")));
         }
     }
 }

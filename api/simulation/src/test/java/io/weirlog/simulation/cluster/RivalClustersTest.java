@@ -1,33 +1,77 @@
-package io.weirlog.server.restore;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.restore.RestoreScene.TIMEOUT;
 import static io.weirlog.server.restore.RestoreScene.assertRefused;
 import static io.weirlog.server.restore.RestoreScene.records;
 import static io.weirlog.server.restore.RestoreScene.restore;
 import static io.weirlog.server.restore.RestoreScene.write;
+import static io.weirlog.server.restore.RivalScene.A_DAY;
+import static io.weirlog.server.restore.RivalScene.BRIEFLY;
+import static io.weirlog.server.restore.RivalScene.awaitAccepted;
+import static io.weirlog.server.restore.RivalScene.awaitStopped;
+import static io.weirlog.server.restore.RivalScene.health;
+import static io.weirlog.server.restore.RivalScene.status;
+import static io.weirlog.server.restore.RivalScene.topic;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.RestoreOptions;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.server.config.ArchiveKeys;
-import io.weirlog.server.fixture.NodeSetup;
-import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.restore.StoreScene;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster shares its store with clusters that have restored from it.
 @Tag("slow")
-@Timeout(120)
-class RivalClustersTest extends RivalScene {
-    RivalClustersTest(@TempDir Path folder) throws IOException {
-        super(folder);
+@VirtualTime
+class RivalClustersTest {
+    private final FaultyStore store = new FaultyStore();
+    private final StoreScene scene = new StoreScene(() -> store);
+    private final Map<String, VirtualCluster> clusters = new HashMap<>();
+
+    /// The node of a cluster of one, which stops at the close.
+    private record Running(VirtualCluster cluster) implements AutoCloseable {
+        VirtualNode node() {
+            return cluster.node(1);
+        }
+
+        WeirlogClient client() {
+            return node().client();
+        }
+
+        @Override
+        public void close() {
+            cluster.stop(1);
+        }
+    }
+
+    private VirtualCluster archiving(int nodes) {
+        return new VirtualCluster(nodes, 1)
+                .withArchive(store)
+                .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "50")
+                .with(ArchiveKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "200");
+    }
+
+    private Running start(String name, String keepMillis) {
+        return new Running(clusters.computeIfAbsent(name, _ -> archiving(1))
+                .with(ArchiveKeys.ARCHIVE_KEEP_MS, keepMillis)
+                .startAll());
+    }
+
+    private String archiveTen(String... topics) throws IOException {
+        try (var old = start("old", A_DAY)) {
+            return scene.archiveTen(old.node(), topics);
+        }
     }
 
     @Test
@@ -40,16 +84,16 @@ class RivalClustersTest extends RivalScene {
             try (var old = start("old", BRIEFLY)) {
                 write(old.client(), "x", 0, 1);
                 old.client().admin().deleteTopic("y");
-                awaitSweep(old);
+                scene.awaitSweep(old.node());
             }
             next.client().backups().adopt(backup, true);
             try (var old = start("old", BRIEFLY)) {
-                awaitStopped(old, "has adopted");
+                awaitStopped(old.node(), "has adopted");
                 old.client().admin().deleteTopic("x");
-                await(() -> scene.files(backup + "/checkpoints/", "").isEmpty());
-                awaitSweep(next);
+                await(() -> scene.keys(backup + "/checkpoints/", "").isEmpty());
+                scene.awaitSweep(next.node());
                 old.client().backups().resume(false, TIMEOUT);
-                awaitSweep(old);
+                scene.awaitSweep(old.node());
             }
             assertEquals(10, records(next.client(), "x").size());
             assertEquals(10, records(next.client(), "y").size());
@@ -64,16 +108,16 @@ class RivalClustersTest extends RivalScene {
             second = scene.backupOf(middle.client()).name();
             restore(middle.client(), RestoreOptions.cluster(first));
             middle.client().backups().adopt(first, true);
-            scene.archive(middle, "x", 5);
+            scene.archive(middle.node(), "x", 5);
         }
         try (var last = start("last", BRIEFLY)) {
             restore(last.client(), RestoreOptions.cluster(second));
             try (var middle = start("middle", BRIEFLY)) {
                 middle.client().admin().deleteTopic("x");
-                awaitSweep(middle);
+                scene.awaitSweep(middle.node());
             }
             last.client().backups().adopt(second, true);
-            awaitSweep(last);
+            scene.awaitSweep(last.node());
         }
         try (var last = start("last", A_DAY)) {
             assertEquals(15, records(last.client(), "x").size());
@@ -86,7 +130,10 @@ class RivalClustersTest extends RivalScene {
         try (var next = start("next", A_DAY)) {
             var client = next.client();
             restore(client, topic(backup, "x"));
-            archiveMore(A_DAY);
+            try (var old = start("old", A_DAY)) {
+                write(old.client(), "x", 0, 20);
+                scene.awaitBackup(old.client(), "x");
+            }
             write(client, "x", 0, 30);
             scene.awaitBackup(client, "x");
             awaitAccepted(() -> client.backups().planAdoption(backup, false));
@@ -127,25 +174,25 @@ class RivalClustersTest extends RivalScene {
             user = scene.backupOf(trial.client()).name();
             restore(trial.client(), RestoreOptions.cluster(backup));
         }
-        var objects = scene.files(backup, ".records");
-        var mark = scene.files("/restored-by/", "").getFirst();
-        Files.delete(mark);
+        var objects = scene.keys(backup, ".records");
+        var mark = scene.keys("/restored-by/", "").getFirst();
+        store.objects().remove(mark);
         try (var old = start("old", BRIEFLY)) {
             old.client().admin().deleteTopic("x");
-            awaitSweep(old);
-            assertTrue(objects.stream().allMatch(Files::exists));
-            await(() -> Files.exists(mark) && health(old).contains("archive release " + backup + " " + user));
+            scene.awaitSweep(old.node());
+            assertTrue(objects.stream().allMatch(store.objects()::containsKey));
+            await(() -> store.objects().containsKey(mark)
+                    && health(old.node()).contains("archive release " + backup + " " + user));
             awaitAccepted(() -> old.client().backups().release(backup, user));
-            await(() ->
-                    !health(old).contains("archive release") && objects.stream().noneMatch(Files::exists));
+            await(() -> !health(old.node()).contains("archive release")
+                    && objects.stream().noneMatch(store.objects()::containsKey));
         }
     }
 
     @Test
     void theKeepOfAStoppedBrokerStillCounts() throws Exception {
-        try (var nodes = new TestCluster(folder.resolve("nodes"), 2, 1, path -> scene.archiving(NodeSetup.in(path)))
-                .with(1, ArchiveKeys.ARCHIVE_KEEP_MS, BRIEFLY)
-                .startAll()) {
+        try (var nodes =
+                archiving(2).with(1, ArchiveKeys.ARCHIVE_KEEP_MS, BRIEFLY).startAll()) {
             var client = nodes.node(1).client();
             var backup = scene.backupOf(client);
             await(() -> status(nodes.node(1)).hasLongerKeep());

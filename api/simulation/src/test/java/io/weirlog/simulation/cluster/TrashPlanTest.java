@@ -1,4 +1,4 @@
-package io.weirlog.server.restore;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.restore.RestoreScene.TIMEOUT;
 import static io.weirlog.testing.Await.await;
@@ -13,13 +13,14 @@ import io.weirlog.client.StartAt;
 import io.weirlog.client.TopicConfig;
 import io.weirlog.client.TrashRestore;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.client.WeirlogException;
+import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.record.RecordBatch;
-import io.weirlog.server.config.ArchiveKeys;
-import io.weirlog.server.fixture.Shared;
-import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
+import io.weirlog.server.restore.RestoreScene;
+import io.weirlog.server.restore.StoreScene;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.JobOutcome;
@@ -34,24 +35,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What a restore from the trash changes besides the records, and what its plan reports.
 @Tag("slow")
-@Timeout(120)
+@VirtualTime
 class TrashPlanTest {
-    @RegisterExtension
-    static final Shared<TestCluster> CLUSTER = Shared.cluster(
-            "trash plans",
-            folder -> new TestCluster(folder, 3, 3)
-                    .with(ArchiveKeys.ARCHIVE_URL, folder.resolve("store").toString())
-                    .startAll());
+    private final FaultyStore store = new FaultyStore();
+    private VirtualCluster cluster;
+    private VirtualNode node;
+    private WeirlogClient client;
 
-    private final TestNode node = CLUSTER.get().node(1);
-    private final WeirlogClient client = node.client();
+    @BeforeEach
+    void start() {
+        cluster = new VirtualCluster(3, 3).withArchive(store).startAll();
+        node = cluster.node(1);
+        client = node.client();
+    }
 
     @Test
     void aTopicKeepsTheProtectionThatItGotLately() {
@@ -83,13 +85,7 @@ class TrashPlanTest {
 
     @Test
     void thePlanNamesAGroupThatSkipsArchivedRecords() {
-        await("the claim of the archive", () -> {
-            try {
-                return client.backups().list().getBackupsCount() > 0;
-            } catch (WeirlogException notClaimedYet) {
-                return false;
-            }
-        });
+        new StoreScene(() -> store).backupOf(client);
         node.create("archived", 1, RestoreScene.TIERED);
         node.write("archived", 0, 0, 10);
         commit("billing", "archived", 2);
@@ -165,15 +161,12 @@ class TrashPlanTest {
         client.admin().deleteTopic("mail");
         deleteBefore("post", 5);
         await(() -> queues.getLast().figures().getGone() == 5);
-        CLUSTER.get().stop(3);
-        try {
-            for (var queue : queues) {
-                restore(TrashRestore.of(queue.name()).acceptingLoss());
-                queue.settle(JobOutcome.JOB_OUTCOME_DONE, queue.take(5));
-            }
-        } finally {
-            CLUSTER.get().start(3);
+        cluster.stop(3);
+        for (var queue : queues) {
+            restore(TrashRestore.of(queue.name()).acceptingLoss());
+            queue.settle(JobOutcome.JOB_OUTCOME_DONE, queue.take(5));
         }
+        cluster.start(3);
         for (var queue : queues) {
             var topic = queue.name();
             await(() -> entries(topic).getFirst().getAbsentBrokersCount() == 0
@@ -239,9 +232,8 @@ class TrashPlanTest {
     }
 
     private void commit(String group, String topic, long offset) {
-        await(() -> client.groups()
-                .commit(group, Map.of(new PartitionRef(topic, 0), GroupPosition.of(offset)))
-                .isEmpty());
+        assertEquals(
+                Map.of(), client.groups().commit(group, Map.of(new PartitionRef(topic, 0), GroupPosition.of(offset))));
     }
 
     private void deleteBefore(String topic, long offset) {

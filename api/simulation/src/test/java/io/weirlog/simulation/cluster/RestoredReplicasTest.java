@@ -1,4 +1,4 @@
-package io.weirlog.server.restore;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.restore.RestoreScene.records;
 import static io.weirlog.server.restore.RestoreScene.restore;
@@ -6,27 +6,32 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.RestoreOptions;
-import io.weirlog.server.fixture.NodeSetup;
-import io.weirlog.server.fixture.TestCluster;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.weirlog.log.fault.FaultyStore;
+import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.restore.RestoreScene;
+import io.weirlog.server.restore.StoreScene;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualTime;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
-@Timeout(180)
+@VirtualTime
 class RestoredReplicasTest {
     private static final Map<String, Map<String, String>> TOPICS =
             Map.of("tiered", RestoreScene.TIERED, "compacted", RestoreScene.COMPACTED);
 
     @Test
-    void aTopicRestoredDuringARestartGetsAllItsReplicas(@TempDir Path folder) throws Exception {
-        var scene = new RestoreScene(Files.createDirectory(folder.resolve("store")));
-        try (var cluster = new TestCluster(folder, 3, 1, path -> scene.archiving(NodeSetup.in(path))).startAll()) {
+    void aTopicRestoredDuringARestartGetsAllItsReplicas() throws Exception {
+        var store = new FaultyStore();
+        var scene = new StoreScene(() -> store);
+        try (var cluster = new VirtualCluster(3, 1)
+                .withArchive(store)
+                .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "50")
+                .with(ArchiveKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "200")
+                .startAll()) {
             var node = cluster.node(1);
             var admin = node.client().admin();
             scene.backupOf(node.client());

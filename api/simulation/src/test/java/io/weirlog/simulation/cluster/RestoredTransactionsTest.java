@@ -1,4 +1,4 @@
-package io.weirlog.server.restore;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.restore.RestoreScene.TIMEOUT;
 import static io.weirlog.testing.Await.await;
@@ -26,9 +26,10 @@ import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.metadata.image.TrashedMarkers;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.fixture.HistoryProposal;
-import io.weirlog.server.fixture.Shared;
-import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.server.fixture.TestNode;
+import io.weirlog.server.fixture.NodeCalls;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.EndTransactionRequest;
@@ -55,21 +56,24 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// A transaction comes back from the trash whole or not at all, although its topic was deleted before its marker came.
 @Tag("slow")
-@Timeout(120)
+@VirtualTime
 class RestoredTransactionsTest {
-    @RegisterExtension
-    static final Shared<TestCluster> CLUSTER =
-            Shared.cluster("trash", folder -> new TestCluster(folder, 3, 3).startAll());
+    private VirtualCluster cluster;
+    private VirtualNode node;
+    private WeirlogClient client;
 
-    private final TestNode node = CLUSTER.get().node(1);
-    private final WeirlogClient client = node.client();
+    @BeforeEach
+    void start() {
+        cluster = new VirtualCluster(3, 3).startAll();
+        node = cluster.node(1);
+        client = node.client();
+    }
 
     @Test
     void writesUnderLoadAreNeverTorn() {
@@ -114,7 +118,7 @@ class RestoredTransactionsTest {
         assertEquals(List.of(), entries("credits"));
     }
 
-    private static boolean transfer(int writer, String value) {
+    private boolean transfer(int writer, String value) {
         var records =
                 TopicRecords.newBuilder().addRecords(Record.newBuilder().setValue(ByteString.copyFromUtf8(value)));
         var request = WriteRequest.newBuilder()
@@ -122,7 +126,7 @@ class RestoredTransactionsTest {
                 .addRecords(records.setTopic("debits").setPartition(0))
                 .addRecords(records.setTopic("credits").setPartition(writer % 2));
         try {
-            CLUSTER.get().node(1 + writer % 3).transactions().write(request.build());
+            cluster.node(1 + writer % 3).transactions().write(request.build());
             return true;
         } catch (StatusRuntimeException e) {
             return false;
@@ -212,20 +216,14 @@ class RestoredTransactionsTest {
         assertEquals(entry.getId(), entries("unrecorded").getFirst().getId());
     }
 
-    private static void propose(TrashRequest request) {
+    private void propose(TrashRequest request) {
         var command = new MetadataCommand.AlterTrash(Uuids.newRequestId(), request);
-        int active = CLUSTER.get()
-                .node(1)
-                .client()
-                .admin()
+        var active = cluster.node(client.admin()
                 .describeCluster()
                 .activeController()
                 .orElseThrow()
-                .value();
-        HistoryProposal.send(
-                CLUSTER.get().node(active),
-                CLUSTER.get().config(active).network().internalPort(),
-                command);
+                .value());
+        HistoryProposal.send(active.internalChannel(), active.peerCaller(), command);
     }
 
     @Test
@@ -246,11 +244,10 @@ class RestoredTransactionsTest {
             producer.run(transaction -> {
                 send(transaction, "failover", "kept", 1);
                 client.admin().deleteTopic("failover");
-                CLUSTER.get().stop(coordinator);
+                cluster.stop(coordinator);
             });
-        } finally {
-            CLUSTER.get().start(coordinator);
         }
+        cluster.start(coordinator);
 
         restore("failover");
 
@@ -273,7 +270,7 @@ class RestoredTransactionsTest {
                 .setProducer(ProducerSequence.newBuilder()
                         .setProducerId(producer.getProducerId())
                         .setProducerEpoch(producer.getProducerEpoch()))
-                .setRecords(TestNode.records(value));
+                .setRecords(NodeCalls.records(value));
         assertTrue(node.producer().append(append.build()).getResults(0).hasAppended());
         return TransactionRef.newBuilder()
                 .setTransactionalId(id)

@@ -1,4 +1,4 @@
-package io.weirlog.server.restore;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.restore.RestoreScene.TIMEOUT;
 import static io.weirlog.server.restore.RestoreScene.assertProblem;
@@ -13,10 +13,9 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.RestoreReport;
 import io.weirlog.client.TrashRestore;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.server.config.NodeKeys;
-import io.weirlog.server.fixture.Shared;
-import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.server.fixture.TestNode;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.MissingCause;
 import io.weirlog.v1.MissingRange;
@@ -26,53 +25,44 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Restores from the trash of three nodes whose disks are nearly full.
 @Tag("slow")
-@Timeout(120)
+@VirtualTime
 class RestoreRoomTest {
     private static final int RECORD_BYTES = 200_000;
     /// Takes five records.
     private static final int SEGMENT_BYTES = 1_100_000;
 
-    private static final SmallDisks DISKS = new SmallDisks();
+    private VirtualCluster cluster;
+    private SmallDisks disks;
+    private VirtualNode node;
+    private WeirlogClient client;
 
-    @RegisterExtension
-    static final Shared<TestCluster> CLUSTER = Shared.cluster(
-            "room",
-            folder -> new TestCluster(folder, 3, 1, DISKS::node)
-                    .with(NodeKeys.HTTP_PORT, "0")
-                    .startAll());
-
-    private final TestNode node = CLUSTER.get().node(1);
-    private final WeirlogClient client = node.client();
-    private final double evictedBefore = evictedBytes();
-
-    @AfterEach
-    void emptyTheTrash() {
-        DISKS.enlarge();
-        DISKS.fillUpWhen("", Long.MAX_VALUE);
-        client.trash().list("").getEntriesList().forEach(entry -> client.trash().empty(entry.getId()));
+    @BeforeEach
+    void start() {
+        cluster = new VirtualCluster(3, 1);
+        disks = new SmallDisks(cluster, 1, 2, 3);
+        node = cluster.startAll().node(1);
+        client = node.client();
     }
 
     @Test
     void aFifthOfACopyIsEnoughAndNoOtherEntryLosesARecord() {
         var older = deleted("older", SEGMENT_BYTES, 10, 1, 2, 3);
         var expected = deleted("fifth", SEGMENT_BYTES, 40, 2, 3, 1);
-        DISKS.leaveRoom(8 * RECORD_BYTES, 1, 2, 3);
+        disks.leaveRoom(8 * RECORD_BYTES, 1, 2, 3);
 
         var report = restored(TrashRestore.of("fifth"));
 
         assertSame(expected, "fifth");
-        assertEquals(evictedBefore, evictedBytes());
+        assertEquals(0, evictedBytes());
         assertTrue(report.notes().toString().contains("frees the entry's segments"), report::toString);
         assertEquals(List.of(2, 3, 1), node.describe("fifth").getPartitions(0).getReplicasList());
-        DISKS.enlarge();
+        disks.enlarge();
         restored(TrashRestore.of("older"));
         assertSame(older, "older");
     }
@@ -80,12 +70,12 @@ class RestoreRoomTest {
     @Test
     void aSegmentThatIsLargerThanTheRoomIsRefusedAndStaysWhole() {
         var expected = deleted("whole", 100 * SEGMENT_BYTES, 40, 1, 2, 3);
-        DISKS.leaveRoom(8 * RECORD_BYTES, 2);
+        disks.leaveRoom(8 * RECORD_BYTES, 2);
 
         assertProblem("one segment of partition 0 has", restore(TrashRestore.of("whole")));
 
         assertEquals("", entry("whole").getRestoringAs());
-        DISKS.enlarge();
+        disks.enlarge();
         restored(TrashRestore.of("whole"));
         assertSame(expected, "whole");
     }
@@ -93,7 +83,7 @@ class RestoreRoomTest {
     @Test
     void aCopyAvoidsABrokerWithoutRoomIfAnotherHasIt() {
         var expected = deleted("moved", 100 * SEGMENT_BYTES, 10, 2);
-        DISKS.leaveRoom(RECORD_BYTES, 1, 2);
+        disks.leaveRoom(RECORD_BYTES, 1, 2);
 
         restored(TrashRestore.of("moved"));
 
@@ -107,12 +97,12 @@ class RestoreRoomTest {
         var expected = records(client, "many");
         client.admin().deleteTopic("many");
         await(() -> entry("many").getRecords() == 30);
-        DISKS.leaveRoom(8 * RECORD_BYTES, 1, 2, 3);
+        disks.leaveRoom(8 * RECORD_BYTES, 1, 2, 3);
 
         restored(TrashRestore.of("many"));
 
         assertSame(expected, "many");
-        assertEquals(evictedBefore, evictedBytes());
+        assertEquals(0, evictedBytes());
     }
 
     @Test
@@ -120,25 +110,25 @@ class RestoreRoomTest {
         var expected = deleted("twice", SEGMENT_BYTES, 60, 1, 2, 3);
         var id = entry("twice").getId();
         // The deleted copy and the source both have a part of one segment.
-        DISKS.leaveRoom(10 * RECORD_BYTES, 1, 2, 3);
+        disks.leaveRoom(10 * RECORD_BYTES, 1, 2, 3);
 
         interruptAt(id, 18);
         assertTrue(entry(id).getComplete(), "the copy has what the entry lacks");
         interruptAt(id, 37);
         client.admin().deleteTopic("twice");
-        DISKS.fillUpWhen("", Long.MAX_VALUE);
+        disks.fillUpWhen("", Long.MAX_VALUE);
         assertTrue(entry(id).getComplete(), "the deleted copy has what the entry lacks");
         assertEquals(60, entry(id).getRecords());
         restored(TrashRestore.of(id));
 
         assertSame(expected, "twice");
-        assertEquals(evictedBefore, evictedBytes());
+        assertEquals(0, evictedBytes());
     }
 
     /// Lets the restore run out of room once it has copied this many records, and then ends its call.
     private void interruptAt(String id, int records) {
         long before = entry(id).getRecords();
-        DISKS.fillUpWhen("twice-0", (long) records * RECORD_BYTES);
+        disks.fillUpWhen("twice-0", (long) records * RECORD_BYTES);
         assertThrows(
                 IllegalStateException.class,
                 () -> client.trash().restore(TrashRestore.of(id), TIMEOUT, _ -> {
@@ -154,13 +144,13 @@ class RestoreRoomTest {
         fill("live", 1, SEGMENT_BYTES, 45, 1, 2, 3);
         var expected = records(client, "live");
         deleteBefore("live", 40);
-        DISKS.leaveRoom(8 * RECORD_BYTES, 1, 2, 3);
+        disks.leaveRoom(8 * RECORD_BYTES, 1, 2, 3);
 
         restored(TrashRestore.of("live"));
 
         expected.removeAll(records(client, "live"));
         assertSame(expected, "live.restored");
-        assertEquals(evictedBefore, evictedBytes());
+        assertEquals(0, evictedBytes());
         assertEquals(List.of(), client.trash().list("live").getEntriesList());
     }
 
@@ -168,14 +158,14 @@ class RestoreRoomTest {
     void evictedRecordsMakeAnEntryIncompleteAndTheRestoreNamesThem() {
         fill("short", 1, SEGMENT_BYTES, 45, 1, 2, 3);
         deleteBefore("short", 40);
-        DISKS.leaveRoom(-19 * RECORD_BYTES, 1, 2, 3);
+        disks.leaveRoom(-19 * RECORD_BYTES, 1, 2, 3);
         await(() -> entry("short").getRecords() == 20);
 
         assertFalse(entry("short").getComplete());
         assertProblem("--accept-loss", restore(TrashRestore.of("short")));
         assertProblem(
                 "the entry stays in the trash", restore(TrashRestore.of("short").acceptingLoss()));
-        DISKS.enlarge();
+        disks.enlarge();
         var report = restored(TrashRestore.of("short").acceptingLoss());
 
         var lost = MissingRange.newBuilder().setEndOffset(20).setCause(MissingCause.MISSING_CAUSE_LOST);
@@ -219,10 +209,9 @@ class RestoreRoomTest {
         return records.stream().map(String::hashCode).collect(Collectors.toSet());
     }
 
-    private static double evictedBytes() {
+    private double evictedBytes() {
         return IntStream.rangeClosed(1, 3)
-                .mapToDouble(id -> CLUSTER.get()
-                        .node(id)
+                .mapToDouble(id -> cluster.node(id)
                         .samples("weirlog_data_directory_trash_evicted_bytes_total", "")
                         .sum())
                 .sum();

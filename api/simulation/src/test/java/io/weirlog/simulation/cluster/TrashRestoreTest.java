@@ -1,4 +1,4 @@
-package io.weirlog.server.restore;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.restore.RestoreScene.TIMEOUT;
 import static io.weirlog.server.restore.RestoreScene.assertProblem;
@@ -32,11 +32,10 @@ import io.weirlog.internal.v1.LogRef;
 import io.weirlog.log.EmptyBatch;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
-import io.weirlog.server.fixture.Loopback;
-import io.weirlog.server.fixture.Shared;
-import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.server.fixture.TestNode;
-import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.fixture.NodeCalls;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.RestoreState;
@@ -50,23 +49,27 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Restores from the trash of three nodes without an archive.
 @Tag("slow")
-@Timeout(120)
+@VirtualTime
 class TrashRestoreTest {
-    @RegisterExtension
-    static final Shared<TestCluster> CLUSTER =
-            Shared.cluster("trash", folder -> new TestCluster(folder, 3, 3).startAll());
+    private VirtualCluster cluster;
+    private VirtualNode node;
+    private WeirlogClient client;
 
-    private final TestNode node = CLUSTER.get().node(1);
-    private final WeirlogClient client = node.client();
+    @BeforeEach
+    void start() {
+        cluster = new VirtualCluster(3, 3).startAll();
+        node = cluster.node(1);
+        client = node.client();
+    }
 
     @Test
     void onlyCommittedTransactionsComeBack() throws Exception {
@@ -150,7 +153,7 @@ class TrashRestoreTest {
             for (int i = 0; i < 3; i++) {
                 copy.append(EmptyBatch.of(position, position + EmptyBatch.OFFSETS_MAX, new LeaderEpoch(0)));
                 position += EmptyBatch.OFFSETS_MAX;
-                var batch = TestNode.batch(Compression.GZIP, "a" + i, "b" + i);
+                var batch = NodeCalls.batch(Compression.GZIP, "a" + i, "b" + i);
                 RecordBatch.stampBaseOffset(batch, batch.position(), position);
                 copy.append(batch);
                 position += 2;
@@ -236,7 +239,7 @@ class TrashRestoreTest {
 
         quota(Map.of(), Set.of(CapacityKey.STORED_BYTES));
         var second = CompletableFuture.supplyAsync(
-                () -> attempt(CLUSTER.get().node(2).client(), "team.a"));
+                () -> attempt(cluster.node(2).client(), "team.a"), Executors.newFixedThreadPool(1));
         var states = List.of(attempt(client, "team.a"), second.join());
         assertTrue(states.contains(true), states::toString);
         assertEquals(expected, records(client, "team.a"));
@@ -264,19 +267,16 @@ class TrashRestoreTest {
         var expected = records(client, "led");
         client.admin().deleteTopic("led");
         client.admin().deleteTopic("single");
-        CLUSTER.get().stop(3);
-        try {
-            assertEquals(List.of(3), entries("led").getFirst().getAbsentBrokersList());
-            restored(TrashRestore.of("led"));
-            assertEquals(expected, records(client, "led"));
-            assertEquals(List.of(), entries("led"));
+        cluster.stop(3);
+        assertEquals(List.of(3), entries("led").getFirst().getAbsentBrokersList());
+        restored(TrashRestore.of("led"));
+        assertEquals(expected, records(client, "led"));
+        assertEquals(List.of(), entries("led"));
 
-            assertFalse(entries("single").getFirst().getComplete());
-            assertProblem("only on brokers [3]", restore(TrashRestore.of("single")));
-            restored(TrashRestore.of("single").acceptingLoss());
-        } finally {
-            CLUSTER.get().start(3);
-        }
+        assertFalse(entries("single").getFirst().getComplete());
+        assertProblem("only on brokers [3]", restore(TrashRestore.of("single")));
+        restored(TrashRestore.of("single").acceptingLoss());
+        cluster.start(3);
         await(() -> entries("single").getFirst().getComplete());
         restored(TrashRestore.of("single"));
         assertEquals(3, records(client, "single.restored").size());
@@ -289,14 +289,11 @@ class TrashRestoreTest {
         node.admin().createTopic(request.build());
         IntStream.range(0, 3).forEach(partition -> node.append("split", partition, "a", "b"));
         client.admin().deleteRecords(Map.of(new PartitionRef("split", 0), 2L, new PartitionRef("split", 1), 2L));
-        CLUSTER.get().stop(3);
-        try {
-            var notes = restore(TrashRestore.of("split")).notes().toString();
-            assertTrue(notes.contains("may lack deleted records of partitions 1. "), notes);
-            assertEquals(2, records(client, "split.restored").size());
-        } finally {
-            CLUSTER.get().start(3);
-        }
+        cluster.stop(3);
+        var notes = restore(TrashRestore.of("split")).notes().toString();
+        assertTrue(notes.contains("may lack deleted records of partitions 1. "), notes);
+        assertEquals(2, records(client, "split.restored").size());
+        cluster.start(3);
         await(() -> entries("split").stream().anyMatch(entry -> entry.getRecords() == 4));
         restored(TrashRestore.of("split"));
         assertEquals(4, records(client, "split.restored-2").size());
@@ -316,20 +313,15 @@ class TrashRestoreTest {
         }
     }
 
-    private static long syncedOffset(int broker, ByteString topicId) {
-        var own = CLUSTER.get().node(broker).node;
+    private long syncedOffset(int broker, ByteString topicId) {
+        var own = cluster.node(broker);
         var request = DescribeBrokerRequest.newBuilder()
-                .setCaller(new NodeIdentity(own.clusterId(), own.nodeId()).callerTo(own.nodeId()))
+                .setCaller(own.peerCaller())
                 .addLogs(LogRef.newBuilder().setTopicId(topicId));
-        var channel = Loopback.channel(CLUSTER.get().config(broker).network().internalPort());
-        try {
-            return BrokerServiceGrpc.newBlockingStub(channel)
-                    .describeBroker(request.build())
-                    .getLogs(0)
-                    .getSyncedOffset();
-        } finally {
-            channel.shutdownNow();
-        }
+        return BrokerServiceGrpc.newBlockingStub(own.internalChannel())
+                .describeBroker(request.build())
+                .getLogs(0)
+                .getSyncedOffset();
     }
 
     @Test
@@ -355,7 +347,7 @@ class TrashRestoreTest {
     }
 
     private boolean refusesWrites(String topic, int broker) {
-        var at = CLUSTER.get().node(broker);
+        var at = cluster.node(broker);
         var known =
                 at.admin().listTopics(ListTopicsRequest.getDefaultInstance()).getTopicsList();
         if (known.stream().noneMatch(one -> one.getName().equals(topic))) {

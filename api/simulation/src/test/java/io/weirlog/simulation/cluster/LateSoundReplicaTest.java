@@ -1,39 +1,36 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.StatusRuntimeException;
+import io.weirlog.log.fault.FaultyStorage;
+import io.weirlog.log.fault.LossMode;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.StorageKeys;
-import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.server.fixture.TestNode;
-import io.weirlog.testing.Folders;
+import io.weirlog.server.fixture.NodeCalls;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.Acks;
-import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.CheckHealthRequest;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.HealthProblem;
 import io.weirlog.v1.HealthProblemKind;
 import io.weirlog.v1.Replicas;
-import io.weirlog.wire.Problems;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Both replicas crash before they have saved a watermark. One has lost the last batch unnoticed, and leads before the
-/// other starts. Node 1 is the controller and stays. A copy of a running node's folder stands for its crash.
+/// other starts. Node 1 is the controller and stays.
 @Tag("slow")
-@Timeout(200)
+@VirtualTime
 class LateSoundReplicaTest {
     private static final String FLIPPED = "flipped";
     private static final String OLDER = "older";
@@ -42,12 +39,9 @@ class LateSoundReplicaTest {
     private static final int SHORT = 2;
     private static final int SOUND = 3;
 
-    @TempDir
-    private Path folder;
-
     @Test
     void itsRecordsAreTakenBackOrElseReported() throws IOException {
-        try (var cluster = new TestCluster(folder, 3, 1)
+        try (var cluster = new VirtualCluster(3, 1)
                 .with(StorageKeys.HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS, "600000")
                 .with(ControllerKeys.BROKER_SESSION_TIMEOUT_MS, "6000")
                 .with(ControllerKeys.DISK_TIMEOUT_MS, "30000")
@@ -55,17 +49,17 @@ class LateSoundReplicaTest {
             var node = cluster.node(1);
             TOPICS.forEach(topic -> create(node, topic));
             TOPICS.forEach(topic -> append(node, topic, Acks.ACKS_ALL, numbers(0, 30)));
-            for (var topic : TOPICS) {
-                Folders.copyLive(log(topic), folder.resolve(topic));
-            }
+            var older = cluster.disk(SHORT).recoverAs(LossMode.ALL_KEPT, 0);
             TOPICS.forEach(topic -> append(node, topic, Acks.ACKS_ALL, numbers(30, 60)));
-            crashBoth(cluster);
-            loseTheLastBatches();
+            cluster.kill(SHORT);
+            cluster.kill(SOUND);
+            loseTheLastBatches(cluster.disk(SHORT), older, cluster.dataDirectory(SHORT));
 
             cluster.start(SHORT);
             await(() -> TOPICS.stream()
                     .allMatch(topic ->
                             node.describe(topic).getPartitions(0).getLeader().getBrokerId() == SHORT));
+            cluster.awaitServing();
             append(node, WRITTEN, Acks.ACKS_LEADER, "alone");
             cluster.start(SOUND);
             await(() -> TOPICS.stream()
@@ -73,8 +67,6 @@ class LateSoundReplicaTest {
 
             for (var topic : List.of(FLIPPED, OLDER)) {
                 append(node, topic, Acks.ACKS_ALL, "60");
-                await(() -> node.fetch(topic, 0, 0).getRecords().getRecordsList().stream()
-                        .anyMatch(record -> record.getValue().toStringUtf8().equals("60")));
                 assertEquals(List.of(numbers(0, 61)), node.values(topic, 0), topic);
             }
             await(() -> !cutRecords(node).isEmpty());
@@ -84,7 +76,7 @@ class LateSoundReplicaTest {
         }
     }
 
-    private static void create(TestNode node, String topic) {
+    private static void create(VirtualNode node, String topic) {
         var _ = node.admin()
                 .createTopic(CreateTopicRequest.newBuilder()
                         .setName(topic)
@@ -94,68 +86,43 @@ class LateSoundReplicaTest {
                         .build());
     }
 
-    private void crashBoth(TestCluster cluster) throws IOException {
-        for (var id : List.of(SHORT, SOUND)) {
-            Folders.copyLive(folder.resolve("node-" + id), folder.resolve("crashed-" + id));
-        }
-        for (var id : List.of(SHORT, SOUND)) {
-            cluster.stop(id);
-            Files.move(folder.resolve("node-" + id), folder.resolve("stopped-" + id));
-            Files.move(folder.resolve("crashed-" + id), folder.resolve("node-" + id));
-            // The stop has raised the directory's generation, which a crash would not have done.
-            var crashed = generation("node-" + id);
-            Files.move(
-                    crashed, crashed.resolveSibling(generation("stopped-" + id).getFileName()));
-        }
-    }
-
-    private Path generation(String node) throws IOException {
-        try (var files = Files.newDirectoryStream(folder.resolve(node + "/partitions"), "generation.*")) {
-            return files.iterator().next();
-        }
-    }
-
-    private void loseTheLastBatches() throws IOException {
-        var segment = log(FLIPPED).resolve("00000000000000000000.log");
-        var bytes = Files.readAllBytes(segment);
-        bytes[bytes.length - 2] ^= 3;
-        Files.write(segment, bytes);
+    private static void loseTheLastBatches(FaultyStorage disk, FaultyStorage older, Path folder) throws IOException {
+        var segment = folder.resolve(FLIPPED + "-0/00000000000000000000.log");
+        // A single wrong bit would not pass for a torn write.
+        long bit = 8 * (disk.sizeBytes(segment) - 2);
+        disk.flipBit(segment, bit);
+        disk.flipBit(segment, bit + 1);
         // The synced offset may lag after a power failure.
-        Files.write(
-                log(FLIPPED).resolve("synced-offset"), Files.readAllBytes(folder.resolve(FLIPPED + "/synced-offset")));
-        for (var topic : List.of(OLDER, WRITTEN)) {
-            Files.move(log(topic), folder.resolve("newer-" + topic));
-            Files.move(folder.resolve(topic), log(topic));
+        putBack(disk, older, folder.resolve(FLIPPED + "-0/synced-offset"));
+        putBack(disk, older, folder.resolve(OLDER + "-0"));
+        putBack(disk, older, folder.resolve(WRITTEN + "-0"));
+    }
+
+    private static void putBack(FaultyStorage disk, FaultyStorage older, Path path) throws IOException {
+        for (var file : disk.sizesBelow(path).keySet()) {
+            disk.delete(file);
+        }
+        for (var file : older.sizesBelow(path).keySet()) {
+            try (var out = disk.openForWrite(file)) {
+                out.write(0, ByteBuffer.wrap(older.content(file)));
+            }
         }
     }
 
-    /// Repeats an append that is refused because a broker has not seen the newest metadata yet.
-    private static void append(TestNode node, String topic, Acks acks, String... values) {
+    private static void append(VirtualNode node, String topic, Acks acks, String... values) {
         var request = AppendRequest.newBuilder()
                 .setTopic(topic)
                 .setPartition(0)
                 .setAcks(acks)
-                .setRecords(TestNode.records(values))
+                .setRecords(NodeCalls.records(values))
                 .build();
-        await(() -> {
-            try {
-                return node.producer().append(request).getResults(0).hasAppended();
-            } catch (StatusRuntimeException e) {
-                var outcome = Problems.outcome(Problems.fromThrowable(e));
-                assertEquals(Optional.of(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED), outcome, e::toString);
-                return false;
-            }
-        });
+        assertTrue(node.producer().append(request).getResults(0).hasAppended());
     }
 
-    private static List<HealthProblem> cutRecords(TestNode node) {
+    private static List<HealthProblem> cutRecords(VirtualNode node) {
         return node.cluster().checkHealth(CheckHealthRequest.getDefaultInstance()).getProblemsList().stream()
                 .filter(problem -> problem.getKind() == HealthProblemKind.HEALTH_PROBLEM_KIND_CUT_RECORDS)
                 .toList();
-    }
-
-    private Path log(String topic) {
-        return folder.resolve("node-" + SHORT + "/partitions/" + topic + "-0");
     }
 
     private static String[] numbers(int from, int to) {

@@ -1,16 +1,13 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.StatusRuntimeException;
-import io.weirlog.server.config.NodeKeys;
-import io.weirlog.server.config.StorageKeys;
-import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.testing.Folders;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.ClusterSubject;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ExplainRequest;
@@ -20,7 +17,6 @@ import io.weirlog.v1.Finding;
 import io.weirlog.v1.FindingKind;
 import io.weirlog.v1.PartitionSubject;
 import io.weirlog.v1.Replicas;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -28,37 +24,27 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster with much that is wrong: one disk is lost, one is full, and a broker is gone. One call each names the
 /// cause of what users see of it.
-@Timeout(120)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
+@VirtualTime
 class ExplainClusterTest {
     private static final int WELL = 1;
     private static final int LOST_A_DISK = 2;
     private static final int FULL = 3;
     private static final int GONE = 4;
 
-    /// Above what disks of machines that run tests have left.
-    private static final long RESERVE_GIB = 1024;
-
-    private TestCluster cluster;
+    private VirtualCluster cluster;
     private Path lost;
 
-    @BeforeAll
-    void makeFaults(@TempDir Path folder) throws Exception {
-        assumeTrue(folder.toFile().getUsableSpace() >> 30 < RESERVE_GIB, "the disk is too large to be called full");
-        lost = folder.resolve("lost");
-        cluster = new TestCluster(folder, 4, 1)
-                .with(LOST_A_DISK, NodeKeys.DATA_DIRS, folder.resolve("node-" + LOST_A_DISK) + "," + lost);
+    @BeforeEach
+    void makeFaults() throws Exception {
+        cluster = new VirtualCluster(4, 1);
+        lost = cluster.addDataDirectory(LOST_A_DISK);
         cluster.start(WELL, LOST_A_DISK, FULL, GONE);
         // The directories get one partition each.
         create("spread", Map.of(), replicas(WELL, LOST_A_DISK), replicas(WELL, LOST_A_DISK));
@@ -70,10 +56,10 @@ class ExplainClusterTest {
         cluster.stop(FULL);
         cluster.stop(LOST_A_DISK);
         assertTrue(cluster.node(WELL).append("copied", 0, "a").getFirst().hasAppended());
-        Folders.delete(lost);
         // Nothing can be read there.
-        Files.createFile(lost);
-        cluster.with(FULL, StorageKeys.DISK_RESERVE, RESERVE_GIB + "GiB");
+        cluster.disk(LOST_A_DISK).rename(lost, Path.of("/away"));
+        cluster.disk(LOST_A_DISK).openForWrite(lost).close();
+        cluster.reportFreeBytes(FULL, () -> 0);
         cluster.start(LOST_A_DISK, FULL);
     }
 
@@ -89,13 +75,6 @@ class ExplainClusterTest {
                         .putAllConfigs(configs)
                         .addAllReplicas(List.of(partitions))
                         .build());
-    }
-
-    @AfterAll
-    void stop() {
-        if (cluster != null) {
-            cluster.close();
-        }
     }
 
     private ExplainResponse explain(ExplainRequest.Builder request) {
@@ -145,7 +124,7 @@ class ExplainClusterTest {
 
     /// The replica has stopped by itself, and says why.
     @Test
-    void aReplicaIsBehindSinceItsDiskIsFull() throws InterruptedException {
+    void aReplicaIsBehindSinceItsDiskIsFull() {
         await(() -> first(
                         ExplainRequest.newBuilder().setPartition(partition("copied")),
                         FindingKind.FINDING_KIND_REPLICA_OUT_OF_SYNC)
@@ -154,7 +133,7 @@ class ExplainClusterTest {
     }
 
     @Test
-    void replicasAreMissingSinceADiskIsLost() throws InterruptedException {
+    void replicasAreMissingSinceADiskIsLost() {
         // The replica on the other disk may still be catching up.
         await(() -> explain(ExplainRequest.newBuilder().setTopic("spread")).getFindingsCount() == 1);
         var finding =
@@ -192,7 +171,7 @@ class ExplainClusterTest {
     }
 
     @Test
-    void eachPartitionIsListedBelowItsCause() throws InterruptedException {
+    void eachPartitionIsListedBelowItsCause() {
         var expected = Set.of(
                 "lone: BROKER_OUT_OF_SERVICE",
                 "pair: BROKER_OUT_OF_SERVICE",

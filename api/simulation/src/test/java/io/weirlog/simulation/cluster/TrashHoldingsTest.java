@@ -1,4 +1,4 @@
-package io.weirlog.server.peer;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.testing.Await.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -8,60 +8,40 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.BrokerTrashServiceGrpc;
-import io.weirlog.internal.v1.Caller;
-import io.weirlog.internal.v1.ControllerServiceGrpc;
 import io.weirlog.internal.v1.Holding;
 import io.weirlog.internal.v1.ListHoldingsRequest;
 import io.weirlog.internal.v1.ListHoldingsResponse;
-import io.weirlog.internal.v1.ProposeRequest;
 import io.weirlog.internal.v1.ReadTrashRequest;
-import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.TrashRequest;
 import io.weirlog.server.Uuids;
-import io.weirlog.server.config.NodeKeys;
-import io.weirlog.server.fixture.Loopback;
-import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.server.fixture.TestNode;
+import io.weirlog.server.fixture.HistoryProposal;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.DeleteRecordsPartition;
 import io.weirlog.v1.DeleteRecordsRequest;
-import java.io.File;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
-import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Node 1 is the only controller, and leads all partitions. Node 2 follows, and node 3 is away at times.
 @Tag("slow")
-@Timeout(300)
+@VirtualTime
 class TrashHoldingsTest {
     private static final Pattern VALUE = Pattern.compile("<(gone|cut)-\\d>");
 
-    @TempDir
-    private Path folder;
-
     @Test
     void allReplicasKeepDeletedRecordsUntilTheyAreErasedAlsoOneThatWasAway() throws Exception {
-        try (var cluster =
-                new TestCluster(folder, 3, 1).with(NodeKeys.HTTP_PORT, "0").startAll()) {
+        try (var cluster = new VirtualCluster(3, 1).startAll()) {
             var leader = cluster.node(1);
             List.of("gone", "cut").forEach(topic -> leader.createOn(topic, 1, 2, 3));
             var gone = leader.describe("gone").getTopicId();
@@ -73,8 +53,7 @@ class TrashHoldingsTest {
                 }
             }
             var live = Set.of(value("cut", 3), value("cut", 4), value("cut", 5));
-            assertTrue(valuesIn(folder.resolve("node-1/partitions/journal").toFile())
-                    .contains(value("cut", 2)));
+            assertTrue(valuesIn(cluster, 1, "journal").contains(value("cut", 2)));
 
             leader.admin()
                     .deleteRecords(DeleteRecordsRequest.newBuilder()
@@ -107,14 +86,14 @@ class TrashHoldingsTest {
             cluster.stop(3);
             erase(cluster, new TrashRequest.Erasure(Uuids.topicId(gone).orElseThrow(), Map.of()));
             erase(cluster, new TrashRequest.Erasure(Uuids.topicId(cut).orElseThrow(), Map.of(0, 3L)));
-            assertEquals(12, valuesIn(folder.resolve("node-3").toFile()).size());
+            assertEquals(12, valuesIn(cluster, 3, "").size());
             cluster.start(3);
 
             for (var node : List.of(1, 2, 3)) {
                 for (var topic : List.of(gone, cut)) {
                     await(() -> isErased(list(cluster, node, topic)));
                 }
-                assertEquals(live, valuesIn(folder.resolve("node-" + node).toFile()), "on node " + node);
+                assertEquals(live, valuesIn(cluster, node, ""), "on node " + node);
             }
             var refusal = assertThrows(StatusRuntimeException.class, () -> read(cluster, 1, held));
             assertEquals(Status.Code.NOT_FOUND, refusal.getStatus().getCode());
@@ -124,36 +103,18 @@ class TrashHoldingsTest {
                             .map(record -> record.getOffset())
                             .toList());
             leader.append("cut", 0, value("cut", 6));
-            await(() -> valuesIn(folder.resolve("node-3").toFile()).contains(value("cut", 6)));
+            await(() -> valuesIn(cluster, 3, "").contains(value("cut", 6)));
             assertFalse(list(cluster, 1, cut).getPartial());
         }
     }
 
-    @Test
-    void aRaisedReserveCountsTheTrashAsFree() throws Exception {
-        TestNode.start(folder).close();
-        var name = new UUID(1, 2) + "_0_" + System.currentTimeMillis() + "_1_1_1.topic";
-        var log = Files.createDirectories(folder.resolve("partitions/trash").resolve(name));
-        var reserveBytes = 2 * folder.toFile().getTotalSpace();
-        try (var sparse =
-                new RandomAccessFile(log.resolve("00000000000000000000.log").toFile(), "rw")) {
-            sparse.setLength(2 * reserveBytes);
-        }
-        try (var node = TestNode.start(folder)) {
-            node.client().settings().set(Map.of("disk.reserve", Long.toString(reserveBytes)));
-
-            await(() -> !Files.exists(log.resolve("00000000000000000000.log")));
-        }
-    }
-
     /// A data directory makes its journal only after many small syncs.
-    private void useJournal(TestCluster cluster) {
+    private static void useJournal(VirtualCluster cluster) throws IOException {
         cluster.node(1).createOn("busy", 1);
-        var busy = folder.resolve("node-1/partitions/busy-0").toFile();
+        var busy = cluster.dataDirectory(1).resolve("busy-0");
         await(() -> {
             IntStream.range(0, 200).forEach(_ -> cluster.node(1).append("busy", 0, "x"));
-            var keys = busy.list((_, name) -> name.startsWith("journal."));
-            return keys != null && keys.length > 0;
+            return cluster.disk(1).list(busy).stream().anyMatch(name -> name.startsWith("journal."));
         });
     }
 
@@ -175,67 +136,42 @@ class TrashHoldingsTest {
                 VALUE.matcher(bytes).results().map(match -> match.group()).toList());
     }
 
-    /// Searches the bytes of all files.
-    private static Set<String> valuesIn(File file) throws IOException {
+    /// Searches the bytes of all files at or below a path in the node's data directory.
+    private static Set<String> valuesIn(VirtualCluster cluster, int node, String path) throws IOException {
         var found = new TreeSet<String>();
-        var children = file.listFiles();
-        for (var child : children == null ? new File[0] : children) {
-            found.addAll(valuesIn(child));
-        }
-        try {
-            // Closing a lock file would release this process's lock on it.
-            if (children == null && !file.getName().endsWith("lock")) {
-                found.addAll(valuesIn(Files.readString(file.toPath(), ISO_8859_1)));
-            }
-        } catch (NoSuchFileException e) {
-            return found;
+        var disk = cluster.disk(node);
+        for (var file :
+                disk.sizesBelow(cluster.dataDirectory(node).resolve(path)).keySet()) {
+            found.addAll(valuesIn(new String(disk.content(file), ISO_8859_1)));
         }
         return found;
     }
 
-    private static <T> T call(TestCluster cluster, int node, BiFunction<Channel, Caller, T> call) {
-        var own = cluster.node(node).node;
-        var channel = Loopback.channel(cluster.config(node).network().internalPort());
-        try {
-            return call.apply(channel, new NodeIdentity(own.clusterId(), new BrokerId(2)).callerTo(own.nodeId()));
-        } finally {
-            channel.shutdownNow();
-        }
+    private static ListHoldingsResponse list(VirtualCluster cluster, int node, ByteString topic) {
+        var own = cluster.node(node);
+        return BrokerTrashServiceGrpc.newBlockingStub(own.internalChannel())
+                .listHoldings(ListHoldingsRequest.newBuilder()
+                        .setCaller(own.peerCaller())
+                        .setTopicId(topic)
+                        .build());
     }
 
-    private static ListHoldingsResponse list(TestCluster cluster, int node, ByteString topic) {
-        var request = ListHoldingsRequest.newBuilder().setTopicId(topic);
-        return call(
-                cluster,
-                node,
-                (channel, caller) -> BrokerTrashServiceGrpc.newBlockingStub(channel)
-                        .listHoldings(request.setCaller(caller).build()));
-    }
-
-    private static Set<String> read(TestCluster cluster, int node, Holding held) {
+    private static Set<String> read(VirtualCluster cluster, int node, Holding held) {
+        var own = cluster.node(node);
         var request = ReadTrashRequest.newBuilder()
+                .setCaller(own.peerCaller())
                 .setTopicId(held.getTopicId())
                 .setFromOffset(held.getRanges(0).getStartOffset())
                 .setEndOffset(held.getRanges(0).getEndOffset())
                 .setMaxBytes(1 << 20);
-        var read = call(
-                cluster,
-                node,
-                (channel, caller) -> BrokerTrashServiceGrpc.newBlockingStub(channel)
-                        .readTrash(request.setCaller(caller).build()));
+        var read = BrokerTrashServiceGrpc.newBlockingStub(own.internalChannel()).readTrash(request.build());
         assertEquals(request.getEndOffset(), read.getNextOffset());
         return valuesIn(read.getBatches().toString(ISO_8859_1));
     }
 
-    private static void erase(TestCluster cluster, TrashRequest.Erasure erasure) {
+    private static void erase(VirtualCluster cluster, TrashRequest.Erasure erasure) {
         var command = new MetadataCommand.AlterTrash(
                 Uuids.newRequestId(), new TrashRequest.Erase(List.of(erasure), Long.MAX_VALUE));
-        var request = ProposeRequest.newBuilder().setCommand(ByteString.copyFrom(CommandCodec.encode(command)));
-        var answer = call(
-                cluster,
-                1,
-                (channel, caller) -> ControllerServiceGrpc.newBlockingStub(channel)
-                        .propose(request.setCaller(caller).build()));
-        assertTrue(answer.getReply().hasDone(), answer::toString);
+        HistoryProposal.send(cluster.node(1).internalChannel(), cluster.node(1).peerCaller(), command);
     }
 }

@@ -1,4 +1,4 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -10,7 +10,8 @@ import com.google.protobuf.ByteString;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.StorageKeys;
-import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.AlterReassignmentsRequest;
 import io.weirlog.v1.CheckHealthRequest;
 import io.weirlog.v1.DescribeReplicasRequest;
@@ -22,33 +23,26 @@ import io.weirlog.v1.Partition;
 import io.weirlog.v1.PartitionMove;
 import io.weirlog.v1.PartitionRef;
 import io.weirlog.v1.Replicas;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(120)
 @Tag("slow")
+@VirtualTime
 class ReassignmentTest {
     private static final int VALUE_BYTES = 60_000;
     private static final int VALUES = 20;
     private static final long BYTES_PER_SECOND = 256 * 1024;
 
-    @TempDir
-    private Path folder;
-
     @Test
     void whatIsAddedIsThrottled() throws Exception {
-        try (var cluster = new TestCluster(folder, 3, 1)
+        try (var cluster = new VirtualCluster(3, 1)
                 .with(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, Long.toString(BYTES_PER_SECOND))) {
             cluster.start(1, 2, 3);
             cluster.node(3).createOn("large", 1);
@@ -72,7 +66,7 @@ class ReassignmentTest {
 
     @Test
     void aMoveUnderWayIsKeptSeenAndCalledOffAndSlowsNoReplicaInSync() throws Exception {
-        try (var cluster = new TestCluster(folder, 3, 1).with(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, "1KiB")) {
+        try (var cluster = new VirtualCluster(3, 1).with(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, "1KiB")) {
             cluster.start(1, 2, 3);
             cluster.node(3).createOn("large", 1);
             for (int i = 0; i < VALUES; i++) {
@@ -121,17 +115,15 @@ class ReassignmentTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void aReplicaStaysWhileItMayHaveTheLastGoodCopy(int damaged) throws Exception {
-        try (var cluster = new TestCluster(folder, 3, 1)) {
+        try (var cluster = new VirtualCluster(3, 1)) {
             cluster.start(1, 2, 3);
             cluster.node(1).createOn("orders", 1, 2);
             append(cluster, "orders", "first");
             await(() -> replicas(cluster, 2, "orders").stream().anyMatch(replica -> replica.getLogEndOffset() > 0));
             cluster.stop(2);
             for (var id = 1; id <= damaged; id++) {
-                var segment = cluster.config(id).dataDir().resolve("partitions/orders-0/00000000000000000000.log");
-                var bytes = Files.readAllBytes(segment);
-                bytes[bytes.length - 2] ^= 1;
-                Files.write(segment, bytes, StandardOpenOption.WRITE);
+                var segment = segment(cluster, id);
+                cluster.disk(id).flipBit(segment, 8 * (cluster.disk(id).sizeBytes(segment) - 2));
             }
             awaitDamageOfFirstRecord(cluster);
 
@@ -153,7 +145,7 @@ class ReassignmentTest {
 
     @Test
     void aRebalanceStaysWhileItsPartialCopyMayBeTheLastGoodOne() throws Exception {
-        try (var cluster = new TestCluster(folder, 2, 1).with(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, "65536")) {
+        try (var cluster = new VirtualCluster(2, 1).with(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, "65536")) {
             cluster.start(1, 2);
             cluster.node(1).createOn("orders", 1);
             for (int i = 0; i < 2 * VALUES; i++) {
@@ -164,10 +156,7 @@ class ReassignmentTest {
             await(() -> replicas(cluster, 2, "orders").stream().anyMatch(replica -> replica.getLogEndOffset() > 0));
             rebalances.pause();
             cluster.stop(2);
-            var segment = cluster.config(1).dataDir().resolve("partitions/orders-0/00000000000000000000.log");
-            var bytes = Files.readAllBytes(segment);
-            bytes[VALUE_BYTES / 2] ^= 1;
-            Files.write(segment, bytes, StandardOpenOption.WRITE);
+            cluster.disk(1).flipBit(segment(cluster, 1), 8L * VALUE_BYTES / 2);
             awaitDamageOfFirstRecord(cluster);
 
             var refusal = assertThrows(WeirlogException.class, rebalances::cancel);
@@ -179,7 +168,11 @@ class ReassignmentTest {
         }
     }
 
-    private static void awaitDamageOfFirstRecord(TestCluster cluster) {
+    private static Path segment(VirtualCluster cluster, int id) {
+        return cluster.dataDirectory(id).resolve("orders-0/00000000000000000000.log");
+    }
+
+    private static void awaitDamageOfFirstRecord(VirtualCluster cluster) {
         assertTrue(cluster.node(1).fetch("orders", 0, 0).hasProblem());
         await(() -> cluster.node(1)
                 .cluster()
@@ -188,13 +181,13 @@ class ReassignmentTest {
                 .contains("offsets 0 to 0"));
     }
 
-    private static void append(TestCluster cluster, String topic, String value) {
+    private static void append(VirtualCluster cluster, String topic, String value) {
         var result = cluster.node(1).append(topic, 0, value).getFirst();
         assertTrue(result.hasAppended(), result::toString);
     }
 
     /// To nowhere: called off.
-    private static MoveResult move(TestCluster cluster, String topic, boolean onlySettled, Integer... target) {
+    private static MoveResult move(VirtualCluster cluster, String topic, boolean onlySettled, Integer... target) {
         var move = PartitionMove.newBuilder().setTopic(topic);
         if (target.length > 0) {
             move.setTarget(Replicas.newBuilder().addAllBrokerIds(Arrays.asList(target)));
@@ -208,11 +201,11 @@ class ReassignmentTest {
                 .getResults(0);
     }
 
-    private static Partition describe(TestCluster cluster, String topic) {
+    private static Partition describe(VirtualCluster cluster, String topic) {
         return cluster.node(3).describe(topic).getPartitions(0);
     }
 
-    private static List<LocalReplica> replicas(TestCluster cluster, int node, String topic) {
+    private static List<LocalReplica> replicas(VirtualCluster cluster, int node, String topic) {
         return cluster.node(node)
                 .admin()
                 .describeReplicas(DescribeReplicasRequest.newBuilder()
