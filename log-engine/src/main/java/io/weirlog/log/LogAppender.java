@@ -4,6 +4,8 @@ import io.weirlog.common.Durability;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.log.LogRoom.Use;
+import io.weirlog.log.storage.NoRoomException;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.TransactionMarker;
@@ -106,6 +108,7 @@ final class LogAppender {
                 latest.isPresent() && latest.get().equals(epoch), "R4: append in epoch %s, begun is %s", epoch, latest);
         var logAppendTime = context.config().stampsAppendTime();
         try {
+            requireFile();
             syncer.beforeWrite();
             startGroup();
             for (var batch : batches) {
@@ -114,7 +117,11 @@ final class LogAppender {
                     producers.requireAccepted(header);
                 }
                 var maxTimestamp = logAppendTime ? nowMillis : header.maxTimestamp();
-                rollIfNeeded(batch.remaining(), pendingEndOffset + header.lastOffsetDelta(), maxTimestamp);
+                rollIfNeeded(
+                        batch.remaining(),
+                        pendingEndOffset + header.lastOffsetDelta(),
+                        maxTimestamp,
+                        Use.LEADER_SEGMENT);
                 openForMarker(header);
                 var baseOffset = pendingEndOffset;
                 var at = addPending(batch, baseOffset + header.lastOffsetDelta() + 1);
@@ -136,6 +143,7 @@ final class LogAppender {
             throw e;
         } finally {
             pending.clear();
+            producers.appended(false);
         }
     }
 
@@ -146,13 +154,14 @@ final class LogAppender {
         var bytes = batches.duplicate();
         checkFromLeader(bytes.duplicate());
         try {
+            requireFile();
             syncer.beforeWrite();
             startGroup();
             while (bytes.hasRemaining()) {
                 var header = RecordBatch.of(bytes);
                 var sizeBytes = header.sizeBytes();
                 adoptEpoch(header);
-                rollIfNeeded(sizeBytes, header.lastOffset(), header.maxTimestamp());
+                rollIfNeeded(sizeBytes, header.lastOffset(), header.maxTimestamp(), Use.FOLLOWER_SEGMENT);
                 var batch = bytes.slice(bytes.position(), sizeBytes);
                 openForMarker(RecordBatch.of(batch));
                 takeProducer(addPending(batch, header.nextOffset()));
@@ -169,6 +178,13 @@ final class LogAppender {
             throw e;
         } finally {
             pending.clear();
+            producers.appended(true);
+        }
+    }
+
+    private void requireFile() throws NoRoomException {
+        if (!state.view().active().hasWriter()) {
+            context.room().requireFile(Use.LOG.in(context.identity().topic()));
         }
     }
 
@@ -346,11 +362,12 @@ final class LogAppender {
         }
     }
 
-    private void rollIfNeeded(int sizeBytes, long lastOffset, long maxTimestampMillis) throws IOException {
+    private void rollIfNeeded(int sizeBytes, long lastOffset, long maxTimestampMillis, Use use) throws IOException {
         var view = state.view();
         var filledBytes = view.activeBytes() + pending.bytes();
         if (filledBytes > 0 && mustRoll(view.active(), filledBytes + sizeBytes, lastOffset, maxTimestampMillis)) {
             writeGroup();
+            context.room().requireSegment(use.in(context.identity().topic()));
             rollNow();
             filledBytes = 0;
         }

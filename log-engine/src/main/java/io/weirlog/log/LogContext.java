@@ -2,6 +2,7 @@ package io.weirlog.log;
 
 import io.weirlog.log.storage.Storage;
 import io.weirlog.log.storage.SystemLimitException;
+import io.weirlog.memory.Holder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ final class LogContext {
     private final Path directory;
     private final PartitionIdentity identity;
     private final DelayedTasks later;
+    private final LogRoom room;
     private final DamageReports damage = new DamageReports();
     /// Changed by the owner thread; readers of the log see it, too.
     private volatile LogConfig config;
@@ -27,7 +29,17 @@ final class LogContext {
 
     /// @param later runs delayed work, such as the deletion of files
     LogContext(Storage storage, Path directory, PartitionIdentity identity, LogConfig config, DelayedTasks later) {
-        this(storage, directory, identity, config, later, "");
+        this(storage, directory, identity, config, later, LogRoom.unlimited());
+    }
+
+    LogContext(
+            Storage storage,
+            Path directory,
+            PartitionIdentity identity,
+            LogConfig config,
+            DelayedTasks later,
+            LogRoom room) {
+        this(storage, directory, identity, config, later, room, "");
     }
 
     private LogContext(
@@ -36,7 +48,9 @@ final class LogContext {
             PartitionIdentity identity,
             LogConfig config,
             DelayedTasks later,
+            LogRoom room,
             String stage) {
+        this.room = room;
         this.storage = storage;
         this.directory = directory;
         this.identity = identity;
@@ -47,7 +61,7 @@ final class LogContext {
 
     /// Returns a context whose segment files have the temporary names that compaction writes to.
     LogContext cleaned() {
-        return new LogContext(storage, directory, identity, config, later, LogFileNames.CLEANED);
+        return new LogContext(storage, directory, identity, config, later, room, LogFileNames.CLEANED);
     }
 
     Storage storage() {
@@ -64,6 +78,22 @@ final class LogContext {
 
     DelayedTasks later() {
         return later;
+    }
+
+    LogRoom room() {
+        return room;
+    }
+
+    /// Opens a file that stays open for later writes, and charges it until [#closeKept].
+    Storage.WritableFile openKept(Path file) throws IOException {
+        var opened = storage.openForWrite(file);
+        room.files().charge(Holder.REPLICAS, 1);
+        return opened;
+    }
+
+    void closeKept(Storage.WritableFile opened) throws IOException {
+        room.files().release(Holder.REPLICAS, 1);
+        opened.close();
     }
 
     LogTrash trash() {

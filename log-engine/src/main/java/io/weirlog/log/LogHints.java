@@ -12,17 +12,27 @@ import java.util.Optional;
 /// @param prefix what is known of the batches before the watermark
 /// @param keepsDamagedEnd whether a wrong bit in the newest batches fails the opening ([LogOpenFailure.DamagedEnd]).
 ///     Otherwise it is cut like a torn end
+/// @param room the account that the log charges
 /// @param trash keeps the log's deleted records, also those of a deletion that a crash has interrupted
 public record LogHints(
-        Optional<LeaderEpoch> firstEpoch, Offset watermark, Prefix prefix, boolean keepsDamagedEnd, LogTrash trash) {
+        Optional<LeaderEpoch> firstEpoch,
+        Offset watermark,
+        Prefix prefix,
+        boolean keepsDamagedEnd,
+        LogRoom room,
+        LogTrash trash) {
     public static final LogHints NONE = new LogHints(Optional.empty(), Offset.ZERO, Prefix.MAY_BE_TORN, false);
 
     public LogHints(Optional<LeaderEpoch> firstEpoch, Offset watermark, Prefix prefix, boolean keepsDamagedEnd) {
-        this(firstEpoch, watermark, prefix, keepsDamagedEnd, LogTrash.NONE);
+        this(firstEpoch, watermark, prefix, keepsDamagedEnd, LogRoom.unlimited(), LogTrash.NONE);
     }
 
     public LogHints withTrash(LogTrash used) {
-        return new LogHints(firstEpoch, watermark, prefix, keepsDamagedEnd, used);
+        return new LogHints(firstEpoch, watermark, prefix, keepsDamagedEnd, room, used);
+    }
+
+    public LogHints withRoom(LogRoom used) {
+        return new LogHints(firstEpoch, watermark, prefix, keepsDamagedEnd, used, trash);
     }
 
     public enum Prefix {

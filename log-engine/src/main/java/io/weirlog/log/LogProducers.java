@@ -19,7 +19,10 @@ final class LogProducers {
     private final LogContext context;
     private final ProducerSnapshots snapshots;
     private final TransactionChecksums checksums;
+    private final LogCharge charge;
     private ProducerTable table;
+    /// Whether the files still have producers that the table has forgotten for lack of heap.
+    private boolean hasForgotten;
 
     /// A part of the log to be read: a segment's first bytes, and the offset at which they end.
     record Part(Segment segment, int endPosition, long endOffset) {}
@@ -29,6 +32,56 @@ final class LogProducers {
         this.snapshots = snapshots;
         this.checksums = checksums;
         this.table = table;
+        this.charge = new LogCharge(context.room());
+        table.markReplayed();
+        chargeReplayed();
+    }
+
+    LogCharge charge() {
+        return charge;
+    }
+
+    /// Charges the table after batches that this log could not refuse. Its growth is undone if the heap is running out.
+    private void chargeReplayed() {
+        long grownBytes = table.heapBytes() - charge.producerBytes();
+        charge.producers(table.heapBytes());
+        long excessBytes = grownBytes > 0 ? context.room().excessBytes() : 0;
+        if (excessBytes > 0) {
+            forgetOldest(Math.min(grownBytes, excessBytes), false);
+        }
+    }
+
+    /// Makes the table smaller by `bytes`. Earlier batches go first, because the log can be searched for them.
+    void forgetOldest(long bytes, boolean onlyReplayed) {
+        int before = table.size();
+        table.forgetOldest(table.dropEarlierBatches(bytes), onlyReplayed);
+        shrunkFrom(before);
+    }
+
+    /// Forgets the producers that are too idle to retry.
+    void forgetIdleEarly(long nowMillis) {
+        int before = table.size();
+        table.forgetIdle(nowMillis, LogRoom.IDLE_MILLIS);
+        shrunkFrom(before);
+    }
+
+    private void shrunkFrom(int producers) {
+        hasForgotten |= table.size() < producers;
+        charge.producers(table.heapBytes());
+    }
+
+    /// Notes that recovery has left out forgotten producers, and has deleted the snapshot that lacked them.
+    void markForgotten() {
+        hasForgotten = true;
+    }
+
+    /// Writes a snapshot at the log end if producers were forgotten, so that no start brings them back.
+    void storeForgotten(LogView view) throws IOException {
+        if (hasForgotten) {
+            snapshots.overwrite(view.logEndOffset(), table);
+            hasForgotten = false;
+            snapshots.prune(view);
+        }
     }
 
     TransactionChecksums checksums() {
@@ -72,8 +125,20 @@ final class LogProducers {
         table.forgetSurplus();
     }
 
+    /// Charges the table after an append, even one that has failed halfway.
+    ///
+    /// @param isCopied whether the batches came from a leader
+    void appended(boolean isCopied) {
+        if (isCopied) {
+            chargeReplayed();
+        } else {
+            charge.producers(table.heapBytes());
+        }
+    }
+
     void forgetIdle(long nowMillis) {
         table.forgetIdle(nowMillis, context.config().producerExpirationMillis());
+        charge.producers(table.heapBytes());
     }
 
     /// Writes a snapshot of the table at the log end. The next sync makes it durable, and stores the checksums of the
@@ -111,11 +176,15 @@ final class LogProducers {
     void restoreAt(LogView view, long end) throws IOException {
         snapshots.removeAfter(end);
         table = tableAt(view, end);
+        table.markReplayed();
+        chargeReplayed();
     }
 
     /// Durably replaces the table with another replica's producers.
     void replace(long end, List<ProducerTable.Entry> entries) throws IOException {
         table = ProducerTable.of(entries);
+        table.markReplayed();
+        chargeReplayed();
         snapshots.replace(end, table);
     }
 
@@ -175,6 +244,7 @@ final class LogProducers {
         snapshots.removeAfter(-1);
         checksums.forget(0, Long.MAX_VALUE);
         table = new ProducerTable();
+        charge.producers(0);
     }
 
     /// Rebuilds a log's producer table at an offset.

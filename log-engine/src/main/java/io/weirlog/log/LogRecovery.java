@@ -31,6 +31,7 @@ final class LogRecovery {
     private final TransactionChecksums checksums;
     private final List<Segment> opened = new ArrayList<>();
     private ProducerSnapshots snapshots;
+    private Optional<LogCharge> charged = Optional.empty();
 
     /// The recovered log and the report of its recovery.
     ///
@@ -100,6 +101,7 @@ final class LogRecovery {
     /// Releases the segments after a failed recovery, which may be retried indefinitely and so must not leak files.
     void abandon() {
         opened.forEach(Segment::release);
+        charged.ifPresent(LogCharge::release);
     }
 
     /// Fails if the first segments are missing. Other replicas would mistake the later start for a deletion, and delete
@@ -218,7 +220,7 @@ final class LogRecovery {
             throw new LogOpenException(new LogOpenFailure.CorruptMiddle(
                     context.directory(), 0, Offset.ZERO, new Offset(syncedOffset), "all segments are gone"));
         }
-        var view = LogView.of(new Segment[] {Segment.create(context, 0)}, 0, 0, epochs.cutTo(Offset.ZERO));
+        var view = LogView.of(new Segment[] {Segment.createFirst(context)}, 0, 0, epochs.cutTo(Offset.ZERO));
         // Syncs the directory: if only a later segment survived a crash, the log would seem to start there.
         try {
             // Created now, so that the first sync, perhaps shared with a thousand new logs, need not wait for it.
@@ -327,9 +329,13 @@ final class LogRecovery {
         segments.addAll(scanned.segments());
         var view = view(segments, scanned.endOffset(), scanned.activeBytes(), epochs);
         checksums.storeIfThereIsRoom(view);
+        var recovered = producers(table);
+        if (producers.hasForgotten()) {
+            recovered.markForgotten();
+        }
         return new Recovered(
                 view,
-                producers(table),
+                recovered,
                 syncedEnd,
                 storage.exists(context.file(LogFileNames.CLEAN_SHUTDOWN)),
                 new RecoveryReport(
@@ -367,15 +373,18 @@ final class LogRecovery {
     /// Returns the producer state at the start of the scan. Later snapshots are deleted, because the log may have lost
     /// batches that they cover.
     private ScannedProducers producersAt(List<Segment> before, long base, long scanStart) throws IOException {
+        var newest = snapshots.newestAfter(scanStart);
         snapshots.removeAfter(scanStart);
         var parts = parts(before, scanStart);
         var table = LogProducers.tableAt(snapshots, parts, base, scanStart);
         new TransactionIndexRepair(context, snapshots, checksums).mend(parts, transactionIndexes);
-        return new ScannedProducers(context, table, snapshots, checksums);
+        return new ScannedProducers(context, table, snapshots, checksums, newest);
     }
 
     private LogProducers producers(ProducerTable table) {
-        return new LogProducers(context, snapshots, checksums, table);
+        var producers = new LogProducers(context, snapshots, checksums, table);
+        charged = Optional.of(producers.charge());
+        return producers;
     }
 
     /// @param end where the last of the segments ends

@@ -10,15 +10,23 @@ final class LogState {
     private final PartitionIdentity identity;
     private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
     private final DamageMarks marks = new DamageMarks();
+    private final LogCharge charge;
     private volatile boolean syncFailed;
 
     /// Written by the owner only.
     private volatile LogView view;
     private volatile boolean closed;
 
+    /// Creates the state of a log that is not in service, and charges no node.
     LogState(PartitionIdentity identity, LogView view) {
+        this(identity, view, new LogCharge(LogRoom.unlimited()));
+    }
+
+    LogState(PartitionIdentity identity, LogView view, LogCharge charge) {
         this.identity = identity;
         this.view = view;
+        this.charge = charge;
+        charge.segments(view.segmentCount());
     }
 
     LogView view() {
@@ -31,6 +39,7 @@ final class LogState {
 
     void publish(LogView next) {
         view = next;
+        charge.segments(next.segmentCount());
     }
 
     /// Remembers the first failure of a write or sync: from now on nothing is written or synced (L6).
@@ -88,6 +97,7 @@ final class LogState {
             return false;
         }
         closed = true;
+        charge.release();
         return true;
     }
 

@@ -101,6 +101,23 @@ final class LogSyncer {
         }
     }
 
+    /// Closes the active segment's file if all its bytes are durable. Through a new descriptor, the kernel might not
+    /// report that it has failed to write older bytes (L6). Owner thread only.
+    void closeWriterIfSynced() throws IOException {
+        // The owner does not wait for a sync in progress.
+        if (underWay.get() == 0 && !state.isPoisoned()) {
+            synchronized (this) {
+                var view = state.view();
+                if (syncedOffset >= view.logEndOffset()) {
+                    if (member != null) {
+                        checkpoint(member, member.journaledEnd(), false);
+                    }
+                    view.active().closeWriter();
+                }
+            }
+        }
+    }
+
     /// Owner thread only.
     boolean isMarkedClean() {
         return cleanMarkerPresent;

@@ -106,7 +106,7 @@ final class NewLog {
         // Created now, so that the first sync, perhaps shared with a thousand new logs, need not wait for it.
         SyncedOffsetFile.createUnsynced(storage, directory);
         files.add(LogFileNames.SYNCED_OFFSET);
-        var view = LogView.of(new Segment[] {Segment.create(context, 0)}, 0, 0, epochs);
+        var view = LogView.of(new Segment[] {Segment.createFirst(context)}, 0, 0, epochs);
         try {
             storage.syncNew(directory, files);
             storage.rename(context.file(UNFINISHED_METADATA), context.file(LogFileNames.METADATA));

@@ -38,16 +38,19 @@ public final class PartitionLog implements AutoCloseable {
     private final LogErasure erasure;
     private final LogReader reader;
     private final LiveFileRenamer renamer;
+    private final LogFootprint footprint;
     private final RecoveryReport recovery;
 
     private PartitionLog(LogContext context, LogRecovery.Recovered recovered) throws IOException {
         this.context = context;
         this.recovery = recovered.report();
-        this.state = new LogState(context.identity(), recovered.view());
+        this.state = new LogState(
+                context.identity(), recovered.view(), recovered.producers().charge());
         this.syncer = new LogSyncer(context, state, recovered);
         this.producers = recovered.producers();
         this.reader = new LogReader(state);
         this.appender = new LogAppender(context, state, syncer, producers);
+        this.footprint = new LogFootprint(context, state, syncer, producers);
         this.tier = new LogTier(context, state);
         this.retention = new LogRetention(context, state, syncer, appender, producers, tier);
         this.truncator = new LogTruncator(context, state, syncer, producers);
@@ -86,18 +89,17 @@ public final class PartitionLog implements AutoCloseable {
             DelayedTasks later,
             LogHints hints)
             throws IOException {
-        var context = new LogContext(storage, directory, identity, config, later);
+        var context = new LogContext(storage, directory, identity, config, later, hints.room());
         context.useTrash(hints.trash());
         var recovery = new LogRecovery(context, hints);
         var isTaken = false;
         try {
             var recovered = recovery.recover();
             var log = new PartitionLog(context, recovered);
+            log.footprint.storeForgotten();
             isTaken = true;
             if (recovered.logStartOffset().isPresent()) {
-                log.cuts()
-                        .truncateFullyAndStartAt(
-                                new Offset(recovered.logStartOffset().getAsLong()));
+                log.startAt(new Offset(recovered.logStartOffset().getAsLong()));
             }
             return log;
         } catch (InternalError e) {
@@ -106,6 +108,16 @@ public final class PartitionLog implements AutoCloseable {
             if (!isTaken) {
                 recovery.abandon();
             }
+        }
+    }
+
+    /// Completes an opening. Nobody closes a log whose opening has failed, so it returns its charge here.
+    private void startAt(Offset start) throws IOException {
+        try {
+            cuts.truncateFullyAndStartAt(start);
+        } catch (IOException e) {
+            producers.charge().release();
+            throw e;
         }
     }
 
@@ -371,6 +383,11 @@ public final class PartitionLog implements AutoCloseable {
     /// Estimates the bytes from an offset on, without reading: the records of a segment count as equally large.
     public long bytesFrom(Offset offset) {
         return state.view().bytesFrom(offset.value());
+    }
+
+    /// The heap and the file that the log can give back.
+    public LogFootprint footprint() {
+        return footprint;
     }
 
     /// The log's relation to its archive.

@@ -74,6 +74,11 @@ public final class ProducerAdmission {
         return state != null && state.transactionStart().isPresent();
     }
 
+    /// Whether the batch has a producer that the log does not know.
+    boolean isOfNewProducer(RecordBatch batch) {
+        return batch.hasProducer() && stateOf(batch.producerId()) == null;
+    }
+
     /// Whether another transaction may begin. Their number is limited because their producers are never evicted.
     public boolean hasRoomForTransactions() {
         return roomForTransactions;

@@ -248,6 +248,31 @@ final class ProducerSnapshots {
         write(offset, table);
     }
 
+    /// Works like [#writeUnsynced], but replaces an existing snapshot. That one may be needed for a segment's base
+    /// offset, so it is replaced durably.
+    void overwrite(long offset, ProducerTable table) throws IOException {
+        if (!offsets.contains(offset)) {
+            writeUnsynced(offset, table);
+            return;
+        }
+        try {
+            replace(offset, table);
+        } finally {
+            offsets.add(offset); // After a failure the old file is still there, and a truncation must find it.
+        }
+    }
+
+    /// Returns the newest valid snapshot after an offset. Unlike [#newest], it deletes nothing.
+    Optional<Found> newestAfter(long offset) throws IOException {
+        for (var later : offsets.tailSet(offset, false).descendingSet()) {
+            var entries = read(later, LogFileNames.SNAPSHOT);
+            if (entries.isPresent()) {
+                return Optional.of(new Found(later, entries.get()));
+            }
+        }
+        return Optional.empty();
+    }
+
     /// Deletes all snapshots but the newest ones and those at a segment's base offset. The table is rebuilt from the
     /// latter after a truncation or an unclean shutdown.
     void prune(LogView view) throws IOException {

@@ -25,6 +25,9 @@ final class ProducerState {
     /// No producer retries a batch that is this many records old.
     private static final int OLD_RECORDS_MAX = 1 << 30;
 
+    private static final int PRODUCER_BYTES = 180;
+    private static final int BATCH_BYTES = 48;
+
     private final ArrayDeque<Appended> batches;
     private short epoch;
     private long timestampMillis;
@@ -35,6 +38,8 @@ final class ProducerState {
     private long seenMillis;
 
     private boolean active = true;
+    /// Whether all that is known of the producer comes from the log's files.
+    private boolean replayed;
 
     ProducerState(short epoch) {
         this.epoch = epoch;
@@ -190,6 +195,27 @@ final class ProducerState {
         }
         timestampMillis = batch.maxTimestamp();
         active = true;
+        replayed = false;
+    }
+
+    /// Keeps only the last batch. The retry of an earlier one is then found by a search of the log.
+    void dropEarlierBatches() {
+        while (batches.size() > 1) {
+            batches.removeFirst();
+        }
+    }
+
+    void markReplayed() {
+        replayed = true;
+    }
+
+    boolean isReplayed() {
+        return replayed;
+    }
+
+    /// Estimates the heap that the producer takes in its table.
+    long heapBytes() {
+        return PRODUCER_BYTES + (long) BATCH_BYTES * batches.size();
     }
 
     /// Applies a transaction marker.

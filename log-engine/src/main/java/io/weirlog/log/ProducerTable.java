@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 
 /// The state of a partition's idempotent and transactional producers (KIP-98), derived from its log. It holds each
 /// producer's next sequence, its last five batches to detect duplicates, and its open transaction. Pure; not
@@ -40,6 +42,8 @@ public final class ProducerTable {
     static final int PRODUCERS_MAX = 10_000;
     /// The most producers with an open transaction that one eviction pass skips.
     private static final int PASSED_OVER_MAX = 16;
+    /// A lack of heap leaves a table at least this many of its latest producers, unless they are idle.
+    static final int PRODUCERS_KEPT_MIN = 4;
     /// The most that the idle clock advances between two expiry checks.
     static final long CLOCK_STEP_MILLIS_MAX = RetentionClock.STEP_MILLIS_MAX;
 
@@ -53,6 +57,7 @@ public final class ProducerTable {
 
     private OptionalLong lastLookMillis = OptionalLong.empty();
     private long idleClockMillis;
+    private long heapBytes;
 
     /// A batch that a producer has in the log.
     public record Appended(int baseSequence, int lastSequence, long baseOffset, long lastOffset, long timestampMillis) {
@@ -114,7 +119,9 @@ public final class ProducerTable {
     }
 
     private void restore(Entry entry) {
-        producers.put(entry.producerId(), new ProducerState(entry));
+        var producer = new ProducerState(entry);
+        var former = producers.put(entry.producerId(), producer);
+        heapBytes += producer.heapBytes() - (former == null ? 0 : former.heapBytes());
         entry.transactionStart().ifPresent(start -> openTransactions.put(start, entry.producerId()));
     }
 
@@ -141,18 +148,20 @@ public final class ProducerTable {
         }
         var id = batch.producerId();
         var producer = producers.get(id);
+        long bytesBefore = producer == null ? 0 : producer.heapBytes();
         if (producer == null) {
             producer = new ProducerState(batch.producerEpoch());
         }
         producers.putLast(id, producer);
+        var aborted = Optional.<AbortedTransaction>empty();
         if (batch.isControl()) {
-            return takeControl(producer, batch);
-        }
-        if (producer.appended(batch, batch.baseOffset())) {
+            aborted = takeControl(producer, batch);
+        } else if (producer.appended(batch, batch.baseOffset())) {
             openTransactions.put(batch.baseOffset(), id);
             findFirstOpen();
         }
-        return Optional.empty();
+        heapBytes += producer.heapBytes() - bytesBefore;
+        return aborted;
     }
 
     /// Whether [#take] would begin a transaction with this batch.
@@ -225,7 +234,67 @@ public final class ProducerTable {
         var step = lastLookMillis.isEmpty() ? 0 : nowMillis - lastLookMillis.getAsLong();
         lastLookMillis = OptionalLong.of(nowMillis);
         idleClockMillis += Math.clamp(step, 0, CLOCK_STEP_MILLIS_MAX);
-        producers.values().removeIf(producer -> producer.isIdle(idleClockMillis, idleMillisMax));
+        forgetIf((_, producer) -> producer.isIdle(idleClockMillis, idleMillisMax));
+    }
+
+    /// Forgets the producers that are not among these, and have no open transaction.
+    void keepOnly(Set<Long> ids) {
+        forgetIf((id, _) -> !ids.contains(id));
+    }
+
+    private void forgetIf(BiPredicate<Long, ProducerState> unwanted) {
+        for (var each = producers.entrySet().iterator(); each.hasNext(); ) {
+            var entry = each.next();
+            var producer = entry.getValue();
+            if (unwanted.test(entry.getKey(), producer)
+                    && producer.transactionStart().isEmpty()) {
+                heapBytes -= producer.heapBytes();
+                each.remove();
+            }
+        }
+    }
+
+    /// Forgets the longest idle producers without an open transaction, until the table is smaller by `bytes`. Call it
+    /// only between appends.
+    ///
+    /// @param onlyReplayed whether to spare the producers that have appended since [#markReplayed]
+    void forgetOldest(long bytes, boolean onlyReplayed) {
+        long target = heapBytes - bytes;
+        var each = producers.values().iterator();
+        for (int left = producers.size(); left > PRODUCERS_KEPT_MIN && heapBytes > target; left--) {
+            var producer = each.next();
+            if (producer.transactionStart().isEmpty()) {
+                if (onlyReplayed && !producer.isReplayed()) {
+                    return;
+                }
+                heapBytes -= producer.heapBytes();
+                each.remove();
+            }
+        }
+    }
+
+    /// Drops the earlier batches of the longest idle producers, until the table is smaller by `bytes`.
+    ///
+    /// @return the bytes that are still wanted
+    long dropEarlierBatches(long bytes) {
+        long target = heapBytes - bytes;
+        var each = producers.values().iterator();
+        for (int left = producers.size(); left > PRODUCERS_KEPT_MIN && heapBytes > target; left--) {
+            var producer = each.next();
+            heapBytes -= producer.heapBytes();
+            producer.dropEarlierBatches();
+            heapBytes += producer.heapBytes();
+        }
+        return Math.max(0, heapBytes - target);
+    }
+
+    void markReplayed() {
+        producers.values().forEach(ProducerState::markReplayed);
+    }
+
+    /// Estimates the heap that the producers take.
+    long heapBytes() {
+        return heapBytes;
     }
 
     /// Evicts the longest idle producers if there are too many. Call it only between appends, because accepted batches
@@ -237,6 +306,8 @@ public final class ProducerTable {
             if (longestIdle.getValue().transactionStart().isPresent()) {
                 producers.putLast(longestIdle.getKey(), longestIdle.getValue());
                 passedOver++;
+            } else {
+                heapBytes -= longestIdle.getValue().heapBytes();
             }
         }
     }

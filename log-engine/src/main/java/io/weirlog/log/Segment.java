@@ -274,7 +274,7 @@ final class Segment implements LogSlice.Pin {
             synchronized (this) {
                 open = writer;
                 if (open == null) {
-                    open = context.storage().openForWrite(file);
+                    open = context.openKept(file);
                     writer = open;
                 }
             }
@@ -380,11 +380,16 @@ final class Segment implements LogSlice.Pin {
         closeWriter();
     }
 
-    private synchronized void closeWriter() throws IOException {
+    boolean hasWriter() {
+        return writer != null;
+    }
+
+    /// The next write or sync opens the file again. None may be in progress.
+    synchronized void closeWriter() throws IOException {
         var open = writer;
         if (open != null) {
             writer = null;
-            open.close();
+            context.closeKept(open);
         }
         var openTransactions = transactions;
         if (openTransactions != null) {
@@ -412,6 +417,18 @@ final class Segment implements LogSlice.Pin {
         } catch (IOException e) {
             // Whatever had to be durable was synced before; a failing close loses nothing.
             LOG.warn("{}: cannot close", file, e);
+        }
+    }
+
+    /// Makes the first segment of a log. It keeps no file open, because the log may never be written.
+    static Segment createFirst(LogContext context) throws IOException {
+        var segment = create(context, 0);
+        try {
+            segment.closeWriter();
+            return segment;
+        } catch (IOException e) {
+            segment.release();
+            throw e;
         }
     }
 

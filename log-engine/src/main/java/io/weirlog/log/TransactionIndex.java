@@ -32,6 +32,7 @@ public final class TransactionIndex {
     /// [#decode] refuses this entry, so an opening rebuilds its file. A missing file would mean "no aborts" (P3).
     static final AbortedTransaction INVALID_ENTRY = new AbortedTransaction(0, 0, 0, 0);
 
+    private final LogContext context;
     private final Storage storage;
     private final Path file;
 
@@ -46,6 +47,7 @@ public final class TransactionIndex {
     private Storage.@Nullable WritableFile writer;
 
     private TransactionIndex(LogContext context, long baseOffset, BlockChecksums checksums) {
+        this.context = context;
         this.storage = context.storage();
         this.file = context.segmentFile(baseOffset, LogFileNames.TRANSACTION_INDEX);
         this.checksums = checksums;
@@ -283,7 +285,7 @@ public final class TransactionIndex {
     private synchronized Storage.WritableFile writer() throws IOException {
         var open = writer;
         if (open == null) {
-            open = storage.openForWrite(file);
+            open = context.openKept(file);
             writer = open;
         }
         return open;
@@ -294,7 +296,7 @@ public final class TransactionIndex {
         var open = writer;
         if (open != null) {
             writer = null;
-            open.close();
+            context.closeKept(open);
         }
     }
 

@@ -61,7 +61,8 @@ class BitFlipTest {
                         context,
                         new ProducerTable(),
                         new ProducerSnapshots(context, List.of()),
-                        new TransactionChecksums(context));
+                        new TransactionChecksums(context),
+                        Optional.empty());
                 var outcome = new SegmentScan(false, epochs, 0, new ArrayList<>(), producers)
                         .scan(
                                 disk,

@@ -3,6 +3,8 @@ package io.weirlog.replication;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
+import io.weirlog.memory.Holder;
+import io.weirlog.memory.Ledger;
 import io.weirlog.replication.directory.Placement;
 import io.weirlog.replication.directory.StorageFailures;
 import io.weirlog.replication.execution.Execution;
@@ -35,6 +37,9 @@ import java.util.function.ToLongFunction;
 /// The partitions of a broker and the shards that own them. Thread-safe, but only one thread may add and remove
 /// partitions.
 public final class HostedPartitions {
+    /// The heap of a replica without an open log.
+    public static final long REPLICA_BYTES = 3_000;
+
     /// Each data directory has its own shards, because a hung disk blocks a shard with all its partitions.
     private final Map<Path, List<Shard>> owners = new LinkedHashMap<>();
     private final List<Shard> shards = new ArrayList<>();
@@ -46,6 +51,11 @@ public final class HostedPartitions {
     /// Partitions with a retention task in their owner's queue. They get no second one.
     private final Set<PartitionHost> retaining = ConcurrentHashMap.newKeySet();
 
+    private final Ledger heap;
+    /// The partitions of a start are charged in advance, so that the first logs leave room for all of them.
+    private int expected;
+
+    private int charged;
     private volatile boolean closing;
 
     /// @param hosts an empty concurrent map, which this object fills
@@ -57,6 +67,7 @@ public final class HostedPartitions {
             Execution execution,
             Consumer<Throwable> onDeath) {
         this.hosts = hosts;
+        this.heap = config.account().heap();
         var folders = config.dataDirectories();
         var ofEach = Math.ceilDiv(config.shards(), folders.size());
         for (var folder : folders) {
@@ -170,15 +181,30 @@ public final class HostedPartitions {
 
     void add(PartitionHost host) {
         hosts.put(host.assignment().id(), host);
+        charge();
+    }
+
+    synchronized void expect(int partitions) {
+        expected = partitions;
+        charge();
+    }
+
+    private synchronized void charge() {
+        int count = Math.max(expected, hosts.size());
+        heap.charge(Holder.REPLICAS, (count - charged) * REPLICA_BYTES);
+        charged = count;
     }
 
     Optional<PartitionHost> remove(TopicPartition id) {
         placed.remove(id);
-        return Optional.ofNullable(hosts.remove(id));
+        var removed = Optional.ofNullable(hosts.remove(id));
+        charge();
+        return removed;
     }
 
     void clear() {
         hosts.clear();
+        expect(0);
     }
 
     /// Completes once these partitions are open and have taken their latest assigned roles, or have failed to.

@@ -7,6 +7,7 @@ import io.weirlog.log.DelayedTasks;
 import io.weirlog.log.FreshMemory;
 import io.weirlog.log.LogOpenException;
 import io.weirlog.log.LogOpenFailure;
+import io.weirlog.log.LogRoom;
 import io.weirlog.log.LogTrash;
 import io.weirlog.log.PartitionIdentity;
 import io.weirlog.log.PartitionLog;
@@ -43,6 +44,7 @@ final class LogOpener {
     private final DiskThreads threads;
     private final DelayedTasks later;
     private final FreshMemory freshMemory;
+    private final LogRoom room;
     private final BooleanSupplier recoveryPointsAllowed;
     private final BooleanSupplier plainFileNamesAllowed;
 
@@ -68,6 +70,7 @@ final class LogOpener {
         this.disposal = disposal;
         this.threads = threads;
         this.later = later;
+        this.room = disks.logRoom;
         this.freshMemory = disks.freshMemory;
         this.recoveryPointsAllowed = disks::allowsRecoveryPoints;
         this.plainFileNamesAllowed = disks::allowsPlainFileNames;
@@ -154,6 +157,7 @@ final class LogOpener {
                                 assignment,
                                 firstEpoch,
                                 host.diskFailures().formerLogEnd())
+                        .withRoom(room)
                         .withTrash(trashOf(directory, host)));
         log.keepFreshWrites(freshMemory);
         log.allowRecoveryPoints(recoveryPointsAllowed);

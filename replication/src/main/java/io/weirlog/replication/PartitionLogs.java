@@ -38,7 +38,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +70,7 @@ final class PartitionLogs implements PartitionHost.Disk {
     private final LogDisposal disposal;
     private final Trash trash;
     private final LogOpener opener;
+    private final WaitingLogs waiting;
     private volatile Consumer<PartitionHost> openedUnread = _ -> {};
     private volatile boolean closing;
 
@@ -91,6 +94,7 @@ final class PartitionLogs implements PartitionHost.Disk {
         this.disposal = new LogDisposal(disks, turns, threads, cleaner);
         this.trash = disks.trash();
         this.opener = new LogOpener(self, disks, disposal, threads, later);
+        this.waiting = new WaitingLogs(disks.logRoom, storage);
         this.recovering = execution.pool(Execution.Job.RECOVERY, config.recoveryThreads());
     }
 
@@ -142,13 +146,33 @@ final class PartitionLogs implements PartitionHost.Disk {
                 var free = turns.enter(host);
                 turns.hold(host); // Keep the directory until the opening ends, even if the host is released first.
                 // During shutdown the executor rejects the task, and the log is not opened.
-                var _ = free.thenRun(() -> executor.execute(() -> opened.accept(openNow(directory, host))));
+                var _ = free.thenRun(() -> executor.execute(() -> openIfItFits(directory, host, opened)));
             }
             case Placement.Offline(var reason, var unreplayed) -> {
                 stayOut(host, reason, unreplayed);
                 opened.accept(0);
             }
         }
+    }
+
+    /// A start does not wait for a log that has no room.
+    private void openIfItFits(Path directory, PartitionHost host, LongConsumer opened) {
+        var sizeBytes = new AtomicLong();
+        waiting.openIfItFits(host, directory, () -> sizeBytes.set(openNow(directory, host)));
+        opened.accept(sizeBytes.get());
+    }
+
+    /// Opens the logs that have waited for room and fit by now, and lets go of those that were deleted meanwhile.
+    void openWaiting() {
+        try {
+            waiting.resume(recovering, turns::leave);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("no more logs are opened, because the broker stops");
+        }
+    }
+
+    WaitingLogs waiting() {
+        return waiting;
     }
 
     private static void stayOut(PartitionHost host, String reason, boolean unreplayed) {

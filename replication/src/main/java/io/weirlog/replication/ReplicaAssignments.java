@@ -101,6 +101,7 @@ public final class ReplicaAssignments {
     /// at. Missing expected ones count as lost (`ShortLog`). Call it before the first partition is assigned.
     public void quarantineUnexpected(Set<String> expected) {
         directories.expect(expected);
+        hosted.expect(expected.size());
         disposal.leftovers().quarantineUnexpected(expected);
     }
 

@@ -3,6 +3,7 @@ package io.weirlog.replication;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.FreshMemory;
 import io.weirlog.log.JournalReplay;
+import io.weirlog.log.LogRoom;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.memory.FixedPool;
@@ -55,6 +56,7 @@ public final class ReplicaDisks {
     final GroupedSyncs logStorage;
     final KeptTails tails;
     final FreshMemory freshMemory;
+    final LogRoom logRoom;
     private final Trash trash;
     private final DirectoryGenerations generations;
     private final DirectoryReports reports;
@@ -86,6 +88,7 @@ public final class ReplicaDisks {
         this.reports = new DirectoryReports(() -> foldersOf(hosts));
         this.syncer = SyncScheduler.of(storage, directories.online(), config.sync(), execution, clock::nanoTime);
         this.logStorage = new GroupedSyncs(storage, directories.online(), config.sync());
+        this.logRoom = new LogRoom(config.account());
         this.tails = new KeptTails(logStorage);
         this.freshMemory = new FreshMemory(FixedPool.FRESH_WRITES.bytesMax(execution.heapBytes()));
         directories.online().forEach(tails::scan);

@@ -185,6 +185,7 @@ public final class ReplicaManager implements AutoCloseable {
                 new Scrubber(disks.storage, hosted.byId(), disks.directories, clock, execution, repairs::damaged);
         logs.whenOpenedUnread(scrubber::openedUnread);
         periodic.start(config, execution, logs::reportRecovery);
+        ticks.every(RoomKeeper.INTERVAL_MILLIS, "room", new RoomKeeper(disks.logRoom, hosted, logs, clock)::tick);
         this.trashKeeper = new TrashKeeper(disks, hosted, logs, config.room(), clock, execution);
         trashKeeper.start();
         logs.disposal().leftovers().finishDeletions();
@@ -232,6 +233,7 @@ public final class ReplicaManager implements AutoCloseable {
     /// Marks the end of startup, once all partitions that this broker had are open.
     public void recovered() {
         logs.progress().end();
+        hosted.expect(0);
         scrubber.partitionsOpened();
         var state = recovery();
         LOG.info(
@@ -471,7 +473,9 @@ public final class ReplicaManager implements AutoCloseable {
         periodic.noteAllWatermarks();
         List<CompletableFuture<Optional<PartitionLog>>> released = new ArrayList<>();
         for (var host : hosted.all()) {
-            unclean |= host.view() instanceof PartitionView.Failed;
+            // A log without room was never opened. An unclean stop would cost its replica the right to lead.
+            unclean |= host.view() instanceof PartitionView.Failed failed
+                    && failed.cause() != PartitionView.Failed.Cause.NODE_FULL;
             var log = new CompletableFuture<Optional<PartitionLog>>();
             released.add(log);
             host.later(() -> log.complete(host.release()));

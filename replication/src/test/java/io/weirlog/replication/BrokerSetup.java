@@ -25,6 +25,7 @@ final class BrokerSetup {
     private final List<Path> folders;
     BrokerId self = LonePartition.SELF;
     Storage storage = new FileStorage();
+    HeapAccount account = HeapAccount.unlimited();
     int shards = 1;
     int shardInboxAppendsMax = 1024;
     SyncConfig sync = new SyncConfig(1, true);
@@ -60,7 +61,7 @@ final class BrokerSetup {
                 cleaner,
                 OptionalLong.empty(),
                 room,
-                HeapAccount.unlimited());
+                account);
         return execution.isPresent()
                 ? new ReplicaManager(self, storage, config, clock, transport, controller, execution.get())
                 : new ReplicaManager(self, storage, config, clock, transport, controller);

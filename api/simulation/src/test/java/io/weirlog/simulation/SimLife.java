@@ -93,6 +93,7 @@ final class SimLife extends SimHost {
         this.endsSeen = new long[SimPlan.PARTITIONS_MAX];
         this.feed = new SimFeed(this, cluster.metadata, random(), metadataPosition);
         this.account = new HeapAccount(node.heapBytes, node.filesMax, task -> new SimExecutor(this, 1).execute(task));
+        node.ballast.moveTo(account);
         this.hangs = new SimDisk(this);
         this.quorum = new SimQuorumAccess(this, SimConfigs.of(node.number(), cluster.plan));
     }

@@ -39,6 +39,7 @@ final class SimNode {
     long heapBytes = 1L << 30;
 
     long filesMax = 1 << 20;
+    final Ballast ballast = new Ballast();
 
     private final ClusterSim cluster;
     private final SimWorld world;

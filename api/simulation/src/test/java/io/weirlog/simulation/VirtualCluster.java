@@ -274,6 +274,11 @@ public final class VirtualCluster implements AutoCloseable {
         outside(sim.network::healAll);
     }
 
+    /// Returns the means to fill the node's account.
+    public Ballast ballast(int id) {
+        return sim.node(id).ballast;
+    }
+
     /// Lets virtual time pass.
     public void runFor(Duration time) {
         SimProcess.current().sleep(TimeUnit.MICROSECONDS.convert(time));

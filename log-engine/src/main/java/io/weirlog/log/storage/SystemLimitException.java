@@ -7,11 +7,15 @@ import java.util.Objects;
 
 /// The process has run out of file descriptors (EMFILE, ENFILE) or memory mappings, or a read has waited too long for
 /// its turn. This is not a disk failure: the data are unchanged, and the same call may succeed later.
-public final class SystemLimitException extends IOException {
+public sealed class SystemLimitException extends IOException permits NoRoomException {
     private static final long serialVersionUID = 1;
 
     public SystemLimitException(String message, Throwable cause) {
         super(message, cause);
+    }
+
+    SystemLimitException(String message) {
+        super(message);
     }
 
     /// Wraps a failure in this exception if one of these limits caused it. Returns any other failure unchanged.

@@ -4,6 +4,7 @@ import io.weirlog.common.Durability;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.Offset;
 import io.weirlog.log.PartitionLog;
+import io.weirlog.log.storage.NoRoomException;
 import io.weirlog.log.storage.SystemLimitException;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendCommand;
@@ -43,6 +44,9 @@ final class LeaderAppends {
     private final PendingAppends awaitingHighWatermark = new PendingAppends(PENDING_APPENDS_MAX);
     /// The writes that the watermark has not passed yet, for the latency metric. At most `WRITTEN_MAX` are tracked.
     private final ArrayDeque<Written> written = new ArrayDeque<>();
+
+    /// The limit that has last ended a write early.
+    private String limit = OPEN_FILES;
 
     private record Written(Offset end, long nanos) {}
 
@@ -101,6 +105,11 @@ final class LeaderAppends {
         var full = awaitingLocal.isFull() || awaitingHighWatermark.isFull();
         for (var command : collected) {
             var obstacle = obstacle(command, nowNanos, full);
+            if (obstacle.isEmpty()) {
+                obstacle = log.footprint()
+                        .limitFor(command.batch().buffer(), admission)
+                        .map(AppendRefusal.Overloaded::new);
+            }
             var transaction = command.transaction();
             if (command.imported()) {
                 plan.admitImported(command, admission, log, obstacle);
@@ -148,7 +157,7 @@ final class LeaderAppends {
     private void answerRepeated(AppendPlan.Repeated repeated) {
         var command = repeated.command();
         if (repeated.end().isAfter(log.logEndOffset())) {
-            command.refuse(new AppendRefusal.Overloaded(OPEN_FILES)); // Its original in this turn was refused too.
+            command.refuse(new AppendRefusal.Overloaded(limit)); // Its original in this turn was refused too.
             return;
         }
         Optional<AppendResult.Repeated> answer;
@@ -190,6 +199,7 @@ final class LeaderAppends {
             log.append(batches, leader.epoch(), wallMillis);
         } catch (SystemLimitException e) {
             host.warnOf(e);
+            limit = e instanceof NoRoomException full ? full.limit() : OPEN_FILES;
             written(accepted, base, wallMillis, begunNanos);
             return true;
         } catch (IOException e) {
@@ -206,14 +216,14 @@ final class LeaderAppends {
         return true;
     }
 
-    /// Queues the written appends for acknowledgement, and refuses those that hit the limit on open files.
+    /// Queues the written appends for acknowledgement, and refuses those that hit a limit of the node.
     private void written(List<AppendCommand> accepted, Offset from, long wallMillis, long begunNanos) {
         var base = from;
         var logEnd = log.logEndOffset();
         var writtenNanos = services.clock().nanoTime();
         for (var command : accepted) {
             if (base.equals(logEnd)) {
-                command.refuse(new AppendRefusal.Overloaded(OPEN_FILES));
+                command.refuse(new AppendRefusal.Overloaded(limit));
                 continue;
             }
             var end = base.plus(command.offsetCount());

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Offset;
+import io.weirlog.log.LogFootprint;
 import io.weirlog.log.LogPoisonedException;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.OwnerBusyException;
@@ -105,7 +106,8 @@ public final class LogMaintenance {
             return;
         }
         try {
-            openLog.forgetIdleProducers(clock.wallMillis());
+            // A step of the time of day must not make a producer look idle.
+            openLog.forgetIdleProducers(services.nowMillis());
             var head = openLog.tier().head();
             if (head.isPresent() && !openLog.config().held()) {
                 appliedHead = head.filter(this::hasReached);
@@ -276,6 +278,26 @@ public final class LogMaintenance {
     /// Lowers an offset to the end of this replica's committed records (T1).
     private Offset committedOf(Offset offset, PartitionLog openLog) {
         return Collections.min(List.of(offset, published.highWatermark(), openLog.logEndOffset()));
+    }
+
+    /// A step that makes the log take less of the node's heap or files.
+    @FunctionalInterface
+    public interface Relief {
+        void apply(LogFootprint footprint) throws IOException;
+    }
+
+    /// Applies the step, unless the log is out of service or a disk thread is changing it.
+    public void giveRoom(Relief step) {
+        var current = log.current().filter(openLog -> !openLog.isPoisoned());
+        if (current.isPresent() && !roles.isLogBusy() && !published.isClosed()) {
+            try {
+                step.apply(current.get().footprint());
+            } catch (SystemLimitException e) {
+                LOG.debug("{} gives no room now", host.name(), e);
+            } catch (IOException e) {
+                host.storageFailed(e);
+            }
+        }
     }
 
     /// Runs a change of the log on behalf of compaction, a repair or a backfill.

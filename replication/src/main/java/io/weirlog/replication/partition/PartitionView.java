@@ -94,6 +94,8 @@ public sealed interface PartitionView {
             DIRECTORY,
             /// The journal of its data directory cannot be replayed.
             JOURNAL,
+            /// The node lacks the heap or the files for the log, which is untouched. It opens once there is room.
+            NODE_FULL,
             OTHER
         }
 

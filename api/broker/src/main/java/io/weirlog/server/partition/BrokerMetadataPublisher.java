@@ -3,6 +3,7 @@ package io.weirlog.server.partition;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.log.LogRoom;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.command.MetadataEvent;
@@ -18,6 +19,7 @@ import io.weirlog.replication.partition.PartitionAssignment;
 import io.weirlog.server.InternalTopics;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -76,7 +78,10 @@ public final class BrokerMetadataPublisher implements MetadataListener {
         // A directory's stored history position vouches for all its logs, so stray logs must be set aside first.
         remember(image, true);
         former.afterSnapshot(image);
-        image.topics().forEach(topic -> assign(image, topic));
+        // The logs of internal topics come first, in case not all logs fit into the heap.
+        image.topics().stream()
+                .sorted(Comparator.comparing(topic -> !LogRoom.isInternal(topic.name())))
+                .forEach(topic -> assign(image, topic));
         applied(image.index());
     }
 

@@ -180,7 +180,7 @@ public final class PartitionCauses {
         return switch (outage.end()) {
             case OPENING -> new ReplicaTrouble.Opening();
             case ROOM -> new ReplicaTrouble.DiskFull(outage.message());
-            case DIRECTORY, JOURNAL, REPAIR -> new ReplicaTrouble.Failed(outage.message(), outage.end());
+            case NODE_ROOM, DIRECTORY, JOURNAL, REPAIR -> new ReplicaTrouble.Failed(outage.message(), outage.end());
         };
     }
 

@@ -32,6 +32,8 @@ public record ReplicaReport(
         OPENING,
         /// The disk has free space again.
         ROOM,
+        /// The broker has the heap and the files to open the log.
+        NODE_ROOM,
         /// An operator repairs the data directory, with which the replica has failed.
         DIRECTORY,
         /// An operator lets the broker replay the journal of the data directory.

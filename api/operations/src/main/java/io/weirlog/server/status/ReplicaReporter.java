@@ -94,6 +94,7 @@ public final class ReplicaReporter {
     private static End end(PartitionView.Failed.Cause cause) {
         return switch (cause) {
             case NO_ROOM -> End.ROOM;
+            case NODE_FULL -> End.NODE_ROOM;
             case DIRECTORY -> End.DIRECTORY;
             case JOURNAL -> End.JOURNAL;
             case OTHER -> End.REPAIR;

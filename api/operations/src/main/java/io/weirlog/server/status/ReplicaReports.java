@@ -33,11 +33,12 @@ final class ReplicaReports {
                 .ifPresent(outage -> message.setFailure(outage.message())
                         .setDirectoryFailed(outage.end() == End.DIRECTORY)
                         .setJournalNotReplayed(outage.end() == End.JOURNAL)
+                        .setNodeFull(outage.end() == End.NODE_ROOM)
                         .setOutage(
                                 switch (outage.end()) {
                                     case OPENING -> OutageKind.OUTAGE_KIND_OPENING;
                                     case ROOM -> OutageKind.OUTAGE_KIND_FULL;
-                                    case DIRECTORY, JOURNAL, REPAIR -> OutageKind.OUTAGE_KIND_UNSPECIFIED;
+                                    case NODE_ROOM, DIRECTORY, JOURNAL, REPAIR -> OutageKind.OUTAGE_KIND_UNSPECIFIED;
                                 }));
         report.lags()
                 .forEach((follower, lag) -> message.addLags(FollowerLag.newBuilder()
@@ -99,6 +100,9 @@ final class ReplicaReports {
             case OUTAGE_KIND_OPENING -> End.OPENING;
             case OUTAGE_KIND_FULL -> End.ROOM;
             case OUTAGE_KIND_UNSPECIFIED, UNRECOGNIZED -> {
+                if (message.getNodeFull()) {
+                    yield End.NODE_ROOM;
+                }
                 if (message.getDirectoryFailed()) {
                     yield End.DIRECTORY;
                 }

@@ -156,8 +156,10 @@ final class SystemDevices implements BrokerDevices, AutoCloseable {
     @Override
     public ReplicaManager openPartitions(ReplicaManagerConfig config, ReplicationClock time, IsrController controller)
             throws IOException {
-        var storage =
-                resources.opened(new ReadPools(new TimedStorage(new FileStorage(), this::watchOf), watches.keySet()));
+        // These files are closed on demand and charge no account, so they must fit into the part beyond its room.
+        var reopenedMax = Math.clamp(config.account().files().room() / 8, 1, FileStorage.REOPENED_FILES_MAX);
+        var storage = resources.opened(
+                new ReadPools(new TimedStorage(new FileStorage(reopenedMax), this::watchOf), watches.keySet()));
         return new ReplicaManager(self, storage, config, time, transport, controller);
     }
 

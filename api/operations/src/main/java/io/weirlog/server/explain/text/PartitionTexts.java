@@ -180,6 +180,10 @@ public final class PartitionTexts {
             case ReplicaTrouble.Opening() ->
                 "Wait. After a crash, the log's tail is recovered. If that takes long, the disk is slow.";
             case ReplicaTrouble.Failed(var _, var end) when end == End.JOURNAL -> ClusterTexts.KEEP_THE_JOURNAL;
+            case ReplicaTrouble.Failed(var _, var end)
+            when end == End.NODE_ROOM ->
+                "Delete topics, or restart the broker with more heap or open files. The log is intact, and opens by"
+                        + " itself once there is room.";
             // A failed replica keeps the leadership if no other replica can take over.
             case ReplicaTrouble.Failed _
             when leads ->

@@ -1,0 +1,43 @@
+package io.weirlog.simulation;
+
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.Holder;
+
+/// Takes a part of a node's account, as if the node had less heap or fewer files. It stays across restarts.
+public final class Ballast {
+    private HeapAccount account = HeapAccount.unlimited();
+    private long bytes;
+    private long files;
+
+    void moveTo(HeapAccount next) {
+        account = next;
+        next.heap().charge(Holder.NODE, bytes);
+        next.files().charge(Holder.NODE, files);
+    }
+
+    /// Returns the account of the node's latest life.
+    public HeapAccount account() {
+        return account;
+    }
+
+    /// Fills the heap until this many 128ths of its room, plus `moreBytes`, are free. Negative numbers overdraw it.
+    public void leaveHeap(int steps, long moreBytes) {
+        var heap = account.heap();
+        long added = heap.room() - heap.used() + heap.used(Holder.CACHES) - heap.room() / 128 * steps - moreBytes;
+        heap.charge(Holder.NODE, added);
+        bytes += added;
+    }
+
+    public void leaveFiles(long free) {
+        long added = account.files().free() - free;
+        account.files().charge(Holder.NODE, added);
+        files += added;
+    }
+
+    public void drop() {
+        account.heap().release(Holder.NODE, bytes);
+        account.files().release(Holder.NODE, files);
+        bytes = 0;
+        files = 0;
+    }
+}

@@ -1,0 +1,129 @@
+package io.weirlog.simulation.cluster;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.StatusRuntimeException;
+import io.weirlog.log.LogRoom;
+import io.weirlog.memory.Holder;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
+import io.weirlog.v1.DeleteTopicRequest;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+@VirtualTime
+class FullNodeTest {
+    private static long offline(VirtualNode node) {
+        return node.inside(broker -> broker.partitions().hosted().views().stream()
+                .filter(view -> view instanceof PartitionView.Failed failed
+                        && failed.cause() == PartitionView.Failed.Cause.NODE_FULL)
+                .count());
+    }
+
+    private static boolean isAppended(VirtualNode node, int partition) {
+        try {
+            return node.append("events", partition, "value").getFirst().hasAppended();
+        } catch (StatusRuntimeException e) {
+            return false;
+        }
+    }
+
+    private static void delete(VirtualNode node, String topic) {
+        var _ = node.admin()
+                .deleteTopic(DeleteTopicRequest.newBuilder().setName(topic).build());
+    }
+
+    @Test
+    void aNodeStartsWithoutTheLogsThatDoNotFitAndOpensThemAfterADeletion() throws Exception {
+        try (var cluster = new VirtualCluster(1, 1).startAll()) {
+            cluster.createTopic("kept", 10);
+            cluster.createTopic("spare", 10);
+            for (int i = 0; i < 10; i++) {
+                cluster.node(1).appendToLeader("kept", i, "value " + i);
+            }
+            cluster.ballast(1).leaveHeap(2, -12 * LogRoom.LOG_BYTES);
+            cluster.kill(1);
+            cluster.start(1);
+            var node = cluster.node(1);
+            assertTrue(offline(node) > 10, "both topics have offline replicas");
+            assertTrue(offline(node) < 20);
+
+            delete(node, "spare");
+            await(() -> offline(node) == 0);
+            for (int i = 0; i < 10; i++) {
+                int partition = i;
+                await(() -> node.values("kept", partition).equals(List.of("value " + partition)));
+            }
+            await(() -> cluster.disk(1).list(cluster.dataDirectory(1)).stream()
+                    .noneMatch(name -> name.startsWith("spare")));
+        }
+    }
+
+    @Test
+    void anOfflineReplicaWithTheOnlyCopyIsNotPassedOver() throws Exception {
+        try (var cluster = new VirtualCluster(3, 1).startAll()) {
+            cluster.node(1).createOn("events", 2, 3);
+            cluster.node(2).appendToLeader("events", 0, "both");
+            cluster.stop(3);
+            assertTrue(cluster.node(2)
+                    .appendToLeader("events", 0, "only 2")
+                    .getFirst()
+                    .hasAppended());
+            cluster.ballast(2).leaveHeap(1, 0);
+            cluster.restart(2);
+            cluster.start(3);
+            cluster.restart(2);
+            cluster.runFor(Duration.ofMinutes(1));
+            assertEquals(1, offline(cluster.node(2)));
+            assertFalse(isAppended(cluster.node(3), 0));
+
+            cluster.ballast(2).drop();
+            await(() -> cluster.node(2).describe("events").getPartitions(0).getInSyncReplicasCount() == 2);
+            assertEquals(List.of("both", "only 2"), cluster.node(2).values("events", 0));
+        }
+    }
+
+    @Test
+    void moreLogsThanFilesAreWrittenInTurns() throws Exception {
+        try (var cluster = new VirtualCluster(1, 1).startAll()) {
+            cluster.createTopic("events", 12);
+            var files = cluster.ballast(1).account().files();
+            assertEquals(0, files.used(Holder.REPLICAS));
+            cluster.ballast(1).leaveFiles(1024 + 3);
+            for (int i = 0; i < 12; i++) {
+                int partition = i;
+                await(() -> isAppended(cluster.node(1), partition));
+                assertTrue(files.used(Holder.REPLICAS) <= 3);
+            }
+        }
+    }
+
+    @Test
+    void aNewProducerWaitsForRoomWhileAKnownOneGoesOn() throws Exception {
+        try (var cluster = new VirtualCluster(1, 1).startAll()) {
+            cluster.createTopic("events", 1);
+            var client = cluster.node(1).client();
+            try (var first = client.producer()) {
+                first.send("events", "first").get();
+                cluster.ballast(1).leaveHeap(2, -1);
+                try (var refused = client.producer()) {
+                    var sent = refused.send("events", "waited");
+                    cluster.runFor(Duration.ofSeconds(5));
+                    assertFalse(sent.isDone());
+                    first.send("events", "known").get();
+                    cluster.ballast(1).drop();
+                    sent.get();
+                }
+            }
+            assertEquals(List.of("first", "known", "waited"), cluster.node(1).values("events", 0));
+        }
+    }
+}

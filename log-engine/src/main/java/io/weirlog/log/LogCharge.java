@@ -1,0 +1,53 @@
+package io.weirlog.log;
+
+import io.weirlog.memory.Holder;
+
+/// The heap that one open log has charged to its node's account. Owner thread only.
+final class LogCharge {
+    private final LogRoom room;
+    private int segments;
+    private int found;
+    private volatile long producerBytes;
+    private boolean isReleased;
+
+    LogCharge(LogRoom room) {
+        this.room = room;
+        room.heap().charge(Holder.REPLICAS, LogRoom.LOG_BYTES);
+    }
+
+    /// The first call gives the segments that the log has found. Deletions take those first, because they are older.
+    void segments(int count) {
+        if (count != segments && !isReleased) {
+            long before = segmentBytes();
+            found = segments == 0 ? count - 1 : Math.clamp(found + Math.min(0, count - segments), 0, found);
+            segments = count;
+            room.heap().charge(Holder.SEGMENTS, segmentBytes() - before);
+        }
+    }
+
+    /// The active segment counts as a part of the replica, because no retention removes it.
+    private long segmentBytes() {
+        return found * LogRoom.FOUND_SEGMENT_BYTES + Math.max(0, segments - 1 - found) * LogRoom.WRITTEN_SEGMENT_BYTES;
+    }
+
+    void producers(long bytes) {
+        if (bytes != producerBytes && !isReleased) {
+            room.heap().charge(Holder.PRODUCERS, bytes - producerBytes);
+            producerBytes = bytes;
+        }
+    }
+
+    /// Any thread may call it.
+    long producerBytes() {
+        return producerBytes;
+    }
+
+    void release() {
+        if (!isReleased) {
+            segments(0);
+            producers(0);
+            room.heap().release(Holder.REPLICAS, LogRoom.LOG_BYTES);
+            isReleased = true;
+        }
+    }
+}

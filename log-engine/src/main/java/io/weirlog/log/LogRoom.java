@@ -1,0 +1,152 @@
+package io.weirlog.log;
+
+import io.weirlog.log.storage.NoRoomException;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.Holder;
+import io.weirlog.memory.Ledger;
+import java.util.Optional;
+
+/// Decides how much of a node's [HeapAccount] its logs may take (ADR 118). Thread-safe, and takes no lock.
+///
+/// The thresholds are in steps of 1/128 of the account's room. Producers can be forgotten, so they do not count
+/// against logs and segments.
+///
+/// | Free steps | Event |
+/// |---|---|
+/// | 2 or less | Idle producers are forgotten, and leaders refuse new producers. |
+/// | -2 or less | Leaders also refuse forgotten producers that continue their sequence. |
+/// | -3 or less | The largest tables forget producers that they know from a leader or a replay. |
+/// | less than -4 | No log opens or grows. |
+/// | less than -7 | No follower and no replay lets its table grow. |
+public final class LogRoom {
+    /// The heap of an open log with its role and its active segment, without producers.
+    public static final long LOG_BYTES = 7_000;
+    /// The heap of a further segment that a log has found at its opening.
+    public static final long FOUND_SEGMENT_BYTES = 500;
+    /// A segment that was written keeps more objects.
+    static final long WRITTEN_SEGMENT_BYTES = 1_300;
+    /// Clients have given up their retries by then, unless their delivery timeout was raised.
+    static final long IDLE_MILLIS = 15 * 60_000;
+
+    private static final int STEPS = 128;
+    private static final int FILES_RESERVED_MAX = 1024;
+
+    private final Ledger heap;
+    private final Ledger files;
+    private final long step;
+    private final long filesReserved;
+
+    /// The uses of the heap, in the order in which they lose their room. Growth stops first, so that a node can open
+    /// all its logs again. The last steps stay free for an operator's connection.
+    public enum Use {
+        LEADER_SEGMENT(4),
+        FOLLOWER_SEGMENT(3),
+        LOG(2),
+        INTERNAL_TOPIC(1);
+
+        private final int stepsLeftFree;
+
+        Use(int stepsLeftFree) {
+            this.stepsLeftFree = stepsLeftFree;
+        }
+
+        /// Returns the use that applies to a topic. Coordinators need their topics, so those get room first.
+        public Use in(String topic) {
+            return isInternal(topic) ? INTERNAL_TOPIC : this;
+        }
+    }
+
+    public LogRoom(HeapAccount account) {
+        this.heap = account.heap();
+        this.files = account.files();
+        this.step = heap.room() / STEPS;
+        this.filesReserved = Math.min(files.room() / 8, FILES_RESERVED_MAX);
+    }
+
+    /// Returns the room of a log outside a node.
+    static LogRoom unlimited() {
+        return new LogRoom(HeapAccount.unlimited());
+    }
+
+    public static boolean isInternal(String topic) {
+        return topic.startsWith("__");
+    }
+
+    public Ledger heap() {
+        return heap;
+    }
+
+    Ledger files() {
+        return files;
+    }
+
+    /// Negative if the account is overdrawn.
+    private long freeBytes() {
+        return heap.room() - heap.used() + heap.used(Holder.CACHES);
+    }
+
+    /// Whether the heap has room for these bytes now.
+    public boolean fits(Use use, long bytes) {
+        return fitsWithoutProducers(use, bytes) && freeBytes() - bytes >= -4 * step;
+    }
+
+    /// Whether the heap would have room for these bytes if all producers were forgotten.
+    public boolean fitsWithoutProducers(Use use, long bytes) {
+        return freeBytes() + heap.used(Holder.PRODUCERS) - bytes >= use.stepsLeftFree * step;
+    }
+
+    /// Whether a log may keep another file open. A part of the files stays free for connections.
+    public boolean hasFile(Use use) {
+        return use == Use.INTERNAL_TOPIC || files.free() > filesReserved;
+    }
+
+    /// Whether logs should close the files that they can. They do so a little before others are refused.
+    public boolean lacksFiles() {
+        return files.free() <= filesReserved + filesReserved / 4;
+    }
+
+    void requireSegment(Use use) throws NoRoomException {
+        if (!fits(use, WRITTEN_SEGMENT_BYTES)) {
+            throw new NoRoomException("segments (" + heap.advice() + ")");
+        }
+    }
+
+    void requireFile(Use use) throws NoRoomException {
+        if (!hasFile(use)) {
+            throw new NoRoomException("open files (" + filesAdvice() + ")");
+        }
+    }
+
+    public String filesAdvice() {
+        return files.advice();
+    }
+
+    /// Returns the limit that keeps a leader from taking a producer that it does not know, if there is one.
+    ///
+    /// @param isReturning whether the producer continues a sequence
+    Optional<String> producerLimit(boolean isReturning) {
+        return freeBytes() > (isReturning ? -2 : 2) * step
+                ? Optional.empty()
+                : Optional.of("producers (" + heap.advice() + ")");
+    }
+
+    /// Whether new producers are refused.
+    public boolean isFullForProducers() {
+        return freeBytes() <= 2 * step;
+    }
+
+    /// Whether more idle producers should be forgotten, once that has begun.
+    public boolean wantsIdleProducers() {
+        return freeBytes() < 6 * step;
+    }
+
+    /// Whether producers have to be forgotten although they may still retry.
+    public boolean isOverdrawn() {
+        return freeBytes() <= -3 * step;
+    }
+
+    /// Returns the bytes that a follower or a replay has to drop at once.
+    long excessBytes() {
+        return Math.max(0, -7 * step - freeBytes());
+    }
+}

@@ -1,0 +1,97 @@
+package io.weirlog.replication;
+
+import io.weirlog.log.LogFootprint;
+import io.weirlog.log.LogRoom;
+import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.replication.partition.PartitionHost;
+import io.weirlog.replication.partition.PartitionView;
+import java.util.Comparator;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// Makes the logs of a full node give back producers and open files, and opens the logs that have waited for that
+/// room. [LogRoom] has the thresholds. Only one thread may call it.
+final class RoomKeeper {
+    static final long INTERVAL_MILLIS = 500;
+    /// The search for idle producers visits all of them, so it is rare.
+    private static final long IDLE_SEARCH_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final LogRoom room;
+    private final HostedPartitions hosted;
+    private final PartitionLogs logs;
+    private final ReplicationClock clock;
+    private final Set<PartitionHost> asked = ConcurrentHashMap.newKeySet();
+    private long nextIdleSearchNanos;
+
+    private record Ranked(PartitionHost host, long producerBytes) {}
+
+    RoomKeeper(LogRoom room, HostedPartitions hosted, PartitionLogs logs, ReplicationClock clock) {
+        this.room = room;
+        this.hosted = hosted;
+        this.logs = logs;
+        this.clock = clock;
+        this.nextIdleSearchNanos = clock.nanoTime();
+    }
+
+    void tick() {
+        if (hosted.isClosing()) {
+            return;
+        }
+        logs.openWaiting();
+        var isIdleDue = room.isFullForProducers() && clock.nanoTime() - nextIdleSearchNanos >= 0;
+        if (isIdleDue) {
+            nextIdleSearchNanos = clock.nanoTime() + IDLE_SEARCH_NANOS;
+        }
+        var blockedBytes = logs.waiting().blockedByProducers();
+        var lacksFiles = room.lacksFiles();
+        if (isIdleDue || blockedBytes.isPresent() || room.isOverdrawn() || lacksFiles) {
+            askLargestFirst(host -> {
+                forget(host, isIdleDue, blockedBytes);
+                if (lacksFiles) {
+                    closeFile(host);
+                }
+            });
+        }
+    }
+
+    /// Each owner checks the account again, so the smaller tables are spared once there is room.
+    private void forget(PartitionHost host, boolean isIdleDue, OptionalLong blockedBytes) {
+        if (isIdleDue && room.wantsIdleProducers()) {
+            host.maintenance()
+                    .giveRoom(footprint -> footprint.forgetIdle(TimeUnit.NANOSECONDS.toMillis(clock.nanoTime())));
+        }
+        if (room.isOverdrawn()
+                || (blockedBytes.isPresent() && !room.fits(LogRoom.Use.INTERNAL_TOPIC, blockedBytes.getAsLong()))) {
+            var leads = host.view() instanceof PartitionView.Leading;
+            host.maintenance().giveRoom(footprint -> footprint.forgetOldest(leads));
+        }
+    }
+
+    /// A log that is not synced yet closes its file at a later tick.
+    private void closeFile(PartitionHost host) {
+        host.maintenance().giveRoom(LogFootprint::closeFile);
+        var _ = host.flush();
+    }
+
+    /// Skips a partition whose owner has not run its last task yet, because its disk may hang.
+    private void askLargestFirst(Consumer<PartitionHost> task) {
+        var ranked = hosted.all().stream()
+                .flatMap(host -> host.soundLog().stream()
+                        .filter(log -> log.footprint().producerBytes() > 0
+                                || log.footprint().holdsFile())
+                        .map(log -> new Ranked(host, log.footprint().producerBytes())))
+                .sorted(Comparator.comparingLong(Ranked::producerBytes).reversed())
+                .toList();
+        for (var each : ranked) {
+            if (asked.add(each.host())) {
+                each.host().later(() -> {
+                    asked.remove(each.host());
+                    task.accept(each.host());
+                });
+            }
+        }
+    }
+}
