@@ -18,6 +18,7 @@ import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.PartitionView;
@@ -243,6 +244,7 @@ public final class ArchiveUploader {
                 .map(view -> LogFacts.of(
                         view,
                         head,
+                        image.partition(target.partition()).flatMap(PartitionImage::cleanSince),
                         target.compacted(),
                         image.isRecovering(),
                         ports.clock().trustedMillis()))

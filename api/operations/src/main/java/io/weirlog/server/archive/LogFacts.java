@@ -28,12 +28,18 @@ record LogFacts(
         Optional<Backup> backup) {
     /// @param droppedDeletesEnd the offset before which compaction may have removed tombstones
     /// @param firstEpoch the leader epoch at the log's start
-    record Backup(long logBytes, Offset droppedDeletesEnd, Optional<LeaderEpoch> firstEpoch) {}
+    /// @param cleanSince no election after the beginning of this epoch may have lost records; empty if unknown
+    record Backup(
+            long logBytes,
+            Offset droppedDeletesEnd,
+            Optional<LeaderEpoch> firstEpoch,
+            Optional<LeaderEpoch> cleanSince) {}
 
     /// Collects the facts from memory, without reading a file.
     static LogFacts of(
             PartitionView.Leading view,
             Optional<ArchiveHead> head,
+            Optional<LeaderEpoch> cleanSince,
             boolean compacted,
             boolean isRecovering,
             long trustedMillis) {
@@ -58,7 +64,7 @@ record LogFacts(
                 compacted ? ArchiveRetention.NONE : ArchiveRetention.of(log, end, trustedMillis),
                 compacted
                         ? Optional.of(new Backup(
-                                log.sizeBytes(), log.compaction().deletes().end(), log.epochAt(start)))
+                                log.sizeBytes(), log.compaction().deletes().end(), log.epochAt(start), cleanSince))
                         : Optional.empty());
     }
 

@@ -120,7 +120,7 @@ final class UploadMachine {
             return head.end().equals(log.start()) ? roundIfDue(head, log, false, now) : Optional.of(new Begin(empty));
         }
         if (log.start().isBefore(head.end()) && beginsInLaterEpoch(head, backup)) {
-            if (log.start().isAfter(Offset.ZERO)) {
+            if (mayHaveCopiedGap(head, log, backup)) {
                 return Optional.of(new Round(empty, Optional.of(head.end())));
             }
             failure = Optional.of(BACKUP_KEPT);
@@ -136,14 +136,24 @@ final class UploadMachine {
     }
 
     /// A log that began again after the loss of all replicas must not replace the only copy of their records.
-    ///
-    /// Compaction keeps the first header of each epoch, but a deletion may move the log's start into the gap
-    /// behind it. A replica that copies such a log begins in a later epoch too, although nothing is lost.
-    /// Unlike a log that began again, it has no batch before the backup's end. Only a round can read that.
     private static boolean beginsInLaterEpoch(ArchiveHead head, LogFacts.Backup backup) {
         return head.lastEpoch()
                 .flatMap(last -> backup.firstEpoch().filter(first -> first.isAfter(last)))
                 .isPresent();
+    }
+
+    /// Compaction keeps the first header of each epoch, but a deletion may move the log's start into the gap behind
+    /// it. A replica that copies such a log begins in a later epoch too, although nothing is lost. It has no batch
+    /// before the backup's end, which only a round can read.
+    ///
+    /// A log that began again can get the same gap. So no election since the backup's last epoch may have lost
+    /// records, and the log must have reached beyond the backup when this leader was elected.
+    private static boolean mayHaveCopiedGap(ArchiveHead head, LogFacts log, LogFacts.Backup backup) {
+        return log.start().isAfter(Offset.ZERO)
+                && log.epochStart().isAfter(head.end())
+                && head.lastEpoch()
+                        .flatMap(last -> backup.cleanSince().filter(clean -> !clean.isAfter(last)))
+                        .isPresent();
     }
 
     /// Deleted keys would return from a backup that has their values but can no longer get their tombstones.

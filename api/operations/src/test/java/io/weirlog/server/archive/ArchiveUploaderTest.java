@@ -328,6 +328,8 @@ class ArchiveUploaderTest {
     void aLogThatHasCopiedAGapOverItsBackupReplacesIt() throws Exception {
         var scene = replicaThatBeginsWithinItsBackup();
         copy(scene, 3);
+        scene.electCleanly();
+        scene.upload();
         scene.assertArchived("b=2");
         assertEquals(Optional.empty(), scene.lag().failure());
     }
@@ -338,7 +340,29 @@ class ArchiveUploaderTest {
         scene.upload();
         scene.assertArchived("a=1", "b=0", "b=1");
         copy(scene, 2);
+        scene.electCleanly();
         scene.archive("c=1", "d=1");
+        scene.assertArchived("a=1", "b=0", "b=1");
+        assertTrue(scene.lag().failure().orElseThrow().contains("restore"));
+    }
+
+    @Test
+    void aGapOverTheBackupDoesNotReplaceItAfterAnElectionThatMayHaveLostRecords() throws Exception {
+        var scene = replicaThatBeginsWithinItsBackup();
+        copy(scene, 3);
+        scene.restart();
+        scene.upload();
+        scene.assertArchived("a=1", "b=0", "b=1");
+        assertTrue(scene.lag().failure().orElseThrow().contains("restore"));
+    }
+
+    @Test
+    void aLogThatBeganAgainKeepsItsBackupWhenADeletionMovesItsStartIntoAGap() throws Exception {
+        var scene = replicaThatBeginsWithinItsBackup();
+        scene.archive("c=1", "c=2", "c=3", "c=4");
+        clean(scene);
+        scene.log().deleteRecordsBefore(new Offset(2));
+        scene.upload();
         scene.assertArchived("a=1", "b=0", "b=1");
         assertTrue(scene.lag().failure().orElseThrow().contains("restore"));
     }
@@ -348,7 +372,7 @@ class ArchiveUploaderTest {
         var scene = UploadScene.of("cleanup.policy=compact,delete");
         scene.archive("a=1", "b=0", "b=1");
         scene.log().cuts().truncateFullyAndStartAt(new Offset(1));
-        scene.restart();
+        scene.electCleanly();
         return scene;
     }
 
@@ -357,8 +381,6 @@ class ArchiveUploaderTest {
         scene.log()
                 .appendAsFollower(batch.putLong(0, offset)
                         .putInt(BatchFormat.LEADER_EPOCH_AT, scene.epoch().value()));
-        scene.restart();
-        scene.upload();
     }
 
     private static void clean(UploadScene scene) throws Exception {
