@@ -235,6 +235,15 @@ groups:
           explain: 'weirlog explain broker {{ $labels.node }}'
           runbook: docs/runbooks/slow-broker.md#the-heap-is-nearly-full
 
+      - alert: WeirlogRoomRunsOut
+        expr: weirlog_room_used_ratio > 0.9
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: 'node {{ $labels.node }} is nearly full of {{ $labels.holder }}: raise {{ $labels.key }}'
+          explain: 'weirlog explain broker {{ $labels.node }}'
+          runbook: docs/runbooks/slow-broker.md#a-node-runs-out-of-room
+
       - alert: WeirlogRecoveryStandsStill
         expr: weirlog_recovery_partitions_remaining > 0 and delta(weirlog_recovery_partitions_remaining[15m]) == 0
         for: 5m

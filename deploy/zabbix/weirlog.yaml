@@ -367,6 +367,26 @@ zabbix_export:
               priority: WARNING
               description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/slow-broker.md#the-heap-is-nearly-full'
               tags: [{tag: alert, value: WeirlogHeapNearlyFull}]
+        - uuid: c91e69e2aeb94145844deb9b06f2092d
+          name: 'Used part of the fullest limit of heap, files and coordinators'
+          key: weirlog.room.used
+          type: DEPENDENT
+          delay: '0'
+          value_type: FLOAT
+          master_item: {key: weirlog.metrics}
+          preprocessing:
+            - type: PROMETHEUS_PATTERN
+              parameters: ['weirlog_room_used_ratio', function, 'max']
+              error_handler: CUSTOM_VALUE
+              error_handler_params: '0'
+          tags: [{tag: component, value: memory}]
+          triggers:
+            - uuid: b996db7f20954ba0be4af55cf5c8aea4
+              name: 'Weirlog: the node has used more than 90 % of its room'
+              expression: 'min(/Weirlog by HTTP/weirlog.room.used,2m)>0.9'
+              priority: WARNING
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/slow-broker.md#a-node-runs-out-of-room'
+              tags: [{tag: alert, value: WeirlogRoomRunsOut}]
         - uuid: deeec6befdb54620bc219c0a12cd7673
           name: 'Memory outside the heap'
           key: weirlog.buffers.used

@@ -444,6 +444,18 @@ tests:
       - expr: 'count(ALERTS{alertname="WeirlogHeapNearlyFull",alertstate="firing"})'
         eval_time: 12m
         exp_samples: [{labels: '{}', value: 1}]
+  # Groups have nearly used up their memory.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_room_used_ratio{instance="i1",node="1",holder="groups",key="coordinator.memory.bytes"}', values: '0.95x20'}
+      - {series: 'weirlog_room_used_ratio{instance="i1",node="1",holder="replicas",key="-Xmx"}', values: '0.85x20'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogRoomRunsOut",alertstate="firing"})'
+        eval_time: 1m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogRoomRunsOut",alertstate="firing"})'
+        eval_time: 3m
+        exp_samples: [{labels: '{}', value: 1}]
   # Recovery hangs.
   - interval: 1m
     input_series:

@@ -3,16 +3,17 @@ package io.weirlog.log;
 import io.weirlog.common.Offset;
 import io.weirlog.log.ProducerTable.Appended;
 import io.weirlog.memory.FixedPool;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.record.DecompressedTooLargeException;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 
 /// Distinguishes a retry from different records with the same sequence, by reading the original back from the log.
 ///
@@ -24,9 +25,7 @@ public final class RepeatedBatches {
     private static final int SMALL_BYTES_MAX = 4 << 20;
     /// The size limit of a comparison, which holds up to three copies of the records on the heap.
     private static final int LARGE_BYTES_MAX =
-            (int) Math.max(SMALL_BYTES_MAX, FixedPool.REPEATED_BATCHES.bytesMax() / 3);
-    /// All logs share the heap, so only one compares a large batch at a time.
-    private static final Semaphore LARGE = new Semaphore(1);
+            (int) Math.max(SMALL_BYTES_MAX, Math.min(64 << 20, FixedPool.HEAP_BYTES / 8));
     /// A different timestamp makes a record longer by at most this many bytes.
     private static final int RECORD_GROWTH_BYTES_MAX = 10;
 
@@ -47,14 +46,15 @@ public final class RepeatedBatches {
         /// the log can tell.
         record Uncertain() implements RepeatVerdict {}
 
-        /// The batch has to be sent again, because another large batch is being compared.
+        /// The batch has to be sent again, because the heap has no room for the comparison now.
         record Busy() implements RepeatVerdict {}
     }
 
     /// Compares a [SequenceCheckResult.Duplicate] with the stored batch.
     ///
     /// @param timestampMillis the timestamp of the batch at `first`
-    public static RepeatVerdict judge(PartitionLog log, ByteBuffer batch, Offset first, long timestampMillis) {
+    public static RepeatVerdict judge(
+            WorkMemory work, PartitionLog log, ByteBuffer batch, Offset first, long timestampMillis) {
         var header = RecordBatch.of(batch);
         var stored = new Appended(
                 header.baseSequence(),
@@ -62,17 +62,18 @@ public final class RepeatedBatches {
                 first.value(),
                 first.value() + header.lastOffsetDelta(),
                 timestampMillis);
-        return compare(log, header, List.of(stored)).orElse(new RepeatVerdict.Retry(stored));
+        return compare(work, log, header, List.of(stored)).orElse(new RepeatVerdict.Retry(stored));
     }
 
     /// Compares a [SequenceCheckResult.OldDuplicate] with the log. It can be one of the last five batches if the table
     /// has fewer, as after the snapshot of a version before 0.4.0.
-    public static RepeatVerdict judgeOld(PartitionLog log, ByteBuffer batch) {
+    public static RepeatVerdict judgeOld(WorkMemory work, PartitionLog log, ByteBuffer batch) {
         var header = RecordBatch.of(batch);
         var known = log.admission().batchesInEpochOf(header);
         if (known.isEmpty()) {
             // A later batch of the same append has started a new producer epoch.
             return compare(
+                            work,
                             log,
                             header,
                             search(log, header, log.logEndOffset().value()).batches())
@@ -82,7 +83,7 @@ public final class RepeatedBatches {
         // Each sequence between this batch and `oldest` took an offset, so the search can skip that many.
         var between = Math.max(0, oldest.baseSequence() - ProducerTable.lastSequence(header) - 1L);
         var search = search(log, header, oldest.baseOffset() - between);
-        return compare(log, header, search.batches()).orElseGet(() -> {
+        return compare(work, log, header, search.batches()).orElseGet(() -> {
             if (known.size() == ProducerTable.BATCHES_KEPT) {
                 return new RepeatVerdict.Old();
             }
@@ -110,7 +111,8 @@ public final class RepeatedBatches {
     }
 
     /// Returns empty if the batch may be a retry.
-    private static Optional<RepeatVerdict> compare(PartitionLog log, RecordBatch batch, List<Appended> stored) {
+    private static Optional<RepeatVerdict> compare(
+            WorkMemory work, PartitionLog log, RecordBatch batch, List<Appended> stored) {
         try {
             if (stored.isEmpty()
                     || log.holds(batch.slice(), new Offset(stored.getFirst().baseOffset()))) {
@@ -119,16 +121,19 @@ public final class RepeatedBatches {
             try {
                 return compare(log, batch, stored, SMALL_BYTES_MAX);
             } catch (DecompressedTooLargeException large) {
-                if (!LARGE.tryAcquire()) {
-                    return Optional.of(new RepeatVerdict.Busy());
-                }
-                try {
-                    return compare(log, batch, stored, LARGE_BYTES_MAX);
-                } finally {
-                    LARGE.release();
-                }
+                return work.run(3L * LARGE_BYTES_MAX, Duration.ZERO, () -> compareLarge(log, batch, stored))
+                        .orElse(Optional.of(new RepeatVerdict.Busy()));
             }
         } catch (IOException | MalformedBatchException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<RepeatVerdict> compareLarge(PartitionLog log, RecordBatch batch, List<Appended> stored)
+            throws MalformedBatchException {
+        try {
+            return compare(log, batch, stored, LARGE_BYTES_MAX);
+        } catch (IOException unknown) {
             return Optional.empty();
         }
     }

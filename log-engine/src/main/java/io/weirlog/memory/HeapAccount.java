@@ -1,8 +1,9 @@
 package io.weirlog.memory;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -21,8 +22,9 @@ public final class HeapAccount {
     private final long heapBytes;
     private final Ledger heap;
     private final Ledger files;
+    private final WorkMemory work;
     private final List<Yielder> yielders = new CopyOnWriteArrayList<>();
-    private final Map<Holder, Supplier<OwnLimit>> ownLimits = new ConcurrentHashMap<>();
+    private final Map<Holder, Supplier<OwnLimit>> ownLimits = new ConcurrentSkipListMap<>();
     private final AtomicBoolean isRelieving = new AtomicBoolean();
     private final Executor relief;
 
@@ -32,6 +34,23 @@ public final class HeapAccount {
     ///
     /// @param key the config key that raises the limit
     public record OwnLimit(long usedBytes, long bytesMax, String key) {}
+
+    /// How full one limit is.
+    ///
+    /// @param holder the largest holder within the limit
+    /// @param key the option or config key that raises the limit
+    /// @param advice names the holder, its size and the remedy, in a clause about the node
+    public record Use(Holder holder, String key, double ratio, String advice) {
+        public static final String HEAP_KEY = "-Xmx";
+        public static final String FILES_KEY = "LimitNOFILE";
+
+        /// The threshold of the alert `WeirlogRoomRunsOut`.
+        private static final double NEARLY_FULL = 0.9;
+
+        public boolean isNearlyFull() {
+            return ratio > NEARLY_FULL;
+        }
+    }
 
     /// Ends a registration.
     public interface Registration extends AutoCloseable {
@@ -45,6 +64,7 @@ public final class HeapAccount {
         this.relief = relief;
         heap = new Ledger(Ledger.Resource.HEAP, roomOf(heapBytes), this::relieve);
         files = new Ledger(Ledger.Resource.FILES, roomOf(filesMax), () -> {});
+        work = new WorkMemory(heapBytes, heap, this::shrinkCaches);
     }
 
     /// Returns an account that counts but is never full, for code that runs outside a node.
@@ -69,6 +89,24 @@ public final class HeapAccount {
     /// Returns the ledger of the open files, which include sockets.
     public Ledger files() {
         return files;
+    }
+
+    /// Returns the share of the heap for large requests while they run.
+    public WorkMemory work() {
+        return work;
+    }
+
+    /// Returns the use of the heap, of the files, and of each holder's own limit.
+    public List<Use> uses() {
+        var uses = new ArrayList<>(List.of(heap.use(), files.use()));
+        ownLimits.forEach((holder, report) -> {
+            var own = report.get();
+            var advice =
+                    "its " + holder.label() + " take " + (own.usedBytes() >> 10) + " of the " + (own.bytesMax() >> 10)
+                            + " KiB that they may have; " + holder.remedy() + ", or raise " + own.key();
+            uses.add(new Use(holder, own.key(), (double) own.usedBytes() / Math.max(1, own.bytesMax()), advice));
+        });
+        return uses;
     }
 
     /// Registers a holder that can drop state when the heap's ledger has no room. Caches are asked first, and the
@@ -101,18 +139,23 @@ public final class HeapAccount {
         }
     }
 
+    private void shrinkCaches(long bytes) {
+        long targetBytes = Math.max(0, heap.used(Holder.CACHES) - bytes);
+        for (var yielder : yielders) {
+            long wanted = heap.used(Holder.CACHES) - targetBytes;
+            if (bytes > 0 && yielder.holder() == Holder.CACHES && wanted > 0) {
+                yielder.giveWay().accept(wanted);
+            }
+        }
+    }
+
     private void askYielders() {
         // Holders make a little more room than is missing, or the next charge would ask them again.
         long slack = heap.room() / 64;
         try {
+            shrinkCaches(heap.used() + slack - heap.room());
             for (var yielder : yielders) {
-                long wanted = heap.used() + slack - heap.room();
-                if (yielder.holder() == Holder.CACHES && wanted > 0) {
-                    yielder.giveWay().accept(wanted);
-                }
-            }
-            for (var yielder : yielders) {
-                long wanted = heap.used() - heap.used(Holder.CACHES) + slack - heap.room();
+                long wanted = heap.usedWithoutCaches() + slack - heap.room();
                 if (yielder.holder() != Holder.CACHES && wanted > 0) {
                     yielder.giveWay().accept(wanted);
                 }

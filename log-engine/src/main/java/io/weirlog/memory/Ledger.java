@@ -44,7 +44,8 @@ public final class Ledger {
         if (holder != Holder.CACHES) {
             firm.addAndGet(amount);
         }
-        if (amount > 0 && used() > room) {
+        // A cache that grows makes room by itself.
+        if (amount > 0 && holder != Holder.CACHES && used() > room) {
             exceeded.run();
         }
     }
@@ -94,6 +95,10 @@ public final class Ledger {
         return firm.get() + used(Holder.CACHES);
     }
 
+    public long usedWithoutCaches() {
+        return firm.get();
+    }
+
     public long used(Holder holder) {
         return of(holder).get();
     }
@@ -109,6 +114,14 @@ public final class Ledger {
     /// Returns the message for a client whose request finds no room for more of `wanted`.
     public String refusal(Holder wanted) {
         return "the node has no room for more " + wanted.label() + ": " + advice();
+    }
+
+    HeapAccount.Use use() {
+        var key = switch (resource) {
+            case HEAP -> HeapAccount.Use.HEAP_KEY;
+            case FILES -> HeapAccount.Use.FILES_KEY;
+        };
+        return new HeapAccount.Use(largest(), key, (double) firm.get() / Math.max(1, room), advice());
     }
 
     /// Names the largest holder, and the actions that give room.

@@ -11,6 +11,7 @@ import io.weirlog.log.RepeatedBatches.RepeatVerdict;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
 import io.weirlog.log.fault.Operation;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import java.io.IOException;
@@ -73,10 +74,10 @@ class RepeatedBatchesTest {
         var batch = batch(Compression.GZIP, 999, sequence, values);
         var check = log.admission().look(batch);
         if (check instanceof SequenceCheckResult.Duplicate(var first, var _, var timestampMillis)) {
-            return RepeatedBatches.judge(log, batch, first, timestampMillis);
+            return RepeatedBatches.judge(HeapAccount.unlimited().work(), log, batch, first, timestampMillis);
         }
         assertInstanceOf(SequenceCheckResult.OldDuplicate.class, check);
-        return RepeatedBatches.judgeOld(log, batch);
+        return RepeatedBatches.judgeOld(HeapAccount.unlimited().work(), log, batch);
     }
 
     private void assertRetry(long offset, int sequence, String... values) {

@@ -5,11 +5,8 @@ public enum FixedPool {
     REPLICATION,
     FRESH_WRITES,
     LOGINS,
-    RECOMPRESSION,
-    DECODING,
     PARTLY_READ,
     UNPACKING,
-    REPEATED_BATCHES,
     FETCH_SESSIONS,
     VISIBLE_MATCHES,
     LEASED_RECORDS,
@@ -29,9 +26,8 @@ public enum FixedPool {
 
     public long bytesMax(long heapBytes) {
         return switch (this) {
-            case REPLICATION, DECODING -> heapBytes / 4;
-            case RECOMPRESSION, PARTLY_READ -> heapBytes / 8;
-            case REPEATED_BATCHES -> 3 * Math.min(64 * MIB, heapBytes / 8);
+            case REPLICATION -> heapBytes / 4;
+            case PARTLY_READ -> heapBytes / 8;
             case FETCH_SESSIONS -> heapBytes / 16;
             case SCHEMA_CACHE -> Math.min(256 * MIB, heapBytes / 16);
             case UNPACKING, LEASED_RECORDS -> Math.min(64 * MIB, heapBytes / 32);

@@ -162,7 +162,8 @@ public final class ReplicaManager implements AutoCloseable {
                 () -> archiveGuard,
                 disks.watermarks,
                 disks.tails,
-                stats);
+                stats,
+                config.account());
         // A stream to a follower may read any disk, so with several it must not borrow a thread that serves only one.
         Executor sending = config.dataDirectories().size() == 1 ? streamers::executeSoon : streamers;
         this.followers = new FollowerStreams(

@@ -18,6 +18,7 @@ import io.weirlog.log.cache.ArchiveCache;
 import io.weirlog.log.cache.CacheConfig;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.FaultyStore;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.append.Acks;
@@ -329,6 +330,7 @@ class TieredRepairTest extends TieredBrokers {
 
     private static ArchiveCache cacheOf(FaultyStore store, ScheduledExecutorService threads) {
         return new ArchiveCache(
+                HeapAccount.unlimited(),
                 store,
                 new FaultyStorage(1),
                 Path.of("/cache"),

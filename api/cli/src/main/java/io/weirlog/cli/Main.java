@@ -27,6 +27,7 @@ public final class Main {
     public static void main(String[] arguments) {
         DnsCache.forgetSoon();
         Logging.install();
+        Logging.ownProcess();
         System.exit(run(Streams.ofProcess(), arguments));
     }
 

@@ -1,6 +1,7 @@
 package io.weirlog.cli;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.internal.v1.FullRoom;
 import io.weirlog.internal.v1.RegistryVitals;
 import io.weirlog.internal.v1.SubjectSize;
 import io.weirlog.log.OffsetRange;
@@ -111,6 +112,12 @@ final class SomeFindings {
                 new ClusterFinding.ReplicasFlap(BROKER, 2),
                 new ClusterFinding.DirectoryFills(BROKER, room),
                 new ClusterFinding.OpenFilesNearLimit(BROKER, 9, 10),
+                new ClusterFinding.RoomRunsOut(
+                        BROKER,
+                        FullRoom.newBuilder()
+                                .setKey("-Xmx")
+                                .setAdvice("delete topics")
+                                .build()),
                 new ClusterFinding.HeapNearlyFull(BROKER, 9, 10),
                 new ClusterFinding.RegistryFills(
                         BROKER,

@@ -13,6 +13,7 @@ import io.weirlog.kafka.network.HandlerRegistry;
 import io.weirlog.kafka.network.KafkaListener;
 import io.weirlog.kafka.network.PortMeters;
 import io.weirlog.kafka.network.RequestSizes;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.CapacityQuotas;
@@ -100,7 +101,7 @@ final class OpenPort implements AutoCloseable {
                                 () -> AccessImage.EMPTY,
                                 ReplicationClock.SYSTEM)),
                 new KafkaListener.Limits(
-                        new ClientConnections(limits, registry, InstantSource.system()),
+                        new ClientConnections(HeapAccount.unlimited(), limits, registry, InstantSource.system()),
                         new ConnectionQuotas(() -> CapacityQuotas.EMPTY, new UserMeters(registry)),
                         memory,
                         appends,

@@ -9,17 +9,25 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
+import io.weirlog.memory.Holder;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.node.NodeAccounts;
 import io.weirlog.server.tls.DevelopmentCa;
 import io.weirlog.server.tls.DevelopmentCa.Validity;
 import io.weirlog.testing.Await;
+import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.CheckHealthRequest;
 import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.InitProducerRequest;
+import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.wire.Problems;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -101,6 +109,55 @@ class ConnectionLimitTest {
         assertEquals(ErrorReason.ERROR_REASON_OVERLOADED, problem.getReason());
         assertTrue(problem.hasRetryDelay(), problem::toString);
         assertTrue(problem.getMessage().contains("(" + key + ")"), problem::getMessage);
+    }
+
+    private static void produce(ManagedChannel channel) {
+        var _ = ProducerServiceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(20, TimeUnit.SECONDS)
+                .initProducer(InitProducerRequest.getDefaultInstance());
+    }
+
+    @Test
+    void aFullNodeRefusesNewClientsButAnOperatorCanDeleteATopic() throws Exception {
+        cluster.with(RequestKeys.CLIENT_MAX_CONNECTIONS, "1000")
+                .with(RequestKeys.CLIENT_MAX_CONNECTIONS_PER_ADDRESS, "1000")
+                .start(1);
+        var files = NodeAccounts.of(cluster.node(1).node).files();
+        var first = channel(ONE);
+        AdminServiceGrpc.newBlockingStub(first)
+                .createTopic(CreateTopicRequest.newBuilder().setName("t").build());
+        long filled = files.free();
+        files.charge(Holder.SEGMENTS, filled);
+        var sockets = new ArrayList<Socket>();
+        try {
+            while (sockets.size() < REFUSED) {
+                sockets.add(new Socket(InetAddress.ofLiteral(ONE), port()));
+            }
+            await(32, "weirlog_connections_open{");
+            var late = channel(ONE);
+            var problem = Problems.fromThrowable(assertThrows(StatusRuntimeException.class, () -> produce(late)));
+            assertEquals(ErrorReason.ERROR_REASON_OVERLOADED, problem.getReason());
+            assertTrue(problem.getMessage().matches(".*its segments take.*LimitNOFILE.*"), problem::getMessage);
+            produce(first);
+            var operator = channel(ONE);
+            var health =
+                    ClusterServiceGrpc.newBlockingStub(operator).checkHealth(CheckHealthRequest.getDefaultInstance());
+            assertEquals(List.of(), health.getProblemsList());
+            assertTrue(
+                    health.getNoticesList().stream().anyMatch(one -> one.contains("its segments take")),
+                    health::toString);
+            assertTrue(value("weirlog_room_used_ratio{holder=\"segments\",key=\"LimitNOFILE\"") >= 1);
+            AdminServiceGrpc.newBlockingStub(operator)
+                    .deleteTopic(DeleteTopicRequest.newBuilder().setName("t").build());
+        } finally {
+            for (var socket : sockets) {
+                socket.close();
+            }
+        }
+        files.release(Holder.SEGMENTS, filled);
+        produce(channel(ONE));
+        channels.forEach(ManagedChannel::shutdownNow);
+        await(0, "weirlog_connections_open{");
     }
 
     @Test

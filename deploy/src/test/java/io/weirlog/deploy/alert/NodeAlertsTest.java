@@ -98,6 +98,12 @@ class NodeAlertsTest implements Watched {
         cluster.create(new NewTopic("many", partitions, 1, Map.of()));
     }
 
+    /// The idle node counts as 208 files, of the 221 that it may keep open.
+    @Fires("WeirlogRoomRunsOut")
+    void itHasNoRoomForMoreFiles() throws Exception {
+        cluster.restart(NODE, List.of("sh", "-c", "ulimit -n 260; exec \"$@\"", "sh"));
+    }
+
     /// Of what is there for objects that live long, those that a node has from its start on take nearly all.
     @Fires("WeirlogHeapNearlyFull")
     void itsHeapIsTooSmall() throws Exception {

@@ -6,6 +6,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.log.store.ObjectStore;
+import io.weirlog.memory.HeapAccount;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -27,12 +28,18 @@ public final class ArchiveCache implements AutoCloseable {
     /// Deletes the blocks that an earlier run has left in the directory.
     ///
     /// @param storage must not be that of a data directory, which would fail with it (A7)
-    public ArchiveCache(ObjectStore store, Storage storage, Path directory, CacheConfig config, Scheduling scheduling) {
+    public ArchiveCache(
+            HeapAccount account,
+            ObjectStore store,
+            Storage storage,
+            Path directory,
+            CacheConfig config,
+            Scheduling scheduling) {
         var files = new BlockFiles(storage, directory);
         files.clear();
         this.downloads = new Downloads(config, scheduling.downloads(), scheduling.timers());
         this.blocks = new BlockCache(config, files, downloads, scheduling.clockMillis());
-        this.indexes = new IndexCache(store, config);
+        this.indexes = new IndexCache(account, store, config);
     }
 
     /// Returns a partition's archive. An offset keeps its record throughout a leader epoch, so the indexes that were

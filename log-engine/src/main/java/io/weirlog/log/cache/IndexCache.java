@@ -7,6 +7,7 @@ import io.weirlog.log.archive.DamagedObjectException;
 import io.weirlog.log.archive.Manifest;
 import io.weirlog.log.archive.ObjectReader;
 import io.weirlog.log.store.ObjectStore;
+import io.weirlog.memory.HeapAccount;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -34,14 +35,14 @@ final class IndexCache {
 
     record Searched(Optional<TimestampAndOffset> found) {}
 
-    IndexCache(ObjectStore store, CacheConfig config) {
+    IndexCache(HeapAccount account, ObjectStore store, CacheConfig config) {
         this.store = store;
         this.readAheadBlocks = config.readAheadBlocks();
         long eighth = config.memoryBytesMax() / 8;
-        this.manifests = new MemoryCache<>(2 * eighth);
-        this.objects = new MemoryCache<>(4 * eighth);
-        this.epochs = new MemoryCache<>(eighth);
-        this.searches = new MemoryCache<>(eighth);
+        this.manifests = new MemoryCache<>(account, 2 * eighth);
+        this.objects = new MemoryCache<>(account, 4 * eighth);
+        this.epochs = new MemoryCache<>(account, eighth);
+        this.searches = new MemoryCache<>(account, eighth);
     }
 
     int readAheadBlocks() {

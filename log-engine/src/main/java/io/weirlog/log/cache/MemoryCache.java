@@ -1,32 +1,33 @@
 package io.weirlog.log.cache;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.HeapCache;
 import java.util.Comparator;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /// Keeps the most recently used values within a size; a larger value is kept alone. Thread-safe.
 final class MemoryCache<V> {
     private static final int ENTRY_BYTES = 400;
 
-    private final Cache<Key, Sized<V>> values;
-    private final TreeSet<Key> keys =
-            new TreeSet<>(Comparator.comparing(Key::name).thenComparingLong(Key::number));
+    private final HeapCache<Key, Sized<V>> values;
+    /// Other threads remove keys when the cache gives way.
+    private final NavigableSet<Key> keys =
+            new ConcurrentSkipListSet<>(Comparator.comparing(Key::name).thenComparingLong(Key::number));
 
     private record Key(String name, long number) {}
 
     private record Sized<V>(V value, long bytes) {}
 
-    MemoryCache(long bytesMax) {
+    MemoryCache(HeapAccount account, long bytesMax) {
         int weightMax = Math.clamp(bytesMax, 1, Integer.MAX_VALUE);
-        // Several segments would divide the size, and evict by the keys' hashes.
-        this.values = CacheBuilder.newBuilder()
-                .concurrencyLevel(1)
-                .maximumWeight(Math.max(1, bytesMax))
-                .<Key, Sized<V>>weigher((_, sized) -> (int) Math.min(sized.bytes() + ENTRY_BYTES, weightMax))
-                .removalListener(removed -> keys.remove(removed.getKey()))
-                .build();
+        this.values = new HeapCache<>(
+                account,
+                Math.max(1, bytesMax),
+                (_, sized) -> (int) Math.min(sized.bytes() + ENTRY_BYTES, weightMax),
+                Optional.empty(),
+                keys::remove);
     }
 
     /// Returns the value of this name with the least number that is at least `numberMin`.

@@ -14,6 +14,7 @@ import io.weirlog.log.archive.ManifestCodec;
 import io.weirlog.log.archive.ObjectWriter;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.FaultyStore;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
@@ -100,6 +101,7 @@ final class CachedArchive {
             }
         };
         return new ArchiveCache(
+                HeapAccount.unlimited(),
                 store,
                 disk,
                 DIRECTORY,

@@ -9,6 +9,7 @@ import io.weirlog.log.ProducerAdmission;
 import io.weirlog.log.RepeatedBatches;
 import io.weirlog.log.RepeatedBatches.RepeatVerdict;
 import io.weirlog.log.SequenceCheckResult;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,17 +34,18 @@ public record AppendPlan(boolean importing, List<AppendCommand> accepted, List<R
         }
 
         /// Compares the batch with its original, once `accepted` is written. Returns empty if the producer must retry,
-        /// because another large batch is being compared.
-        public Optional<AppendResult.Repeated> answer(PartitionLog log, LeaderEpoch epoch, Durability durability) {
+        /// because the heap has no room for the comparison now.
+        public Optional<AppendResult.Repeated> answer(
+                WorkMemory work, PartitionLog log, LeaderEpoch epoch, Durability durability) {
             var batch = command.batch().buffer();
             var header = RecordBatch.of(batch);
             var place = first;
             var reused = Optional.<AppendResult.Reused>empty();
             var uncertain = false;
             if (!command.imported() && !header.isControl()) {
-                var verdict = first.map(
-                                known -> RepeatedBatches.judge(log, batch, known.baseOffset(), known.timestampMillis()))
-                        .orElseGet(() -> RepeatedBatches.judgeOld(log, batch));
+                var verdict = first.map(known ->
+                                RepeatedBatches.judge(work, log, batch, known.baseOffset(), known.timestampMillis()))
+                        .orElseGet(() -> RepeatedBatches.judgeOld(work, log, batch));
                 switch (verdict) {
                     case RepeatVerdict.Retry(var found) ->
                         place = Optional.of(new Place(new Offset(found.baseOffset()), found.timestampMillis()));

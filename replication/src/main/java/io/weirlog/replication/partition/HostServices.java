@@ -2,6 +2,7 @@ package io.weirlog.replication.partition;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.log.cache.ArchiveCache;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.directory.KeptTails;
 import io.weirlog.replication.directory.StorageFailures;
@@ -35,7 +36,8 @@ public record HostServices(
         Supplier<ArchiveGuard> archiveGuard,
         KnownWatermarks watermarks,
         KeptTails tails,
-        ReplicationStats stats) {
+        ReplicationStats stats,
+        HeapAccount account) {
     /// The clock's monotonic time.
     public long nowMillis() {
         return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());

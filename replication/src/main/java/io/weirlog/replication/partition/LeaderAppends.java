@@ -162,7 +162,7 @@ final class LeaderAppends {
         }
         Optional<AppendResult.Repeated> answer;
         try (var _ = command.batch()) {
-            answer = repeated.answer(log, leader.epoch(), durability);
+            answer = repeated.answer(services.account().work(), log, leader.epoch(), durability);
         }
         if (answer.isEmpty()) {
             command.complete(new AppendResult.Unknown(

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.memory.FixedPool;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.memory.Holder;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.record.UnpackedBatch;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.CommonMemory;
@@ -25,8 +26,13 @@ import java.util.function.Supplier;
 /// borrow nothing either, so clients cannot take their memory.
 public final class MemoryPlan {
     private static final String COMMON = "common";
+    private static final String WORK = "work";
+    /// Dashboards may ask for these pools, which are parts of the pool `work`.
+    private static final List<String> PARTS_OF_WORK = List.of("recompression", "decoding", "repeated_batches");
+
     private static final long IDLE_NODE_BYTES = 24 << 20;
-    private static final long IDLE_NODE_FILES = 128;
+    /// Two thirds of them are the jars.
+    private static final long IDLE_NODE_FILES = 208;
 
     private final NodeConfig config;
     private final HeapAccount account;
@@ -63,6 +69,7 @@ public final class MemoryPlan {
         for (var pool : FixedPool.values()) {
             rows.add(new Row(name(pool), pool.bytesMax(heapBytes), pool.bytesMax(heapBytes)));
         }
+        rows.add(new Row(WORK, WorkMemory.bytesMax(heapBytes), WorkMemory.bytesMax(heapBytes)));
     }
 
     private Row plan(Pool pool) {
@@ -117,14 +124,18 @@ public final class MemoryPlan {
         Gauge.builder("weirlog.memory.ceiling.bytes", this::ceilingBytes)
                 .description("The most that all pools of memory together admit")
                 .register(registry);
-        for (var row : rows()) {
-            Gauge.builder("weirlog.memory.limit.bytes", row::bytesMax)
-                    .description("The limit of a pool of memory")
-                    .tag("pool", row.name())
-                    .register(registry);
-        }
+        rows.forEach(row -> measureLimit(row.name(), row.bytesMax(), registry));
+        PARTS_OF_WORK.forEach(pool -> measureLimit(pool, WorkMemory.bytesMax(FixedPool.HEAP_BYTES), registry));
+        measureUse(WORK, account.work()::bytesInUse, registry);
         measureUse(COMMON, common::bytesInUse, registry);
         requests.forEach((pool, memory) -> measureUse(name(pool), memory::bytesInUse, registry));
+    }
+
+    private static void measureLimit(String pool, long bytesMax, MeterRegistry registry) {
+        Gauge.builder("weirlog.memory.limit.bytes", () -> bytesMax)
+                .description("The limit of a pool of memory")
+                .tag("pool", pool)
+                .register(registry);
     }
 
     private static void measureUse(String pool, Supplier<Number> bytes, MeterRegistry registry) {

@@ -10,6 +10,9 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.Channel;
 import io.weirlog.memory.FixedPool;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.Ledger;
+import io.weirlog.server.ListenerNames;
 import io.weirlog.server.LogRateLimiter;
 import io.weirlog.server.MeterSet;
 import io.weirlog.server.ServerProblems;
@@ -19,13 +22,19 @@ import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ConnectedClients;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.AccessServiceGrpc;
+import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.ExplainServiceGrpc;
 import io.weirlog.v1.SettingsServiceGrpc;
+import io.weirlog.v1.TrashServiceGrpc;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -50,6 +59,20 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
     private static final long TURN_AWAY_MILLIS = 1_000;
     /// This time is enough for a handshake, a login and a change of settings.
     private static final long SETTINGS_ONLY_MILLIS = 10_000;
+    /// A node that other holders have filled still takes this many connections, so that it can be read and repaired.
+    private static final int ASSURED = 32;
+
+    /// The services with which an operator finds out why a node is full, and makes room.
+    private static final Set<String> REPAIRING = Set.of(
+            AdminServiceGrpc.SERVICE_NAME,
+            ClusterServiceGrpc.SERVICE_NAME,
+            ExplainServiceGrpc.SERVICE_NAME,
+            SettingsServiceGrpc.SERVICE_NAME,
+            TrashServiceGrpc.SERVICE_NAME);
+
+    private final HeapAccount account;
+    /// The connections beyond the node's room. A new one evicts an old one, so refused clients lock out no operator.
+    private final EvictingPool beyondRoom = new EvictingPool(TOLD_MAX);
 
     /// The limits of the node's own configuration.
     private final NodeConfig.ClientLimits configured;
@@ -64,13 +87,18 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
     private final AtomicInteger open = new AtomicInteger();
     private final ConnectedClients clients;
     /// The refused connections that are still open, with the limit that each exceeded.
-    private final Map<SocketAddress, String> told = new ConcurrentHashMap<>();
+    private final Map<SocketAddress, Told> told = new ConcurrentHashMap<>();
 
     private final LogRateLimiter logLimiter = new LogRateLimiter(1, QUIET);
     private final Counter refusedByNode;
     private final Counter refusedByAddress;
+    private final Counter refusedByRoom;
 
-    public ClientConnections(NodeConfig.ClientLimits limits, MeterRegistry registry, InstantSource clock) {
+    private record Told(String limit, boolean mayRepair) {}
+
+    public ClientConnections(
+            HeapAccount account, NodeConfig.ClientLimits limits, MeterRegistry registry, InstantSource clock) {
+        this.account = account;
         this.clients = new ConnectedClients(clock);
         this.configured = limits;
         this.limits = limits;
@@ -80,6 +108,7 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
         meters.gauge("weirlog.connections.open", "Connections of clients that are open", open::get);
         this.refusedByNode = refused("node");
         this.refusedByAddress = refused("address");
+        this.refusedByRoom = refused("room");
     }
 
     /// Changes the limits for new connections.
@@ -100,7 +129,7 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
     private Counter refused(String limit) {
         return meters.counter(
                 "weirlog.connections.refused",
-                "Connections refused at the limit of the node or of their address",
+                "Connections refused at the limit of the node or of their address, or for lack of room",
                 "limit",
                 limit);
     }
@@ -118,7 +147,12 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
         /// The connection must be closed after `stayMillis`. Until then its calls are refused.
         ///
         /// @param leave must be run once, when the connection has ended
-        record Refused(Runnable leave, long stayMillis) implements Entry {}
+        /// @param displaced completes if the connection must be closed earlier
+        record Refused(Runnable leave, long stayMillis, CompletableFuture<Void> displaced) implements Entry {
+            Refused(Runnable leave, long stayMillis) {
+                this(leave, stayMillis, new CompletableFuture<>());
+            }
+        }
 
         /// The connection must be closed at once.
         record Closed() implements Entry {}
@@ -146,6 +180,50 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
 
     /// Admits a connection. At a limit it evicts one that has not logged in, and both count until that one has closed.
     public Entry tryEnter(ClientIdentity client) {
+        long bytes = client.listener().equals(ListenerNames.CLIENT)
+                ? ConnectionCharge.GRPC_BYTES
+                : ConnectionCharge.SIMPLE_BYTES;
+        var full = account.heap().free() < bytes
+                ? Optional.of(account.heap())
+                : Optional.of(account.files()).filter(Ledger::isFull);
+        // The charge of a full account also asks the holders that can give way.
+        var release = ConnectionCharge.force(account, bytes);
+        var entry = full.isEmpty() || open.get() < ASSURED || awaitingLogin.evict()
+                ? enterWithinLimits(client)
+                : refuseBeyondRoom(client, full.get());
+        return switch (entry) {
+            case Entry.Open(var leave) -> new Entry.Open(both(leave, release));
+            case Entry.Refused(var leave, var stayMillis, var displaced) ->
+                new Entry.Refused(both(leave, release), stayMillis, displaced);
+            case Entry.Closed() -> {
+                release.run();
+                yield entry;
+            }
+        };
+    }
+
+    private static Runnable both(Runnable first, Runnable second) {
+        return () -> {
+            first.run();
+            second.run();
+        };
+    }
+
+    private Entry refuseBeyondRoom(ClientIdentity client, Ledger full) {
+        var limit = "room for connections (" + full.advice() + ")";
+        count(client, refusedByRoom, limit);
+        if (client.address().isEmpty()) {
+            return new Entry.Closed();
+        }
+        var peer = client.address().get();
+        var displaced = new CompletableFuture<Void>();
+        var place = beyondRoom.enter(client, () -> displaced.complete(null));
+        told.put(peer, new Told(limit, true));
+        var _ = place.add(1);
+        return new Entry.Refused(both(() -> told.remove(peer), place::close), SETTINGS_ONLY_MILLIS, displaced);
+    }
+
+    private Entry enterWithinLimits(ClientIdentity client) {
         var counted = Optional.of(client);
         boolean replaces = !addresses.tryTake(counted, 1);
         if (replaces && !awaitingLogin.evictAt(client)) {
@@ -166,24 +244,28 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
         });
     }
 
-    private Entry refuse(ClientIdentity client, Counter counter, String limit) {
-        var peer = client.address();
+    private void count(ClientIdentity client, Counter counter, String limit) {
         counter.increment();
         var leftOut = logLimiter.take(System.nanoTime());
         if (leftOut.isPresent()) {
             LOG.warn(
                     "a connection of {} was refused: the broker is at its limit of {}; {} more were refused since the"
                             + " last warning; the next ones are not logged for {} s",
-                    host(peer),
+                    host(client.address()),
                     limit,
                     leftOut.getAsLong(),
                     QUIET.toSeconds());
         }
+    }
+
+    private Entry refuse(ClientIdentity client, Counter counter, String limit) {
+        count(client, counter, limit);
+        var peer = client.address();
         if (peer.isPresent()
                 && isLowered()
                 && open.get() + told.size() < configured.connectionsMax()
                 && settingsOnly.tryTake(Optional.of(client), 1)) {
-            told.put(peer.get(), limit);
+            told.put(peer.get(), new Told(limit, false));
             return new Entry.Refused(
                     () -> {
                         told.remove(peer.get());
@@ -194,7 +276,7 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
         if (peer.isEmpty() || told.size() >= TOLD_MAX) {
             return new Entry.Closed();
         }
-        told.put(peer.get(), limit);
+        told.put(peer.get(), new Told(limit, false));
         return new Entry.Refused(() -> told.remove(peer.get()), TURN_AWAY_MILLIS);
     }
 
@@ -204,18 +286,19 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         if (!told.isEmpty()) {
             var peer = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-            var limit = peer == null ? null : told.get(peer);
-            if (limit != null && !mayServe(call.getMethodDescriptor())) {
-                return refuse(call, limit);
+            var refused = peer == null ? null : told.get(peer);
+            if (refused != null && !mayServe(refused, call.getMethodDescriptor())) {
+                return refuse(call, refused.limit());
             }
         }
         return next.startCall(call, headers);
     }
 
     /// Returns whether a refused connection may still make this call.
-    private boolean mayServe(MethodDescriptor<?, ?> method) {
-        return SettingsServiceGrpc.SERVICE_NAME.equals(method.getServiceName())
-                || (isLowered()
+    private boolean mayServe(Told refused, MethodDescriptor<?, ?> method) {
+        return (refused.mayRepair() && REPAIRING.contains(method.getServiceName()))
+                || SettingsServiceGrpc.SERVICE_NAME.equals(method.getServiceName())
+                || ((isLowered() || refused.mayRepair())
                         && AccessServiceGrpc.getLoginMethod()
                                 .getFullMethodName()
                                 .equals(method.getFullMethodName()));

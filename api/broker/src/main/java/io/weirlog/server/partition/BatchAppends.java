@@ -82,8 +82,8 @@ public final class BatchAppends {
         this.metadata = metadata;
         this.settings = settings;
         this.memory = dependencies.memory();
-        this.checks = new BatchChecks(memory);
-        this.recompression = new Recompression(memory);
+        this.checks = new BatchChecks(partitions.account(), memory);
+        this.recompression = new Recompression(partitions.account(), memory);
         this.recompresses = dependencies.recompresses();
         this.partitions = partitions;
         this.results = new AppendOutcomes(metadata, partitions, dependencies.refused());
@@ -214,7 +214,7 @@ public final class BatchAppends {
                             ? new Admission.Refused(new AppendRefusal.InternalTopic())
                             : check(append, topic, share, shortage))
                     .orElseGet(() -> new Admission.Refused(new AppendRefusal.UnknownPartition()));
-        } catch (RuntimeException | OutOfMemoryError e) {
+        } catch (RuntimeException e) {
             LOG.error("an append to {} could not be prepared", append.id(), e);
             return new Admission.Refused(new AppendRefusal.Failed());
         }

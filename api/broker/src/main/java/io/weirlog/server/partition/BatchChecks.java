@@ -4,6 +4,8 @@ import io.weirlog.log.BatchCheckResult;
 import io.weirlog.log.BatchLimits;
 import io.weirlog.log.BatchValidator;
 import io.weirlog.log.TimestampBounds;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
@@ -11,6 +13,7 @@ import io.weirlog.record.RecordReader;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestMemory;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -24,8 +27,11 @@ import java.util.function.Function;
 final class BatchChecks {
     private static final int RATIO = 8;
     private static final int UNPACKED_BYTES_MIN = 1 << 20;
+    /// The number of network threads bounds the heap of checks up to this size.
+    private static final int UNCOUNTED_BYTES_MAX = 8 << 20;
 
     private final RequestMemory memory;
+    private final WorkMemory work;
     /// One batch at a time may be decompressed without a reservation, because it may need more than all request memory.
     private final AtomicBoolean exempt = new AtomicBoolean();
 
@@ -36,7 +42,8 @@ final class BatchChecks {
         EXCEED
     }
 
-    BatchChecks(RequestMemory memory) {
+    BatchChecks(HeapAccount account, RequestMemory memory) {
+        this.work = account.work();
         this.memory = memory;
     }
 
@@ -84,9 +91,11 @@ final class BatchChecks {
             BatchLimits limits,
             long exceedingMax) {
         long bytes = limits.decompressedBytesMax();
+        // A buffer needs twice its size while it grows. The caller is a network thread, which must not wait.
+        long heapBytes = bytes <= Math.max(exceedingMax, UNCOUNTED_BYTES_MAX) ? 0 : 2 * bytes;
         if (takeRoom(peer, bytes, bytes <= exceedingMax)) {
             try {
-                return validated(validator, limits);
+                return work.run(heapBytes, Duration.ZERO, () -> validator.apply(limits));
             } finally {
                 memory.release(peer, bytes);
             }
@@ -95,7 +104,7 @@ final class BatchChecks {
             return Optional.empty();
         }
         try {
-            return validated(validator, limits);
+            return work.run(heapBytes, Duration.ZERO, () -> validator.apply(limits));
         } finally {
             exempt.set(false);
         }
@@ -107,14 +116,5 @@ final class BatchChecks {
             return true;
         }
         return memory.tryAcquire(peer, bytes) == RequestMemory.Room.TAKEN;
-    }
-
-    private static Optional<BatchCheckResult> validated(
-            Function<BatchLimits, BatchCheckResult> validator, BatchLimits limits) {
-        try {
-            return Optional.of(validator.apply(limits));
-        } catch (OutOfMemoryError e) {
-            return Optional.empty(); // A small heap may have no room for the decompressed batch right now.
-        }
     }
 }

@@ -2,6 +2,8 @@ package io.weirlog.server.partition;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.memory.FixedPool;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.record.Codec;
 import io.weirlog.record.DecompressedTooLargeException;
 import io.weirlog.record.MalformedBatchException;
@@ -35,15 +37,17 @@ import org.slf4j.LoggerFactory;
 final class Recompression {
     private static final Logger LOG = LoggerFactory.getLogger(Recompression.class);
 
-    private static final long POOL_BYTES = FixedPool.RECOMPRESSION.bytesMax();
+    private static final int UNPACKED_BYTES_MAX = (int) Math.min(16 << 20, FixedPool.HEAP_BYTES / 32);
+    /// The first attempt of a small batch expects this much, which never waits for memory.
+    private static final int SMALL_BYTES = 256 << 10;
     /// A conversion holds up to four times its unpacked records.
-    private static final int UNPACKED_BYTES_MAX = (int) Math.min(16 << 20, POOL_BYTES / 4);
+    private static final long COPIES = 4;
 
-    private static final long HEAP_BYTES_PER_THREAD = 4L * UNPACKED_BYTES_MAX;
     private static final long IDLE_SECONDS_MAX = 5;
     static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     private final RequestMemory memory;
+    private final WorkMemory work;
     private final Executor threads;
     private final LongSupplier nanoTime;
     private final LogRateLimiter logLimiter = new LogRateLimiter(1, Duration.ofMinutes(1));
@@ -68,11 +72,12 @@ final class Recompression {
         }
     }
 
-    Recompression(RequestMemory memory) {
-        this(memory, threads(), System::nanoTime);
+    Recompression(HeapAccount account, RequestMemory memory) {
+        this(account, memory, threads(), System::nanoTime);
     }
 
-    Recompression(RequestMemory memory, Executor threads, LongSupplier nanoTime) {
+    Recompression(HeapAccount account, RequestMemory memory, Executor threads, LongSupplier nanoTime) {
+        this.work = account.work();
         this.memory = memory;
         this.threads = threads;
         this.nanoTime = nanoTime;
@@ -80,10 +85,7 @@ final class Recompression {
 
     /// The threads exist only while there is work, so nothing has to stop them.
     private static Executor threads() {
-        var count = Math.clamp(
-                POOL_BYTES / HEAP_BYTES_PER_THREAD,
-                1,
-                Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+        var count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         var pool = new ThreadPoolExecutor(
                 count,
                 count,
@@ -110,7 +112,7 @@ final class Recompression {
         var turn = new Turn(lateNanos, () -> {
             try {
                 next.accept(target.filter(_ -> nanoTime.getAsLong() - lateNanos < 0)
-                        .flatMap(wanted -> converted(batch, wanted))
+                        .flatMap(wanted -> converted(batch, wanted, lateNanos))
                         .orElse(batch));
             } finally {
                 newest.remove(id, passed);
@@ -141,14 +143,34 @@ final class Recompression {
         }
     }
 
+    private Optional<ByteBuffer> convert(RecordBatch batch, Codec codec, long lateNanos)
+            throws MalformedBatchException {
+        int usualBytes =
+                Math.clamp(8L * batch.sizeBytes(), Math.min(SMALL_BYTES, UNPACKED_BYTES_MAX), UNPACKED_BYTES_MAX);
+        try {
+            return convert(batch, codec, usualBytes, lateNanos);
+        } catch (DecompressedTooLargeException e) {
+            if (usualBytes == UNPACKED_BYTES_MAX) {
+                throw e;
+            }
+            return convert(batch, codec, UNPACKED_BYTES_MAX, lateNanos);
+        }
+    }
+
+    private Optional<ByteBuffer> convert(RecordBatch batch, Codec codec, int bytesMax, long lateNanos)
+            throws MalformedBatchException {
+        var left = Duration.ofNanos(lateNanos - nanoTime.getAsLong());
+        return work.run(COPIES * bytesMax, left, () -> codec.convert(batch, bytesMax));
+    }
+
     /// Returns the replacement, which has taken over the batch's memory; empty if the batch has to stay.
-    private Optional<CheckedBatch> converted(CheckedBatch batch, Target target) {
+    private Optional<CheckedBatch> converted(CheckedBatch batch, Target target, long lateNanos) {
         var sent = batch.append().batch();
         var peer = batch.append().peer();
-        ByteBuffer bytes;
+        Optional<ByteBuffer> result;
         try {
-            bytes = target.codec().convert(RecordBatch.of(sent.buffer()), UNPACKED_BYTES_MAX);
-        } catch (DecompressedTooLargeException | OutOfMemoryError e) {
+            result = convert(RecordBatch.of(sent.buffer()), target.codec(), lateNanos);
+        } catch (DecompressedTooLargeException e) {
             return Optional.empty();
         } catch (MalformedBatchException | RuntimeException | LinkageError e) {
             logLimiter
@@ -156,6 +178,10 @@ final class Recompression {
                     .ifPresent(_ -> LOG.warn("a batch for '{}' keeps its compression", batch.topic(), e));
             return Optional.empty();
         }
+        if (result.isEmpty()) {
+            return Optional.empty();
+        }
+        var bytes = result.get();
         // A batch may grow a thousandfold, so its growth must not exceed the memory's limit.
         long growthBytes = Math.max(0, bytes.remaining() - sent.length());
         if (bytes.remaining() > target.batchBytesMax() || !memory.of(peer).add(growthBytes)) {

@@ -152,9 +152,10 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
             limiter.connected(context.channel(), client, entry instanceof ClientConnections.Entry.Open);
             switch (entry) {
                 case ClientConnections.Entry.Open(var leave) -> begin(context, leave);
-                case ClientConnections.Entry.Refused(var leave, var stayMillis) -> {
+                case ClientConnections.Entry.Refused(var leave, var stayMillis, var displaced) -> {
                     begin(context, leave);
                     closeAfter(context, stayMillis);
+                    var _ = displaced.thenRun(() -> closeAfter(context, 0));
                 }
                 case ClientConnections.Entry.Closed() -> {
                     var _ = context.close();

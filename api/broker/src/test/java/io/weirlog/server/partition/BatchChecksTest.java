@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.log.BatchCheckResult;
 import io.weirlog.log.BatchLimits;
 import io.weirlog.log.TimestampBounds;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.server.partition.BatchChecks.Shortage;
@@ -38,7 +39,7 @@ class BatchChecksTest {
     @Test
     void whatItTakesToUnpackIsGivenBack() {
         var memory = new RequestMemory(100 * MIB, 100 * MIB);
-        var checks = new BatchChecks(memory);
+        var checks = new BatchChecks(HeapAccount.unlimited(), memory);
         var verdict = check(checks, batch(), LIMITS, Shortage.REFUSE).orElseThrow();
         assertInstanceOf(BatchCheckResult.Valid.class, verdict);
         var tooSmall = new BatchLimits(2 * MIB, UNPACKED_BYTES - 1, false);
@@ -54,7 +55,7 @@ class BatchChecksTest {
     @Tag("slow")
     void aBatchThatIsLargerThanAllMemoryIsTakenByItself() {
         var memory = new RequestMemory(4 * MIB, 4 * MIB);
-        var checks = new BatchChecks(memory);
+        var checks = new BatchChecks(HeapAccount.unlimited(), memory);
         var batch = batch();
         for (int round = 0; round < 5; round++) {
             var all = List.of(1, 2, 3, 4).stream()
@@ -73,7 +74,7 @@ class BatchChecksTest {
     void aUsualBatchMayExceedTheMemory() throws Exception {
         var memory = new RequestMemory(4 * MIB, 4 * MIB);
         memory.take(Optional.empty(), 4 * MIB);
-        var checks = new BatchChecks(memory);
+        var checks = new BatchChecks(HeapAccount.unlimited(), memory);
         var builder = new RecordBatchBuilder(Compression.ZSTD, 1024);
         builder.append(1_000, null, new byte[1_000], List.of());
         var usual = builder.build();

@@ -30,6 +30,7 @@ import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.log.storage.CachedReads;
 import io.weirlog.log.storage.ColdReadException;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
@@ -80,7 +81,8 @@ class TieredLogTest {
                 ID,
                 CURRENT,
                 local,
-                Optional.of(new ArchiveCache(store, disk, Path.of("/cache"), CacheConfig.of(1), atOnce)));
+                Optional.of(new ArchiveCache(
+                        HeapAccount.unlimited(), store, disk, Path.of("/cache"), CacheConfig.of(1), atOnce)));
     }
 
     private void upload(String objectKey, String manifestKey) throws Exception {

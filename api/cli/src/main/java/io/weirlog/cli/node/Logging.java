@@ -33,12 +33,20 @@ public final class Logging {
     private static final long TRAIL_FILE_BYTES_MAX = 100L << 20;
     private static final Logger LOG = LoggerFactory.getLogger(Logging.class);
 
+    /// False if a program runs commands in its own JVM, which a node must not end.
+    private static volatile boolean ownsProcess;
+
     private Logging() {}
 
     /// Redirects `java.util.logging`, which gRPC uses, to logback.
     public static void install() {
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
+    }
+
+    /// Lets the nodes of this process end it when their heap has run out.
+    public static void ownProcess() {
+        ownsProcess = true;
     }
 
     /// Configures logging for a process that runs nodes.
@@ -60,6 +68,9 @@ public final class Logging {
             propagator.setContext(context);
             context.addListener(propagator);
             LoggerLevels.follow(context, configs);
+            if (ownsProcess) {
+                HeapExhaustion.endProcess(context, format);
+            }
         }
     }
 

@@ -5,12 +5,14 @@ import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.share.GroupConfigs;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.server.listener.ServedBroker;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
@@ -28,6 +30,9 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse;
 /// Describes the configs of topics, of share groups and of this broker.
 public final class DescribeConfigsHandler
         extends BrokerHandler<DescribeConfigsRequestData, DescribeConfigsResponseData> {
+    /// The estimated heap of all configs of a topic in an answer.
+    private static final long TOPIC_BYTES = 12 << 10;
+
     private final GroupConfigs groupConfigs;
 
     public DescribeConfigsHandler(ServedBroker broker, GroupConfigs groupConfigs) {
@@ -48,6 +53,16 @@ public final class DescribeConfigsHandler
                 DescribeConfigsResponseData::results,
                 (one, error) -> result(one).setErrorCode(error),
                 allowed -> handle(allowed, context));
+    }
+
+    @Override
+    protected Optional<WorkMemory.Lease> reserveFor(DescribeConfigsRequestData request, RequestContext context) {
+        var image = topics.image();
+        long described = request.resources().stream()
+                .filter(one -> one.resourceType() == ConfigResource.Type.TOPIC.id())
+                .filter(one -> image.topic(one.resourceName()).isPresent())
+                .count();
+        return awaitHeap(TOPIC_BYTES * described);
     }
 
     private static DescribeConfigsResult result(DescribeConfigsResource resource) {

@@ -5,6 +5,7 @@ import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.auth.RequestAuthorizer;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
@@ -16,6 +17,7 @@ import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.partition.RestoredTopics;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
@@ -34,6 +36,8 @@ import org.apache.kafka.common.requests.MetadataResponse;
 public final class MetadataHandler extends BrokerHandler<MetadataRequestData, MetadataResponseData> {
     /// From this version on topics may be asked for by their ids.
     private static final int IDS_SINCE = 12;
+    /// The estimated heap of a topic or a partition in an answer.
+    private static final long ENTRY_BYTES = 256;
 
     private final AutoTopicCreation autoCreation;
 
@@ -62,6 +66,24 @@ public final class MetadataHandler extends BrokerHandler<MetadataRequestData, Me
                 allowed -> allowed.topics().isEmpty()
                         ? Reply.now(metadata(topics.image(), List.of()))
                         : answer(allowed, context, creates));
+    }
+
+    @Override
+    protected Optional<WorkMemory.Lease> reserveFor(MetadataRequestData request, RequestContext context) {
+        var image = topics.image();
+        var shown = wantsAll(request, context)
+                ? image.topics().stream()
+                : request.topics().stream()
+                        .flatMap(one -> (isById(one)
+                                        ? image.topic(ClusterView.id(one.topicId()))
+                                        : image.topic(one.name()))
+                                .stream());
+        return awaitHeap(ENTRY_BYTES
+                * shown.mapToLong(topic -> 1L + topic.partitions().size()).sum());
+    }
+
+    private static boolean wantsAll(MetadataRequestData request, RequestContext context) {
+        return request.topics() == null || (request.topics().isEmpty() && context.version() == 0);
     }
 
     private static boolean namesNoTopic(MetadataRequestData request) {
@@ -139,7 +161,7 @@ public final class MetadataHandler extends BrokerHandler<MetadataRequestData, Me
         }
         var wanted = request.topics();
         var version = context.version();
-        if (wanted == null || (wanted.isEmpty() && version == 0)) {
+        if (wantsAll(request, context)) {
             var image = topics.image();
             return Reply.now(metadata(
                     image,

@@ -1,6 +1,7 @@
 package io.weirlog.kafka.api;
 
 import io.weirlog.kafka.auth.RequestAuthorizer;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -69,6 +71,18 @@ public abstract class ApiHandler<Q extends ApiMessage, R extends ApiMessage> {
     /// Checks the permissions listed with [#declares], and calls [#handle] with the allowed part of the request.
     protected CompletableFuture<Reply> authorize(Q request, RequestContext context) {
         return handle(request, context);
+    }
+
+    /// Reserves the heap for a large answer until it is encoded. Only a `SERIAL` handler may wait here.
+    ///
+    /// @return empty if there was no room in time
+    protected Optional<WorkMemory.Lease> reserveFor(Q request, RequestContext context) {
+        return Optional.of(WorkMemory.Lease.UNCOUNTED);
+    }
+
+    /// Calls [#reserveFor] with a request that was parsed for this API.
+    public final Optional<WorkMemory.Lease> reserve(ApiMessage body, RequestContext context) {
+        return reserveFor(asRequest(body), context);
     }
 
     /// Removes what the client may not see from a response, and adds its authorized operations.

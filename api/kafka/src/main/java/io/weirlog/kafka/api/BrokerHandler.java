@@ -1,8 +1,10 @@
 package io.weirlog.kafka.api;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.partition.TopicLookup;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BiFunction;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -27,6 +29,11 @@ public abstract class BrokerHandler<Q extends ApiMessage, R extends ApiMessage> 
         this.topics = broker.topics();
         this.partitions = new PartitionLookup(topics, broker.entries().partitions());
         this.cluster = new ClusterView(topics, broker.listener());
+    }
+
+    /// Waits for the heap of an answer. See [#reserveFor].
+    protected final Optional<WorkMemory.Lease> awaitHeap(long bytes) {
+        return broker.entries().partitions().account().work().take(bytes, WorkMemory.WAIT_MAX);
     }
 
     /// Names a topic for `TopicLookup.onceKnown`.

@@ -26,7 +26,7 @@ public final class ConsumerMembers {
     private static final long ENTRY_BYTES = 1_000;
     private static final long PARTITION_BYTES = 64;
 
-    final VisibleMatches visibleMatches = new VisibleMatches();
+    final VisibleMatches visibleMatches;
     private final Cache<Key, ConsumerMember> members;
 
     private final Ledger heap;
@@ -39,6 +39,7 @@ public final class ConsumerMembers {
     ///     would then describe its whole group
     public ConsumerMembers(long bytesMax, HeapAccount account) {
         heap = account.heap();
+        visibleMatches = new VisibleMatches(account);
         members = CacheBuilder.newBuilder()
                 .concurrencyLevel(1)
                 .expireAfterWrite(KEPT)

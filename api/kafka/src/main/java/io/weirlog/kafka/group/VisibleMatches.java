@@ -1,12 +1,12 @@
 package io.weirlog.kafka.group;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import com.google.common.primitives.Ints;
 import io.weirlog.coordinator.group.Subscription;
 import io.weirlog.coordinator.pattern.TopicPattern;
 import io.weirlog.kafka.auth.RequestAuthorizer;
 import io.weirlog.memory.FixedPool;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.HeapCache;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.core.Feature;
@@ -23,11 +23,7 @@ final class VisibleMatches {
     /// The heap of a name beside its characters.
     private static final long NAME_BYTES = 56;
 
-    private final Cache<Query, List<String>> matches = CacheBuilder.newBuilder()
-            .concurrencyLevel(1)
-            .maximumWeight(FixedPool.VISIBLE_MATCHES.bytesMax())
-            .<Query, List<String>>weigher((query, _) -> query.bytes())
-            .build();
+    private final HeapCache<Query, List<String>> matches;
 
     private record Query(String pattern, List<String> visible) {
         int bytes() {
@@ -45,6 +41,10 @@ final class VisibleMatches {
                     .filter(TopicPattern.compile(pattern)::matches)
                     .toList();
         }
+    }
+
+    VisibleMatches(HeapAccount account) {
+        matches = new HeapCache<>(account, FixedPool.VISIBLE_MATCHES.bytesMax(), (query, _) -> query.bytes());
     }
 
     /// Returns the subscription unchanged if no match can be hidden, or the feature level is too low.

@@ -12,12 +12,14 @@ import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.api.RequestContext.Connection;
 import io.weirlog.kafka.auth.LoginSession;
 import io.weirlog.log.LogSlice;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.Throttle;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.errors.ApiException;
@@ -41,6 +43,8 @@ import org.slf4j.LoggerFactory;
 /// if the login fails.
 final class Exchange {
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+    private static final String NO_HEAP =
+            "the broker has no heap for this large answer now: try again, ask for less, or raise -Xmx";
 
     private final HandlerRegistry apis;
     private final ApiHandler<?, ?> api;
@@ -52,6 +56,7 @@ final class Exchange {
     private final int requestBytes;
     private final long arrivedNanos = System.nanoTime();
     private volatile Duration delay = Duration.ZERO;
+    private volatile boolean isLarge;
 
     /// The parts of the connection that are needed to serve a request and encode its response.
     ///
@@ -206,6 +211,16 @@ final class Exchange {
             return CompletableFuture.completedFuture(
                     new Result.Disconnect("its " + api.key().name + " request cannot be read: " + e));
         }
+        Optional<WorkMemory.Lease> lease;
+        try {
+            lease = api.reserve(request.data(), context);
+        } catch (RuntimeException e) {
+            return CompletableFuture.completedFuture(failed(request, e));
+        }
+        if (lease.isEmpty()) {
+            return CompletableFuture.completedFuture(overloaded(request));
+        }
+        isLarge = !lease.get().equals(WorkMemory.Lease.UNCOUNTED);
         CompletableFuture<Reply> reply;
         try {
             reply = apis.serve(api, request.data(), context);
@@ -213,9 +228,18 @@ final class Exchange {
             reply = CompletableFuture.failedFuture(e);
         }
         return reply.handle((given, failure) -> {
-            delay = RequestQuota.owed(encoding.throttle(), context.client(), api.key());
-            return failure == null ? result(request, given) : failed(request, failure);
+            try (var _ = lease.get()) {
+                delay = RequestQuota.owed(encoding.throttle(), context.client(), api.key());
+                return failure == null ? result(request, given) : failed(request, failure);
+            }
         });
+    }
+
+    /// Metadata has no error for a request that names no topic, and clients would take its answer for an empty cluster.
+    private Result overloaded(AbstractRequest request) {
+        return api.key() == ApiKeys.METADATA
+                ? new Result.Disconnect(NO_HEAP)
+                : failed(request, Errors.REQUEST_TIMED_OUT.exception(NO_HEAP));
     }
 
     private AbstractRequest login() {
@@ -282,6 +306,10 @@ final class Exchange {
     /// Returns the API's error response for the whole request.
     private Result failed(AbstractRequest request, Throwable failure) {
         var cause = Futures.cause(failure);
+        if (isLarge && cause instanceof OutOfMemoryError) {
+            // One answer that is too large for a small heap must not end the node.
+            return new Result.Disconnect(NO_HEAP);
+        }
         var error = clientError(cause);
         if (cause instanceof Error) {
             // An error response could fail too, for lack of memory or a readable file. Clients reconnect and retry.

@@ -162,7 +162,7 @@ public final class KafkaListener implements ClientListener {
                     var _ = channel.closeFuture().addListener(_ -> leave.run());
                     open(channel, client);
                 }
-                case ClientConnections.Entry.Refused(var leave, var _) -> {
+                case ClientConnections.Entry.Refused(var leave, var _, var _) -> {
                     // Kafka's protocol has no error for a refused connection.
                     leave.run();
                     var _ = channel.close();

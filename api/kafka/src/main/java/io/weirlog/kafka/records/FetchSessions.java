@@ -2,6 +2,9 @@ package io.weirlog.kafka.records;
 
 import io.weirlog.common.SafeText;
 import io.weirlog.memory.FixedPool;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.Holder;
+import io.weirlog.memory.Ledger;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.LogRateLimiter;
@@ -49,6 +52,7 @@ public final class FetchSessions {
     private static final Logger LOG = LoggerFactory.getLogger(FetchSessions.class);
     private static final int TOPIC_IDS_SINCE = 13;
 
+    private final Ledger heap;
     private final long bytesMax;
     private final BiFunction<FetchedPartition.More, Runnable, ReplicaManager.Watch> watches;
     private final LongSupplier nanoTime;
@@ -100,6 +104,7 @@ public final class FetchSessions {
 
     public FetchSessions(ReplicaManager partitions, Supplier<MetadataImage> metadata) {
         this(
+                partitions.account(),
                 FixedPool.FETCH_SESSIONS.bytesMax(),
                 (more, wake) -> more.watch(partitions, wake),
                 System::nanoTime,
@@ -107,6 +112,7 @@ public final class FetchSessions {
     }
 
     FetchSessions(
+            HeapAccount account,
             long bytesMax,
             BiFunction<FetchedPartition.More, Runnable, ReplicaManager.Watch> watches,
             LongSupplier nanoTime,
@@ -115,6 +121,8 @@ public final class FetchSessions {
         this.bytesMax = bytesMax;
         this.watches = watches;
         this.nanoTime = nanoTime;
+        this.heap = account.heap();
+        var _ = account.whenFull(Holder.CACHES, this::giveWay);
     }
 
     /// Opens, continues or closes one of the user's sessions, as the request's epoch says.
@@ -214,14 +222,25 @@ public final class FetchSessions {
             }
             drop(user.idle.getFirst());
         }
+        if (moreBytes > 0 && heap.used() + moreBytes > heap.room()) {
+            return false;
+        }
         count(slot, moreBytes);
         return true;
+    }
+
+    private synchronized void giveWay(long wantedBytes) {
+        long targetBytes = bytes - wantedBytes;
+        while (bytes > targetBytes && !idleSinceNanos.isEmpty()) {
+            drop(idleSinceNanos.firstEntry().getKey());
+        }
     }
 
     private void count(Slot slot, long moreBytes) {
         slot.chargedBytes += moreBytes;
         slot.user.bytes += moreBytes;
         bytes += moreBytes;
+        heap.charge(Holder.CACHES, moreBytes);
     }
 
     private long idleNanos(Slot slot) {

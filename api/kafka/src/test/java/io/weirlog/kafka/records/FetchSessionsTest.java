@@ -10,6 +10,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.image.BrokerImage;
@@ -48,6 +49,7 @@ class FetchSessionsTest {
 
     /// One user's room is that of a session with four partitions.
     private final FetchSessions sessions = new FetchSessions(
+            HeapAccount.unlimited(),
             10 * (FetchSession.ENTRY_BYTES + 2),
             (more, wake) -> {
                 watches.put(wake, more.id().partition());

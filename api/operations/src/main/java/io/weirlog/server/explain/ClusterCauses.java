@@ -46,6 +46,7 @@ public final class ClusterCauses {
         findings.addAll(LinkCauses.of(snapshot));
         reports.forEach(report -> loading(report, now).ifPresent(findings::add));
         reports.forEach(report -> findings.addAll(VitalCauses.of(report)));
+        findings.addAll(RoomCauses.of(snapshot));
         findings.addAll(VitalCauses.restarts(snapshot.times()));
         snapshot.silentInService().stream()
                 .filter(broker -> !LinkCauses.explainsSilenceOf(snapshot, broker))
@@ -143,6 +144,7 @@ public final class ClusterCauses {
             case ClusterFinding.ReadsFail one -> Optional.of(one.broker());
             case ClusterFinding.DirectoryFills one -> Optional.of(one.broker());
             case ClusterFinding.OpenFilesNearLimit one -> Optional.of(one.broker());
+            case ClusterFinding.RoomRunsOut one -> Optional.of(one.node());
             case ClusterFinding.HeapNearlyFull one -> Optional.of(one.broker());
             case ClusterFinding.RegistryFills one -> Optional.of(one.broker());
             case ClusterFinding.ScrubOverdue one -> Optional.of(one.broker());

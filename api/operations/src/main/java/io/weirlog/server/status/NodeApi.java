@@ -3,9 +3,11 @@ package io.weirlog.server.status;
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.internal.v1.DescribeNodeRequest;
 import io.weirlog.internal.v1.DescribeNodeResponse;
+import io.weirlog.internal.v1.FullRoom;
 import io.weirlog.internal.v1.ListenerUser;
 import io.weirlog.internal.v1.NodeServiceGrpc;
 import io.weirlog.internal.v1.SetupReport;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.server.BuildInfo;
 import io.weirlog.server.config.ListenerConfig;
 import io.weirlog.server.config.NodeConfig;
@@ -25,11 +27,18 @@ public final class NodeApi {
     private final List<ListenerUser> listenerUsers;
     private final List<String> unrestrictedListeners;
     private final String consoleUrl;
+    private final HeapAccount account;
     private final Supplier<SetupReport> setup;
 
     /// @param consoleUrl empty without a console
     public NodeApi(
-            NodeIdentity identity, NodeTls tls, NodeConfig config, String consoleUrl, Supplier<SetupReport> setup) {
+            NodeIdentity identity,
+            NodeTls tls,
+            NodeConfig config,
+            String consoleUrl,
+            Supplier<SetupReport> setup,
+            HeapAccount account) {
+        this.account = account;
         this.setup = setup;
         this.consoleUrl = consoleUrl;
         this.tls = tls;
@@ -69,6 +78,17 @@ public final class NodeApi {
                 .addAllListenerUsers(listenerUsers)
                 .addAllUnrestrictedListeners(unrestrictedListeners)
                 .putAllPlaintextConnections(tls.plaintextConnections());
-        return (withSetup ? response.setSetup(setup.get()) : response).build();
+        return (withSetup ? response.setSetup(setup.get().toBuilder().addAllFullRooms(fullRooms())) : response).build();
+    }
+
+    private List<FullRoom> fullRooms() {
+        return account.uses().stream()
+                .filter(HeapAccount.Use::isNearlyFull)
+                .map(use -> FullRoom.newBuilder()
+                        .setKey(use.key())
+                        .setUsedPercent((int) (100 * use.ratio()))
+                        .setAdvice(use.advice())
+                        .build())
+                .toList();
     }
 }

@@ -21,6 +21,7 @@ import io.weirlog.log.cache.CacheConfig;
 import io.weirlog.log.cache.NotCachedException;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
 import io.weirlog.record.TransactionMarker;
@@ -91,6 +92,7 @@ class BackfillTest {
 
     private ArchiveCache cache(Queue<Runnable> downloads) {
         return new ArchiveCache(
+                HeapAccount.unlimited(),
                 scene.store,
                 new FaultyStorage(1),
                 Path.of("/cache"),

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /// Tracks the connections to the HTTP port and decides which to close. Used by one thread.
@@ -32,8 +33,11 @@ import java.util.stream.Stream;
 final class HttpConnections<C> {
     static final int CONNECTIONS_MAX = 128;
     static final int LINGERING_MAX = 1_024;
+    /// The slots, and the lingering connections, of a node that has no room for connections.
+    static final int CROWDED_MAX = 16;
 
     private final int connectionsMax;
+    private final BooleanSupplier isNodeFull;
     private final Map<C, Place> places = new LinkedHashMap<>();
     /// The time at which each connection began to linger, oldest first.
     private final SequencedMap<C, Long> lingering = new LinkedHashMap<>();
@@ -59,8 +63,14 @@ final class HttpConnections<C> {
     }
 
     /// @param connectionsMax the size of each of the two sets of slots
-    HttpConnections(int connectionsMax) {
+    HttpConnections(int connectionsMax, BooleanSupplier isNodeFull) {
         this.connectionsMax = connectionsMax;
+        this.isNodeFull = isNodeFull;
+    }
+
+    /// A full node lets a new connection replace another instead of refusing it, because it may be a health probe.
+    private int within(int max) {
+        return isNodeFull.getAsBoolean() ? Math.min(max, CROWDED_MAX) : max;
     }
 
     /// Gives a new connection a slot.
@@ -68,7 +78,7 @@ final class HttpConnections<C> {
     /// @return the connection to evict, which is the new one itself if all others are being served
     Optional<C> enter(C newcomer, InetAddress address, long nowMillis) {
         var others = places(false);
-        var leaves = others.size() < connectionsMax
+        var leaves = others.size() < within(connectionsMax)
                 ? Optional.<C>empty()
                 : Optional.of(longestWaiting(others).orElse(newcomer));
         leaves.ifPresent(places::remove);
@@ -87,7 +97,7 @@ final class HttpConnections<C> {
             return Optional.empty();
         }
         Optional<C> leaves = Optional.empty();
-        if (place.user.isEmpty() && places(true).size() >= connectionsMax) {
+        if (place.user.isEmpty() && places(true).size() >= within(connectionsMax)) {
             leaves = longestWaiting(places(true));
             if (leaves.isEmpty()) {
                 return leaves;
@@ -125,7 +135,7 @@ final class HttpConnections<C> {
     /// @return the lingering connection to close, if there are too many
     Optional<C> linger(C connection, long nowMillis) {
         lingering.put(connection, nowMillis);
-        return lingering.size() > LINGERING_MAX
+        return lingering.size() > within(LINGERING_MAX)
                 ? Optional.of(lingering.pollFirstEntry().getKey())
                 : Optional.empty();
     }

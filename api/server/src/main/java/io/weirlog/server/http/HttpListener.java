@@ -13,8 +13,10 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.network.ConnectionCharge;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -41,13 +43,16 @@ final class HttpListener implements AutoCloseable {
     private final ExecutorService executor = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("http-", 0).factory());
     private final HttpConnections<Channel> connections;
+    private final HeapAccount account;
     private final int connectionsMax;
     private final HttpAnswer turnedAway;
     private volatile int port;
 
     /// @param errors gives a refusal the port's form of errors
-    HttpListener(int connectionsMax, Function<HttpRefusal, HttpAnswer> errors) {
-        this.connections = new HttpConnections<>(connectionsMax);
+    HttpListener(HeapAccount account, int connectionsMax, Function<HttpRefusal, HttpAnswer> errors) {
+        this.account = account;
+        this.connections = new HttpConnections<>(
+                connectionsMax, () -> account.heap().isFull() || account.files().isFull());
         this.connectionsMax = connectionsMax;
         this.turnedAway =
                 errors.apply(new HttpRefusal(ServerProblems.overloaded(connectionsMax + " connections over HTTP")));
@@ -64,6 +69,8 @@ final class HttpListener implements AutoCloseable {
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
+                        var release = ConnectionCharge.force(account, ConnectionCharge.SIMPLE_BYTES);
+                        var _ = channel.closeFuture().addListener(_ -> release.run());
                         https.ifPresent(gate -> channel.pipeline().addLast(gate.newHandler()));
                         channel.pipeline()
                                 .addLast(newCodec(), new HttpConnection(service, connections, executor, turnedAway));

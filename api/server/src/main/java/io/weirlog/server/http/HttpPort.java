@@ -1,5 +1,6 @@
 package io.weirlog.server.http;
 
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.memory.MemoryPlan;
 import io.weirlog.server.memory.Pool;
@@ -26,8 +27,9 @@ public final class HttpPort implements AutoCloseable {
     /// A scrape holds snapshots of all meters, and its text several times.
     private static final int SCRAPE_FACTOR = 8;
 
-    private final HttpListener listener = new HttpListener(HttpConnections.CONNECTIONS_MAX, HttpAnswer::of);
+    private final HttpListener listener;
     private final NodeMeters meters;
+    private final WorkMemory work;
     private final Readiness readiness;
     private final HttpLogins logins;
     private final Optional<HttpsGate> https;
@@ -50,6 +52,8 @@ public final class HttpPort implements AutoCloseable {
             Optional<HttpTls> tls,
             MemoryPlan plan)
             throws IOException {
+        this.listener = new HttpListener(plan.account(), HttpConnections.CONNECTIONS_MAX, HttpAnswer::of);
+        this.work = plan.account().work();
         this.logins = logins;
         this.https = tls.map(own -> new HttpsGate(own, HttpAnswer::of));
         this.meters = meters;
@@ -170,9 +174,13 @@ public final class HttpPort implements AutoCloseable {
 
         private HttpAnswer scraped(HttpMemory.Account memory) {
             memory.take(Math.max(SCRAPE_BYTES_MIN, SCRAPE_FACTOR * scrapeBytes), SCRAPE_BYTES_MIN);
-            var answer = new HttpAnswer(200, PROMETHEUS_TEXT, meters.scrape(), Map.of());
-            scrapeBytes = answer.body().size();
-            return answer;
+            var answer = work.run(
+                    SCRAPE_FACTOR * scrapeBytes,
+                    WorkMemory.WAIT_MAX,
+                    () -> new HttpAnswer(200, PROMETHEUS_TEXT, meters.scrape(), Map.of()));
+            answer.ifPresent(scraped -> scrapeBytes = scraped.body().size());
+            return answer.orElseGet(
+                    () -> HttpAnswer.of(new HttpRefusal(ServerProblems.overloaded("heap for large answers (-Xmx)"))));
         }
 
         private HttpAnswer probed(HttpCall call, Optional<String> user) {

@@ -2,6 +2,7 @@ package io.weirlog.server.http;
 
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.memory.MemoryPlan;
 import io.weirlog.server.memory.Pool;
@@ -46,14 +47,20 @@ public final class RestPort implements AutoCloseable {
     ///
     /// @param tls empty: the port speaks plain HTTP
     /// @throws IOException if the address cannot be listened on
-    public RestPort(InetSocketAddress address, Api api, Readiness readiness, HttpLogins logins, Optional<HttpTls> tls)
+    public RestPort(
+            HeapAccount account,
+            InetSocketAddress address,
+            Api api,
+            Readiness readiness,
+            HttpLogins logins,
+            Optional<HttpTls> tls)
             throws IOException {
         this.api = api;
         this.readiness = readiness;
         this.logins = logins;
         this.https = tls.map(own -> new HttpsGate(own, api::error));
         this.permits = new RequestPermits(api::error, PERMIT_WAIT_MAX);
-        this.listener = new HttpListener(CONNECTIONS_MAX, api::error);
+        this.listener = new HttpListener(account, CONNECTIONS_MAX, api::error);
         listener.bind(address, https, new Requests());
     }
 

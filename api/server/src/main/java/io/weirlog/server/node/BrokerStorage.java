@@ -90,7 +90,8 @@ final class BrokerStorage implements AutoCloseable {
             archive = openArchive(config, identity, registry);
             archive.ifPresent(opened -> opened.startUploads(self, metadata, partitions, clock));
             partitions.guardLocalCopies(archive.map(NodeArchive::guard).orElse(ArchiveGuard.NO_STORE));
-            archive.ifPresent(open -> partitions.readArchiveThrough(resources.opened(open.openCache(registry))));
+            archive.ifPresent(
+                    open -> partitions.readArchiveThrough(resources.opened(open.openCache(account, registry))));
             partitions.scrubber().start(logs.scrub());
             metadata.liveConfig().watch(now -> reconfigure(now.logs()));
         } catch (IOException e) {

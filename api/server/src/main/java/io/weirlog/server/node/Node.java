@@ -18,6 +18,7 @@ import io.weirlog.server.config.Role;
 import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.http.Readiness;
 import io.weirlog.server.listener.ClientPort;
+import io.weirlog.server.memory.AccountMeters;
 import io.weirlog.server.memory.MemoryPlan;
 import io.weirlog.server.memory.Pool;
 import io.weirlog.server.metrics.NodeMeters;
@@ -101,6 +102,7 @@ public final class Node implements AutoCloseable {
                     FixedPool.HEAP_BYTES, OpenFileLimit.ofThisProcess().orElse(Long.MAX_VALUE), executor);
             var memory = new MemoryPlan(config, account);
             memory.measure(meters.registry());
+            meters.beforeScrape(new AccountMeters(account, meters.registry())::refresh);
             var ownHost = reachable(config.cluster().internalHost());
             var tls = resources.opened(
                     NodeTls.open(config.network().tls(), new NodeTls.Own(ownHost, internalName()), meters.registry()));
@@ -120,7 +122,7 @@ public final class Node implements AutoCloseable {
             var offered = new ArrayList<>(metadata.services());
             offered.add(metadata.settings()::definition);
             var setup = new SetupReporter(live, tls, tokens, http.schemasEndpoint());
-            var api = new NodeApi(identity, tls, config, consoleAddress().orElse(""), setup::report);
+            var api = new NodeApi(identity, tls, config, consoleAddress().orElse(""), setup::report, account);
             offered.add(api::definition);
             internal = resources.opened(listen(config, memory, tls, offered, executor));
             metadata.listening(new Endpoint(ownHost, internal.port()));

@@ -10,6 +10,7 @@ import io.weirlog.log.cache.ArchiveCache;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreException;
 import io.weirlog.log.store.StoreLocation;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.execution.ReplicationClock;
@@ -260,8 +261,9 @@ final class NodeArchive implements AutoCloseable {
         };
     }
 
-    ArchiveCache openCache(MeterRegistry registry) {
+    ArchiveCache openCache(HeapAccount account, MeterRegistry registry) {
         var cache = new ArchiveCache(
+                account,
                 store,
                 devices.cacheDisk(),
                 config.cacheDir(),

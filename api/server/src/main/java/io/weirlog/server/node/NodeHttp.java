@@ -142,8 +142,8 @@ final class NodeHttp implements AutoCloseable {
         }
         var address = new InetSocketAddress(config.network().clientHost(), port.getAsInt());
         try {
-            return Optional.of(
-                    resources.opened(new RestPort(address, new RegistryApi(), readiness, logins, tls.httpPort())));
+            return Optional.of(resources.opened(new RestPort(
+                    plan.account(), address, new RegistryApi(plan.account()), readiness, logins, tls.httpPort())));
         } catch (IOException e) {
             throw cannotListen(port.getAsInt(), NodeKeys.SCHEMAS_PORT, e);
         }

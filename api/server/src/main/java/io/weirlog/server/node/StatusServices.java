@@ -172,8 +172,8 @@ final class StatusServices implements BrokerPart {
                 broker.monitor.users(),
                 waiting,
                 broker.clock));
-        var connections =
-                broker.resources.opened(new ClientConnections(configured.clients(), broker.registry, broker.clock));
+        var connections = broker.resources.opened(
+                new ClientConnections(broker.account, configured.clients(), broker.registry, broker.clock));
         broker.metadata.liveConfig().watch(now -> {
             broker.monitor.reconfigure(now.limits());
             connections.reconfigure(now.limits().clients());

@@ -11,6 +11,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.network.ClientConnections;
@@ -107,7 +108,8 @@ class ByMethodTest {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 NodeTls.off(registry)
                         .clientPort(
-                                opened(new ClientConnections(limits.clients(), registry, InstantSource.system())),
+                                opened(new ClientConnections(
+                                        HeapAccount.unlimited(), limits.clients(), registry, InstantSource.system())),
                                 limiter),
                 limiter,
                 limits,

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 class HttpConnectionsTest {
     private static final int MAX = HttpConnections.CONNECTIONS_MAX;
 
-    private final HttpConnections<String> connections = new HttpConnections<>(MAX);
+    private boolean isNodeFull;
+    private final HttpConnections<String> connections = new HttpConnections<>(MAX, () -> isNodeFull);
 
     private static InetAddress address(int last) throws UnknownHostException {
         return InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) last});
@@ -22,6 +23,13 @@ class HttpConnectionsTest {
         for (int i = from; i < to; i++) {
             assertEquals(Optional.empty(), connections.enter(address + "-" + i, address(address), i));
         }
+    }
+
+    @Test
+    void aProbeGetsIntoAFullNodeWithoutAddingAConnection() throws Exception {
+        isNodeFull = true;
+        fill(1, 0, HttpConnections.CROWDED_MAX);
+        assertEquals(Optional.of("1-0"), connections.enter("probe", address(2), 1_000));
     }
 
     @Test

@@ -22,6 +22,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.weirlog.common.BrokerId;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.fixture.Loopback;
@@ -82,7 +83,10 @@ class InboundRequestLimiterTest {
     private final CompletableFuture<UnreadAnswers> endedUnread = new CompletableFuture<>();
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private final ClientConnections connections = new ClientConnections(
-            new NodeConfig.ClientLimits(100, 100, 100, 50, Duration.ofSeconds(30)), registry, InstantSource.system());
+            HeapAccount.unlimited(),
+            new NodeConfig.ClientLimits(100, 100, 100, 50, Duration.ofSeconds(30)),
+            registry,
+            InstantSource.system());
     private final List<AutoCloseable> open = new ArrayList<>();
 
     @AfterEach

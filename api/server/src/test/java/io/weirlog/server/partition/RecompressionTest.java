@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
@@ -39,7 +40,8 @@ class RecompressionTest {
     private final List<CheckedBatch> passed = new ArrayList<>();
     private long nowNanos;
     private int openPayloads;
-    private final Recompression recompression = new Recompression(memory, tasks::add, () -> nowNanos);
+    private final Recompression recompression =
+            new Recompression(HeapAccount.unlimited(), memory, tasks::add, () -> nowNanos);
 
     @AfterEach
     void allMemoryIsGivenBack() {

@@ -22,6 +22,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.weirlog.common.BrokerId;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.server.config.IdentityPattern;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.TlsMode;
@@ -140,7 +141,8 @@ class RequestOriginTest {
         var tls = NodeTls.open(Optional.of(config), new NodeTls.Own("127.0.0.1", "127.0.0.1"), registry);
         open.add(tls);
         var limits = NodeConfig.embedded(folder).limits();
-        var connections = new ClientConnections(limits.clients(), registry, InstantSource.system());
+        var connections =
+                new ClientConnections(HeapAccount.unlimited(), limits.clients(), registry, InstantSource.system());
         open.add(connections);
         var server = started(
                 NettyServerBuilder.forAddress(

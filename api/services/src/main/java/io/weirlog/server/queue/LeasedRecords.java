@@ -3,6 +3,7 @@ package io.weirlog.server.queue;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.message.LeasedRange;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.ArchiveWait;
 import io.weirlog.server.request.ProblemException;
@@ -51,9 +52,9 @@ public final class LeasedRecords {
     /// @param nextOffset where the read ended; earlier offsets of the range without a record are gone
     public record Read(List<ConsumedRecord> records, long nextOffset) {}
 
-    public LeasedRecords(Source source, long cacheBytes, LongSupplier nanoTime) {
+    public LeasedRecords(HeapAccount account, Source source, long cacheBytes, LongSupplier nanoTime) {
         this.source = source;
-        this.cache = new RecordCache(cacheBytes, nanoTime);
+        this.cache = new RecordCache(account, cacheBytes, nanoTime);
     }
 
     /// Blocks, and reads the range from its start. The result ends early at `bytesMax` or before a failure.

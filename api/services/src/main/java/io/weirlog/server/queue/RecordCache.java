@@ -2,6 +2,9 @@ package io.weirlog.server.queue;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.Holder;
+import io.weirlog.memory.Ledger;
 import io.weirlog.v1.ConsumedRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,6 +28,7 @@ final class RecordCache {
     /// Workers read near the cursors of a few queues. More chunks would only keep finished jobs.
     private static final int CHUNKS_PER_PARTITION_MAX = 8;
 
+    private final Ledger heap;
     private final long bytesMax;
     private final LongSupplier nanoTime;
     private final Map<TopicPartition, Deque<Entry>> byPartition = new HashMap<>();
@@ -34,9 +38,11 @@ final class RecordCache {
 
     private record Entry(long number, TopicPartition partition, RecordChunk chunk, long bytes, long sinceNanos) {}
 
-    RecordCache(long bytesMax, LongSupplier nanoTime) {
+    RecordCache(HeapAccount account, long bytesMax, LongSupplier nanoTime) {
+        this.heap = account.heap();
         this.bytesMax = bytesMax;
         this.nanoTime = nanoTime;
+        var _ = account.whenFull(Holder.CACHES, this::giveWay);
     }
 
     /// @param epoch the leader epoch of the wanted record
@@ -91,10 +97,20 @@ final class RecordCache {
             entries.add(entry);
             byAge.put(entry.number(), entry);
             bytes += size;
+            heap.charge(Holder.CACHES, size);
             if (entries.size() > CHUNKS_PER_PARTITION_MAX) {
                 dropOldest(partition);
             }
             evict();
+            giveWay(heap.used() - heap.room());
+        }
+    }
+
+    /// Keeps the newest chunk, because its jobs would otherwise unpack their batch one by one.
+    private synchronized void giveWay(long wantedBytes) {
+        long targetBytes = bytes - wantedBytes;
+        while (bytes > targetBytes && byAge.size() > 1) {
+            dropOldest(byAge.firstEntry().getValue().partition());
         }
     }
 
@@ -114,6 +130,7 @@ final class RecordCache {
         var entry = entries.remove();
         byAge.remove(entry.number());
         bytes -= entry.bytes();
+        heap.release(Holder.CACHES, entry.bytes());
         if (entries.isEmpty()) {
             byPartition.remove(partition);
         }

@@ -1,8 +1,8 @@
 package io.weirlog.server.schema;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import io.weirlog.coordinator.schemas.SchemaRefusal;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.HeapCache;
 import io.weirlog.schemas.Meaning;
 import io.weirlog.schemas.SchemaLimits;
 import io.weirlog.server.request.ProblemException;
@@ -28,9 +28,10 @@ final class MeaningSearch {
 
     private final SchemaWork work;
     private final IntFunction<GetSchemaResponse> source;
-    private final long entriesMax;
+    private final HeapAccount account;
+    private final long bytesMax;
     /// [#clear] replaces the cache, so that a fetch from before it fills only the old one.
-    private volatile Cache<Integer, Entry> entries;
+    private volatile HeapCache<Integer, Entry> entries;
 
     /// @param meaning empty if the parser refuses the schema
     private record Entry(Optional<Meaning> meaning, int steps) {}
@@ -39,18 +40,16 @@ final class MeaningSearch {
     record Result<T>(Optional<T> found, boolean isComplete) {}
 
     /// @param source returns a schema with its dependencies, and may block
-    MeaningSearch(SchemaWork work, IntFunction<GetSchemaResponse> source, long bytesMax) {
+    MeaningSearch(HeapAccount account, SchemaWork work, IntFunction<GetSchemaResponse> source, long bytesMax) {
         this.work = work;
         this.source = source;
-        entriesMax = bytesMax / ENTRY_BYTES;
-        entries = newCache(entriesMax);
+        this.account = account;
+        this.bytesMax = bytesMax;
+        entries = newCache(account, bytesMax);
     }
 
-    private static Cache<Integer, Entry> newCache(long entriesMax) {
-        return CacheBuilder.newBuilder()
-                .concurrencyLevel(1)
-                .maximumSize(entriesMax)
-                .build();
+    private static HeapCache<Integer, Entry> newCache(HeapAccount account, long bytesMax) {
+        return new HeapCache<>(account, bytesMax, (_, _) -> ENTRY_BYTES);
     }
 
     /// Returns the first answer that `accept` gives for a matching schema. Must run within a task of [SchemaWork].
@@ -105,7 +104,9 @@ final class MeaningSearch {
         }
     }
 
-    void clear() {
-        entries = newCache(entriesMax);
+    synchronized void clear() {
+        var old = entries;
+        entries = newCache(account, bytesMax);
+        old.close();
     }
 }

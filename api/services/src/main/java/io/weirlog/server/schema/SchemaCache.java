@@ -1,7 +1,7 @@
 package io.weirlog.server.schema;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.HeapCache;
 import io.weirlog.schemas.ParsedSchema;
 import io.weirlog.server.partition.SchemaGate;
 import io.weirlog.server.request.ProblemException;
@@ -28,8 +28,8 @@ public final class SchemaCache {
 
     private final SchemaCalls calls;
     private final SchemaWork work;
-    private final Cache<Integer, Entry> schemas;
-    private final Cache<Integer, Parsed> parsed;
+    private final HeapCache<Integer, Entry> schemas;
+    private final HeapCache<Integer, Parsed> parsed;
     private final MeaningSearch meanings;
     private final SubjectIds subjects;
 
@@ -53,26 +53,20 @@ public final class SchemaCache {
         }
     }
 
-    public SchemaCache(SchemaCalls calls, SchemaWork work, long bytesMax) {
+    public SchemaCache(HeapAccount account, SchemaCalls calls, SchemaWork work, long bytesMax) {
         this.calls = calls;
         this.work = work;
-        schemas = bounded(bytesMax * 7 / 16)
-                .weigher((Integer _, Entry entry) -> ENTRY_BYTES
+        schemas = new HeapCache<>(
+                account,
+                bytesMax * 7 / 16,
+                (_, entry) -> ENTRY_BYTES
                         + entry.known().schema().getSerializedSize()
                         + entry.known().subjects().stream()
                                 .mapToInt(subject -> 64 + subject.length())
-                                .sum())
-                .build();
-        parsed = bounded(bytesMax * 3 / 8)
-                .weigher((Integer _, Parsed entry) -> entry.bytes())
-                .build();
-        meanings = new MeaningSearch(work, this::uncached, bytesMax / 16);
-        subjects = new SubjectIds(this::idsOf, bytesMax / 8, System::nanoTime);
-    }
-
-    /// One segment lets a large schema use the whole bound. Reads take no lock.
-    private static CacheBuilder<Object, Object> bounded(long bytesMax) {
-        return CacheBuilder.newBuilder().concurrencyLevel(1).maximumWeight(bytesMax);
+                                .sum());
+        parsed = new HeapCache<>(account, bytesMax * 3 / 8, (_, entry) -> entry.bytes());
+        meanings = new MeaningSearch(account, work, this::uncached, bytesMax / 16);
+        subjects = new SubjectIds(account, this::idsOf, bytesMax / 8, System::nanoTime);
     }
 
     /// Returns whether this broker serves the registry.
@@ -190,9 +184,7 @@ public final class SchemaCache {
     /// Lets a deletion show at once on the broker that made it.
     void deleted(String subject) {
         subjects.forget(subject);
-        schemas.asMap()
-                .values()
-                .removeIf(entry -> entry.known().subjects().contains(subject)
-                        || entry.known().subjects().size() == SchemaReads.SUBJECTS_MAX);
+        schemas.invalidateIf(entry -> entry.known().subjects().contains(subject)
+                || entry.known().subjects().size() == SchemaReads.SUBJECTS_MAX);
     }
 }

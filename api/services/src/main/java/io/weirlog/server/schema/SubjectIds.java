@@ -1,7 +1,7 @@
 package io.weirlog.server.schema;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.HeapCache;
 import io.weirlog.server.partition.SchemaGate;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -34,7 +34,7 @@ final class SubjectIds implements SchemaGate.Registry {
 
     private final Function<String, CompletableFuture<List<Integer>>> coordinator;
     private final LongSupplier nanoTime;
-    private final Cache<String, Known> known;
+    private final HeapCache<String, Known> known;
     /// The subjects in a call. The monitor guards this and `waiting`.
     private final Set<String> busy = new HashSet<>();
     /// The answer of each subject's next call, if anyone waits for it.
@@ -66,15 +66,17 @@ final class SubjectIds implements SchemaGate.Registry {
     }
 
     /// @param coordinator returns the ids of a subject's versions that are not deleted
-    SubjectIds(Function<String, CompletableFuture<List<Integer>>> coordinator, long bytesMax, LongSupplier nanoTime) {
+    SubjectIds(
+            HeapAccount account,
+            Function<String, CompletableFuture<List<Integer>>> coordinator,
+            long bytesMax,
+            LongSupplier nanoTime) {
         this.coordinator = coordinator;
         this.nanoTime = nanoTime;
-        known = CacheBuilder.newBuilder()
-                .concurrencyLevel(1)
-                .maximumWeight(bytesMax)
-                .weigher((String subject, Known ids) ->
-                        ENTRY_BYTES + subject.length() + Integer.BYTES * ids.sorted.length)
-                .build();
+        known = new HeapCache<>(
+                account,
+                bytesMax,
+                (subject, ids) -> ENTRY_BYTES + subject.length() + Integer.BYTES * ids.sorted.length);
     }
 
     @Override

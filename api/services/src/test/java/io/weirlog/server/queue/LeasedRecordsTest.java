@@ -11,6 +11,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.message.Claim;
 import io.weirlog.coordinator.queue.message.LeasedRange;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.server.partition.ArchiveWait;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ConsumedRecord;
@@ -30,7 +31,7 @@ class LeasedRecordsTest implements LeasedRecords.Source {
 
     private final AtomicInteger reads = new AtomicInteger();
     private final AtomicLong nanos = new AtomicLong();
-    private final LeasedRecords records = new LeasedRecords(this, 8 << 20, nanos::get);
+    private final LeasedRecords records = new LeasedRecords(HeapAccount.unlimited(), this, 8 << 20, nanos::get);
     private int leaderEpoch;
     private int missedElections;
     private long epochEnd = TRUNCATED_AT;
@@ -113,7 +114,7 @@ class LeasedRecordsTest implements LeasedRecords.Source {
 
     @Test
     void theCacheKeepsItsBound() {
-        var cache = new RecordCache(100 * VALUE_BYTES, nanos::get);
+        var cache = new RecordCache(HeapAccount.unlimited(), 100 * VALUE_BYTES, nanos::get);
         var epoch = new LeaderEpoch(0);
         var ids = IntStream.range(0, 50)
                 .mapToObj(number -> new TopicPartition(TOPIC, number))

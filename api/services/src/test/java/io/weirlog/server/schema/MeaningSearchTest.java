@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.coordinator.schemas.SchemaRefusal;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.schema.MeaningSearch.Result;
 import io.weirlog.v1.ErrorReason;
@@ -51,7 +52,7 @@ class MeaningSearchTest {
             fetchedBytes += version.getSerializedSize();
             return version;
         };
-        return new MeaningSearch(work, source, 2 << 20);
+        return new MeaningSearch(HeapAccount.unlimited(), work, source, 2 << 20);
     }
 
     private Result<Integer> lookUp(MeaningSearch search, int versions, int wanted) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.command.MetadataEvent;
@@ -87,7 +88,7 @@ class SchemasAsWrittenTest {
                         feed, LoneBroker.SELF, () -> CompletableFuture.failedFuture(new IOException()), executor),
                 new CoordinatorCalls<>(topics, coordinators, creation, relay, RelayedRpc.SCHEMAS, executor));
         var work = new SchemaWork(true, executor);
-        cache = new SchemaCache(calls, work, 1 << 20);
+        cache = new SchemaCache(HeapAccount.unlimited(), calls, work, 1 << 20);
         registry = new SchemaRegistry(calls, work, cache, () -> true);
         setLevel(4);
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.memory.HeapAccount;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 class SubjectIdsTest {
     private final BlockingQueue<CompletableFuture<List<Integer>>> calls = new LinkedBlockingQueue<>();
     private final AtomicLong nanos = new AtomicLong();
-    private final SubjectIds ids = new SubjectIds(this::call, 1 << 20, nanos::get);
+    private final SubjectIds ids = new SubjectIds(HeapAccount.unlimited(), this::call, 1 << 20, nanos::get);
 
     private CompletableFuture<List<Integer>> call(String subject) {
         assertEquals("s", subject);

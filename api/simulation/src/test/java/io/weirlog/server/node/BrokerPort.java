@@ -58,7 +58,12 @@ public final class BrokerPort {
                 registry,
                 executor);
         var node = new NodeApi(
-                identity, metadata.tls(), metadata.liveConfig().started(), "", SetupReport::getDefaultInstance);
+                identity,
+                metadata.tls(),
+                metadata.liveConfig().started(),
+                "",
+                SetupReport::getDefaultInstance,
+                account);
         var memory = new MemoryPlan(metadata.liveConfig().started(), account);
         services = new BrokerServices(
                 identity, metadata, devices, new BrokerServices.Dependencies(executor, registry, access, node, memory));

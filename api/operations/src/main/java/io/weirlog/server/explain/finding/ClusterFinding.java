@@ -1,6 +1,7 @@
 package io.weirlog.server.explain.finding;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.internal.v1.FullRoom;
 import io.weirlog.internal.v1.RegistryVitals;
 import io.weirlog.replication.directory.DirectoryAdvice;
 import io.weirlog.server.config.TlsMode;
@@ -75,6 +76,9 @@ public sealed interface ClusterFinding extends Finding {
 
     /// @param liveBytes the heap in use after the last garbage collection that covered the whole heap
     public record HeapNearlyFull(BrokerId broker, long liveBytes, long maxBytes) implements ClusterFinding {}
+
+    /// A node has nearly reached a limit of its account, beyond which it refuses growth.
+    public record RoomRunsOut(BrokerId node, FullRoom room) implements ClusterFinding {}
 
     /// @param logs the number of logs whose compaction failed
     public record CompactionFails(BrokerId broker, int logs) implements ClusterFinding {}

@@ -1,6 +1,7 @@
 package io.weirlog.server.explain.text;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.replication.directory.DirectoryAdvice;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.config.Units;
@@ -109,6 +110,17 @@ public final class ClusterTexts {
                         "Raise LimitNOFILE of the service, or `ulimit -n`, before appends are refused.",
                         List.of(),
                         about(broker));
+            case ClusterFinding.RoomRunsOut(var node, var room) ->
+                new FindingText(
+                        room.getKey().equals(HeapAccount.Use.FILES_KEY)
+                                ? FindingKind.FINDING_KIND_OPEN_FILES_NEAR_LIMIT
+                                : FindingKind.FINDING_KIND_HEAP_NEARLY_FULL,
+                        "Node " + node + " has used " + room.getUsedPercent() + " % of the room that " + room.getKey()
+                                + " gives it.",
+                        "A full node serves the state that it has, and refuses more.",
+                        "Make room on that node: " + room.getAdvice() + ".",
+                        List.of(),
+                        about(node));
             case ClusterFinding.HeapNearlyFull(var broker, var live, var max) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_HEAP_NEARLY_FULL,

@@ -29,6 +29,7 @@ import io.weirlog.server.explain.LayoutNotices;
 import io.weirlog.server.explain.LeaderlessPartitions;
 import io.weirlog.server.explain.ProductionChecks;
 import io.weirlog.server.explain.QuotaCauses;
+import io.weirlog.server.explain.RoomCauses;
 import io.weirlog.server.explain.SetupChecks;
 import io.weirlog.server.explain.Snapshot;
 import io.weirlog.server.explain.StrayNotices;
@@ -266,6 +267,7 @@ public final class ClusterApi {
                 .addAllNotices(StrayNotices.of(snapshot))
                 .addAllNotices(HealCauses.notices(snapshot))
                 .addAllNotices(QuotaCauses.notices(snapshot))
+                .addAllNotices(RoomCauses.notices(snapshot))
                 .addAllNotices(ArchiveCauses.notices(snapshot))
                 .setMetadataIndex(snapshot.image().index());
     }

@@ -81,7 +81,7 @@ public final class ConsumerApi implements AutoCloseable {
         this.partitions = partitions;
         var reads = new PartitionReads(partitions);
         var offsetReader = new OffsetReader(topics, reads);
-        this.reader = new PartitionReader(topics, reads, executor, DECOMPRESSED_BYTES_MAX);
+        this.reader = new PartitionReader(partitions.account(), topics, reads, executor, DECOMPRESSED_BYTES_MAX);
         this.offsets = new OffsetLookups(topics, offsetReader, relay, executor);
         this.subscriptions = new Subscriptions(topics, partitions, new StartPositions(offsetReader, offsets));
         this.executor = executor;

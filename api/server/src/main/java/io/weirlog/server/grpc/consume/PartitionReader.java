@@ -6,6 +6,7 @@ import io.weirlog.log.LogSlice;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.storage.CachedReads;
 import io.weirlog.log.storage.ColdReadException;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.record.CheckedBatches;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.server.LogRateLimiter;
@@ -46,12 +47,17 @@ public final class PartitionReader {
     private final LogRateLimiter logLimiter =
             new LogRateLimiter(FAILURES_LOGGED_PER_MINUTE_MAX, java.time.Duration.ofMinutes(1));
 
-    PartitionReader(TopicLookup topics, PartitionReads reads, Executor executor, int decompressedBytesMax) {
+    PartitionReader(
+            HeapAccount account,
+            TopicLookup topics,
+            PartitionReads reads,
+            Executor executor,
+            int decompressedBytesMax) {
         this.executor = executor;
         this.topics = topics;
         this.reads = reads;
         this.problems = new ReadProblems(topics, reads);
-        this.unpacker = new BatchUnpacker(decompressedBytesMax);
+        this.unpacker = new BatchUnpacker(account, decompressedBytesMax);
     }
 
     /// The parameters of a read from one partition.

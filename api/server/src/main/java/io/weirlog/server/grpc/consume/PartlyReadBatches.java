@@ -1,7 +1,7 @@
 package io.weirlog.server.grpc.consume;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.HeapCache;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
 import java.nio.ByteBuffer;
@@ -11,22 +11,21 @@ import java.util.Optional;
 /// Keeps the decompressed records of large batches between the responses that deliver them. Thread-safe.
 ///
 /// Otherwise a batch of 60 MB would be decompressed once for each megabyte. The key is the whole stored batch, so no
-/// truncation or deletion can outdate an entry. The values are soft, so they never fill the heap.
+/// truncation or deletion can outdate an entry.
 final class PartlyReadBatches {
     private static final Duration IDLE_MAX = Duration.ofSeconds(30);
 
     private final long bytesMax;
-    private final Cache<ByteBuffer, ByteBuffer> unread;
+    private final HeapCache<ByteBuffer, ByteBuffer> unread;
 
-    PartlyReadBatches(long bytesMax) {
+    PartlyReadBatches(HeapAccount account, long bytesMax) {
         this.bytesMax = bytesMax;
-        unread = CacheBuilder.newBuilder()
-                .concurrencyLevel(1)
-                .maximumWeight(bytesMax)
-                .weigher((ByteBuffer stored, ByteBuffer unpacked) -> stored.capacity() + unpacked.capacity())
-                .expireAfterAccess(IDLE_MAX)
-                .softValues()
-                .build();
+        unread = new HeapCache<>(
+                account,
+                bytesMax,
+                (stored, unpacked) -> stored.capacity() + unpacked.capacity(),
+                Optional.of(IDLE_MAX),
+                _ -> {});
     }
 
     /// Returns a new reader that starts before the batch's first record.
@@ -41,11 +40,7 @@ final class PartlyReadBatches {
         if ((long) batch.sizeBytes() + unpacked.limit() > bytesMax) {
             return;
         }
-        try {
-            unread.put(copy(batch.slice()), copy(unpacked));
-        } catch (OutOfMemoryError e) {
-            unread.invalidateAll(); // The response is complete, and the next one can decompress the batch again.
-        }
+        unread.put(copy(batch.slice()), copy(unpacked));
     }
 
     private static ByteBuffer copy(ByteBuffer bytes) {

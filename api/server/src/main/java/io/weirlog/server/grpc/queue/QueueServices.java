@@ -119,6 +119,7 @@ public final class QueueServices implements AutoCloseable {
                 groups::describeGroup,
                 () -> live.get(RequestKeys.QUEUE_LONG_RETRIES_ENABLE));
         this.records = new LeasedRecords(
+                partitions.account(),
                 new ReplicaRecords(topics, partitions, consumer, relay),
                 FixedPool.LEASED_RECORDS.bytesMax(),
                 System::nanoTime);

@@ -87,7 +87,7 @@ public final class SchemaServices implements AutoCloseable {
         archiver = new SchemaArchiver(
                 new SchemaArchiver.Ports(topics, calls, routes, broker.relay(), executor), broker.archive(), config);
         var work = new SchemaWork(config.port().isPresent(), executor);
-        cache = new SchemaCache(calls, work, FixedPool.SCHEMA_CACHE.bytesMax());
+        cache = new SchemaCache(broker.partitions().account(), calls, work, FixedPool.SCHEMA_CACHE.bytesMax());
         api = new SchemaApi(work.isOn(), calls, new SchemaRegistry(calls, work, cache, () -> isStrict(live, topics)));
         gauge("weirlog.schemas.stored", "The schemas in the registry", kind::schemas, meters);
         gauge("weirlog.schemas.used.bytes", "The size of the registry's state", kind::bytes, meters);

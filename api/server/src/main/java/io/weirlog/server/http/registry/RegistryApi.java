@@ -1,6 +1,7 @@
 package io.weirlog.server.http.registry;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.server.http.HttpAnswer;
 import io.weirlog.server.http.HttpRefusal;
 import io.weirlog.server.http.RestCall;
@@ -23,46 +24,53 @@ public final class RegistryApi implements RestPort.Api {
             "dek-registry", "encryption keys (dek-registry)",
             "catalog", "catalogs");
 
-    private final SchemaRoutes schemas = new SchemaRoutes();
-    private final List<Route> routes = List.of(
-            route("GET", "schemas/ids/*", schemas::byId),
-            route("GET", "schemas/ids/*/schema", SchemaRoutes::text),
-            route("GET", "schemas/ids/*/subjects", SchemaRoutes::subjects),
-            route("GET", "schemas/ids/*/versions", SchemaRoutes::versions),
-            route("GET", "schemas/guids/*", schemas::byGuid),
-            route("GET", "schemas", SchemaRoutes::list),
-            constant("schemas/types", "[\"JSON\",\"PROTOBUF\",\"AVRO\"]"),
-            route("GET", "subjects", SubjectRoutes::list),
-            route("POST", "subjects/*", SubjectRoutes::lookUp),
-            route("DELETE", "subjects/*", SubjectRoutes::delete),
-            route("GET", "subjects/*/versions", SubjectRoutes::versions),
-            route("POST", "subjects/*/versions", SubjectRoutes::register),
-            route("GET", "subjects/*/versions/*", SubjectRoutes::version),
-            route("DELETE", "subjects/*/versions/*", SubjectRoutes::deleteVersion),
-            route("GET", "subjects/*/versions/*/schema", SubjectRoutes::text),
-            route("GET", "subjects/*/versions/*/referencedby", SubjectRoutes::referrers),
-            unsupported("GET", "subjects/*/metadata", "lookups by metadata"),
-            unsupported("POST", "subjects/*/versions/*/tags", "tags"),
-            route("POST", "compatibility/subjects/*/versions", SubjectRoutes::check),
-            route("POST", "compatibility/subjects/*/versions/*", SubjectRoutes::check),
-            route("GET", "config", SettingRoutes.LEVEL::get),
-            route("PUT", "config", SettingRoutes.LEVEL::put),
-            route("DELETE", "config", SettingRoutes.LEVEL::delete),
-            route("GET", "config/*", SettingRoutes.LEVEL::get),
-            route("PUT", "config/*", SettingRoutes.LEVEL::put),
-            route("DELETE", "config/*", SettingRoutes.LEVEL::delete),
-            route("GET", "mode", SettingRoutes.MODE::get),
-            route("PUT", "mode", SettingRoutes.MODE::put),
-            route("DELETE", "mode", SettingRoutes.MODE::delete),
-            route("GET", "mode/*", SettingRoutes.MODE::get),
-            route("PUT", "mode/*", SettingRoutes.MODE::put),
-            route("DELETE", "mode/*", SettingRoutes.MODE::delete),
-            route("GET", "v1/metadata/id", RegistryApi::identity),
-            constant("", "{}"),
-            constant("contexts", "[\".\"]"),
-            // Serializers ask for a topic's subjects here first. An empty list makes them use the usual names.
-            constant("associations/resources/*", "[]"),
-            constant("associations/resources/*/*", "[]"));
+    private final List<Route> routes;
+
+    public RegistryApi(HeapAccount account) {
+        routes = routes(new SchemaRoutes(account));
+    }
+
+    private static List<Route> routes(SchemaRoutes schemas) {
+        return List.of(
+                route("GET", "schemas/ids/*", schemas::byId),
+                route("GET", "schemas/ids/*/schema", SchemaRoutes::text),
+                route("GET", "schemas/ids/*/subjects", SchemaRoutes::subjects),
+                route("GET", "schemas/ids/*/versions", SchemaRoutes::versions),
+                route("GET", "schemas/guids/*", schemas::byGuid),
+                route("GET", "schemas", SchemaRoutes::list),
+                constant("schemas/types", "[\"JSON\",\"PROTOBUF\",\"AVRO\"]"),
+                route("GET", "subjects", SubjectRoutes::list),
+                route("POST", "subjects/*", SubjectRoutes::lookUp),
+                route("DELETE", "subjects/*", SubjectRoutes::delete),
+                route("GET", "subjects/*/versions", SubjectRoutes::versions),
+                route("POST", "subjects/*/versions", SubjectRoutes::register),
+                route("GET", "subjects/*/versions/*", SubjectRoutes::version),
+                route("DELETE", "subjects/*/versions/*", SubjectRoutes::deleteVersion),
+                route("GET", "subjects/*/versions/*/schema", SubjectRoutes::text),
+                route("GET", "subjects/*/versions/*/referencedby", SubjectRoutes::referrers),
+                unsupported("GET", "subjects/*/metadata", "lookups by metadata"),
+                unsupported("POST", "subjects/*/versions/*/tags", "tags"),
+                route("POST", "compatibility/subjects/*/versions", SubjectRoutes::check),
+                route("POST", "compatibility/subjects/*/versions/*", SubjectRoutes::check),
+                route("GET", "config", SettingRoutes.LEVEL::get),
+                route("PUT", "config", SettingRoutes.LEVEL::put),
+                route("DELETE", "config", SettingRoutes.LEVEL::delete),
+                route("GET", "config/*", SettingRoutes.LEVEL::get),
+                route("PUT", "config/*", SettingRoutes.LEVEL::put),
+                route("DELETE", "config/*", SettingRoutes.LEVEL::delete),
+                route("GET", "mode", SettingRoutes.MODE::get),
+                route("PUT", "mode", SettingRoutes.MODE::put),
+                route("DELETE", "mode", SettingRoutes.MODE::delete),
+                route("GET", "mode/*", SettingRoutes.MODE::get),
+                route("PUT", "mode/*", SettingRoutes.MODE::put),
+                route("DELETE", "mode/*", SettingRoutes.MODE::delete),
+                route("GET", "v1/metadata/id", RegistryApi::identity),
+                constant("", "{}"),
+                constant("contexts", "[\".\"]"),
+                // Serializers ask for a topic's subjects here first. An empty list makes them use the usual names.
+                constant("associations/resources/*", "[]"),
+                constant("associations/resources/*/*", "[]"));
+    }
 
     @FunctionalInterface
     private interface Handler {

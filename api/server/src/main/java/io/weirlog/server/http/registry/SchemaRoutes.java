@@ -1,9 +1,9 @@
 package io.weirlog.server.http.registry;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
 import io.weirlog.memory.FixedPool;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.HeapCache;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.http.HttpRefusal;
 import io.weirlog.server.http.registry.RegistryCall.Page;
@@ -21,13 +21,14 @@ final class SchemaRoutes {
     private static final int ENTRY_BYTES = 256;
 
     /// Spares a lookup only the writing of its JSON. The service still finds the schema, and checks the rights.
-    private final Cache<Shown, ByteString> answers = CacheBuilder.newBuilder()
-            .concurrencyLevel(1)
-            .maximumWeight(FixedPool.SCHEMA_ANSWERS.bytesMax())
-            .weigher((Shown _, ByteString answer) -> ENTRY_BYTES + answer.size())
-            .build();
+    private final HeapCache<Shown, ByteString> answers;
 
     private record Shown(int id, String guid, boolean serialized, boolean resolved) {}
+
+    SchemaRoutes(HeapAccount account) {
+        answers = new HeapCache<>(
+                account, FixedPool.SCHEMA_ANSWERS.bytesMax(), (_, answer) -> ENTRY_BYTES + answer.size());
+    }
 
     ByteString byId(RegistryCall call) throws HttpRefusal {
         return shown(call, GetSchemaRequest.newBuilder().setId(id(call)));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;
 import io.weirlog.record.DecompressedTooLargeException;
@@ -76,7 +77,7 @@ class BatchDecoderTest {
             RecordCodec.append(builder, Record.newBuilder().setValue(value).build(), 0);
         }
         var batch = builder.build();
-        var partlyRead = new PartlyReadBatches(1 << 20);
+        var partlyRead = new PartlyReadBatches(HeapAccount.unlimited(), 1 << 20);
         assertEquals(1, decodeOne(batch, 0, new BatchDecoder.Unpacking(1 << 20, partlyRead, true)));
         var withoutMemory = new BatchDecoder.Unpacking(1, partlyRead, false);
         assertEquals(2, decodeOne(batch, 1, withoutMemory));
@@ -90,7 +91,7 @@ class BatchDecoderTest {
         ofNextLeader.putInt(12, 7); // The leader epoch, which the checksum does not cover.
         assertThrows(DecompressedTooLargeException.class, () -> decodeOne(ofNextLeader, 1, withoutMemory));
 
-        var small = new PartlyReadBatches(300_000);
+        var small = new PartlyReadBatches(HeapAccount.unlimited(), 300_000);
         assertEquals(1, decodeOne(batch, 0, new BatchDecoder.Unpacking(1 << 20, small, true)));
         assertThrows(
                 DecompressedTooLargeException.class,
@@ -147,8 +148,9 @@ class BatchDecoderTest {
             var room = new BatchDecoder.Room(1 + random.nextInt(recordsMax), 1 << 20, true);
             try (RecordSink sink = columns ? new ColumnWriter(1) : new RecordMessages()) {
                 var source = new BatchDecoder.Source(log, ABORTED, position, end);
-                var progress =
-                        new BatchUnpacker(16 << 20).decode(source, room, sink).orElseThrow();
+                var progress = new BatchUnpacker(HeapAccount.unlimited(), 16 << 20)
+                        .decode(source, room, sink)
+                        .orElseThrow();
                 var batch = Batch.newBuilder().setBaseOffset(position);
                 var values = ByteString.newOutput();
                 try (var payload = sink.writeTo(batch)) {

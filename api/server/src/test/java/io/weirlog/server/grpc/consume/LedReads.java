@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.consume;
 
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.server.fixture.LedPartition;
 import io.weirlog.server.partition.PartitionReads;
 import java.util.Optional;
@@ -9,7 +10,8 @@ public final class LedReads {
     private LedReads() {}
 
     public static PartitionReader reader(LedPartition led) {
-        return new PartitionReader(led.topics, new PartitionReads(led.partitions), Runnable::run, 1 << 20);
+        return new PartitionReader(
+                HeapAccount.unlimited(), led.topics, new PartitionReads(led.partitions), Runnable::run, 1 << 20);
     }
 
     static OffsetReader offsets(LedPartition led) {

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.weirlog.log.LogConfig;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.server.NodeFacts;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.fixture.LedPartition;
@@ -212,7 +213,8 @@ class UnreadAnswersTest {
             led.append();
             led.append();
             var loads = new ArrayDeque<Runnable>();
-            var reader = new PartitionReader(led.topics, new PartitionReads(led.partitions), loads::add, 1 << 20);
+            var reader = new PartitionReader(
+                    HeapAccount.unlimited(), led.topics, new PartitionReads(led.partitions), loads::add, 1 << 20);
             var transport = new Transport();
             var partitions = ExplicitPartitions.newBuilder();
             for (int offset : List.of(0, 0, 1)) {
@@ -246,7 +248,8 @@ class UnreadAnswersTest {
             led.append();
             led.append();
             var loads = new ArrayDeque<Runnable>();
-            var reader = new PartitionReader(led.topics, new PartitionReads(led.partitions), loads::add, 1 << 20);
+            var reader = new PartitionReader(
+                    HeapAccount.unlimited(), led.topics, new PartitionReads(led.partitions), loads::add, 1 << 20);
             var transport = new Transport();
             var initial = ConsumeInitial.newBuilder().setWithLag(true);
             initial.getPartitionsBuilder()
@@ -275,7 +278,8 @@ class UnreadAnswersTest {
                         folder, List.of(LedPartition.SELF), LogConfig.builder().build());
                 var openStreams = new OpenStreams();
                 var executor = Executors.newVirtualThreadPerTaskExecutor()) {
-            var reader = new PartitionReader(led.topics, new PartitionReads(led.partitions), executor, 1 << 20);
+            var reader = new PartitionReader(
+                    HeapAccount.unlimited(), led.topics, new PartitionReads(led.partitions), executor, 1 << 20);
             var stream = open(led, openStreams, new Transport(), reader, executor);
             executor.shutdown();
 
