@@ -157,7 +157,7 @@ final class ArchiveOracle {
         }
         for (var replica : SimReplica.all(cluster)) {
             var log = replica.log().filter(_ -> replica.id().equals(id));
-            var unrest = log.flatMap(open -> unrest(truth, open, leads(replica)));
+            var unrest = log.flatMap(open -> unrest(truth, open, owesUploads(replica, truth)));
             if (unrest.isPresent()) {
                 return Optional.of(replica + " " + unrest.get() + ": " + truth.head);
             }
@@ -167,16 +167,12 @@ final class ArchiveOracle {
                 : Optional.empty();
     }
 
-    /// Whether a leader rightly keeps a backup that has the only copy of its records, and asks for an operator.
-    boolean needsOperator(SimReplica replica) {
-        return leads(replica) && reportsKeptBackup(replica) && hasLostWholeBackup(replica.id(), truth(replica.id()));
+    private boolean owesUploads(SimReplica replica, ArchiveTruth truth) {
+        return replica.image().leader().equals(Optional.of(replica.node().id()))
+                && !(hasLostWholeBackup(replica.id(), truth) && reportsKeptBackup(replica));
     }
 
-    private static boolean leads(SimReplica replica) {
-        return replica.image().leader().equals(Optional.of(replica.node().id()));
-    }
-
-    /// Whether an unclean election has given up every record of a backup.
+    /// Whether an unclean election has given up every record of a backup, which then waits for an operator.
     private boolean hasLostWholeBackup(TopicPartition id, ArchiveTruth truth) {
         var partition = cluster.oracle.truth(id);
         var committed = partition.committed;
@@ -188,17 +184,16 @@ final class ArchiveOracle {
     }
 
     private static boolean reportsKeptBackup(SimReplica leader) {
-        return leader.node().life().filter(SimLife::isServing).stream()
-                .flatMap(life -> life.broker().archiveLags().stream())
+        return leader.node().life().orElseThrow().broker().archiveLags().stream()
                 .filter(lag -> lag.partition().equals(leader.id()))
                 .flatMap(lag -> lag.failure().stream())
                 .anyMatch(cause -> cause.contains("lost all records of its backup"));
     }
 
-    private Optional<String> unrest(ArchiveTruth truth, PartitionLog log, boolean leads) {
+    private Optional<String> unrest(ArchiveTruth truth, PartitionLog log, boolean owesUploads) {
         var end = log.logEndOffset();
         if (truth.head.isEmpty()
-                || (leads && truth.end() < log.lastStableOffset(end).value())) {
+                || (owesUploads && truth.end() < log.lastStableOffset(end).value())) {
             return Optional.of("has records up to " + end + " that are not archived");
         }
         if (log.config().localRetention().filter(LocalRetention::suspended).isPresent()) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Durability;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.HostPort;
@@ -20,8 +21,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/// The leader of a compacted topic owes uploads after an unclean election. If it has lost its whole backup, the
-/// operator must give that up first.
+/// The leader of a compacted topic owes uploads after an unclean election, unless it has lost its whole backup.
 class ArchiveOracleTest {
     private static final ClassLoader CLASSES = new PatchedClasses(List.of(), Map.of());
 
@@ -99,7 +99,6 @@ class ArchiveOracleTest {
             archive.store.refusePuts(_ -> true);
             append(4);
             assertTrue(archive.unrest().orElseThrow().contains("not archived"));
-            assertTrue(SimReplica.ofMainTopic(cluster).stream().noneMatch(archive.oracle::needsOperator));
             archive.store.refusePuts(_ -> false);
             cluster.runFor(SETTLE_MICROS);
         }
@@ -107,11 +106,11 @@ class ArchiveOracleTest {
         private void checkWaitsForOperator() {
             append(4);
             assertEquals(2, archivedEnd());
-            assertTrue(archive.unrest().orElseThrow().contains("not archived"));
+            assertEquals(Optional.empty(), archive.unrest());
 
             cluster.node(3 - leader().number()).start();
-            for (var visits = 0; visits < 2; visits++) {
-                archive.visit();
+            for (var isOn : List.of(false, true)) {
+                cluster.alterConfig(TopicConfigs.REMOTE_STORAGE_ENABLE, isOn);
                 cluster.runFor(SETTLE_MICROS);
             }
         }

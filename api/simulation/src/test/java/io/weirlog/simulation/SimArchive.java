@@ -32,7 +32,6 @@ final class SimArchive implements Activity {
     private final SimWorld world;
     private final Random random;
     private final List<SimHistoryReader> readers = new ArrayList<>();
-    private boolean givesUpBackup;
 
     SimArchive(ClusterSim cluster, ArchivePlan plan, Optional<SimStore> shared) {
         this.cluster = cluster;
@@ -156,29 +155,9 @@ final class SimArchive implements Activity {
         readers.forEach(SimHistoryReader::readAll);
     }
 
-    /// The operator gives up a backup whose records the topic has lost, by switching the archive off and on.
-    void visit() {
-        if (!cluster.plan.compacted()) {
-            return;
-        }
-        if (SimReplica.ofMainTopic(cluster).stream().anyMatch(oracle::needsOperator)) {
-            world.count("archive: operator gives up a backup");
-            givesUpBackup = true;
-            cluster.alterConfig(TopicConfigs.REMOTE_STORAGE_ENABLE, false);
-        } else if (givesUpBackup
-                && cluster.partitionIds().stream()
-                        .allMatch(id -> oracle.truth(id).head.isEmpty())) {
-            givesUpBackup = false;
-            cluster.alterConfig(TopicConfigs.REMOTE_STORAGE_ENABLE, true);
-        }
-    }
-
     /// Returns why the archive is not at rest.
     @Override
     public Optional<String> unrest() {
-        if (givesUpBackup) {
-            return Optional.of("the operator is giving up a backup");
-        }
         return cluster.partitionIds().stream()
                 .flatMap(id -> oracle.unrest(id).stream())
                 .findFirst()

@@ -40,7 +40,6 @@ final class SimRest {
             cluster.damage.killAndRestore(node);
             restore.run();
         });
-        cluster.archive.ifPresent(SimArchive::visit);
         world.after(plan.scaled(5_000_000), this::restartWhereDisksFailed);
     }
 

@@ -18,7 +18,6 @@ import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.metadata.core.TopicConfigs;
-import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.PartitionView;
@@ -244,7 +243,6 @@ public final class ArchiveUploader {
                 .map(view -> LogFacts.of(
                         view,
                         head,
-                        image.partition(target.partition()).flatMap(PartitionImage::cleanSince),
                         target.compacted(),
                         image.isRecovering(),
                         ports.clock().trustedMillis()))
@@ -274,7 +272,7 @@ public final class ArchiveUploader {
                 }
                 one.machine().started(facts, now);
                 rounds++;
-                var round = new UploadRound(config, ports, one.target(), work);
+                var round = new UploadRound(config, ports, one.target(), work.base());
                 Timers.tryExecute(uploads, () -> step(one, round, now.millis()));
             }
             queue.remove();

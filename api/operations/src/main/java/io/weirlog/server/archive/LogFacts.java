@@ -28,18 +28,12 @@ record LogFacts(
         Optional<Backup> backup) {
     /// @param droppedDeletesEnd the offset before which compaction may have removed tombstones
     /// @param firstEpoch the leader epoch at the log's start
-    /// @param cleanSince no election after the beginning of this epoch may have lost records; empty if unknown
-    record Backup(
-            long logBytes,
-            Offset droppedDeletesEnd,
-            Optional<LeaderEpoch> firstEpoch,
-            Optional<LeaderEpoch> cleanSince) {}
+    record Backup(long logBytes, Offset droppedDeletesEnd, Optional<LeaderEpoch> firstEpoch) {}
 
     /// Collects the facts from memory, without reading a file.
     static LogFacts of(
             PartitionView.Leading view,
             Optional<ArchiveHead> head,
-            Optional<LeaderEpoch> cleanSince,
             boolean compacted,
             boolean isRecovering,
             long trustedMillis) {
@@ -64,7 +58,7 @@ record LogFacts(
                 compacted ? ArchiveRetention.NONE : ArchiveRetention.of(log, end, trustedMillis),
                 compacted
                         ? Optional.of(new Backup(
-                                log.sizeBytes(), log.compaction().deletes().end(), log.epochAt(start), cleanSince))
+                                log.sizeBytes(), log.compaction().deletes().end(), log.epochAt(start)))
                         : Optional.empty());
     }
 

@@ -25,21 +25,13 @@ final class UploadMachine {
     /// Uploads the records after a head and applies retention.
     ///
     /// @param base the committed head, or an empty one of its version if a backup is uploaded anew
-    /// @param gapEnd the round fails with [#BACKUP_KEPT] unless the log's first batch begins there or later
-    record Round(ArchiveHead base, Optional<Offset> gapEnd) implements Work {
-        Round(ArchiveHead base) {
-            this(base, Optional.empty());
-        }
-    }
+    record Round(ArchiveHead base) implements Work {}
 
     /// @param millis the time on a monotonic clock
     record Now(long millis, long wallMillis, long metadataIndex) {}
 
     /// The records from `offset` on were committed after `millis`.
     private record Mark(Offset offset, long millis) {}
-
-    static final String BACKUP_KEPT = "the log has lost all records of its backup, which is kept: to get them back,"
-            + " delete and restore the topic, or else switch remote.storage.enable off and on to give the backup up";
 
     /// A flush does not wait for the whole delay after a failure, because the store may be back.
     private static final long FLUSH_RETRY_MILLIS = 500;
@@ -120,10 +112,9 @@ final class UploadMachine {
             return head.end().equals(log.start()) ? roundIfDue(head, log, false, now) : Optional.of(new Begin(empty));
         }
         if (log.start().isBefore(head.end()) && beginsInLaterEpoch(head, backup)) {
-            if (mayHaveCopiedGap(head, log, backup)) {
-                return Optional.of(new Round(empty, Optional.of(head.end())));
-            }
-            failure = Optional.of(BACKUP_KEPT);
+            failure = Optional.of("the log may have lost all records of its backup, which is kept: if keys are"
+                    + " missing, delete and restore the topic, or else switch remote.storage.enable off and on to give"
+                    + " the backup up");
             return Optional.empty();
         }
         if (!log.continuesArchive()
@@ -135,25 +126,12 @@ final class UploadMachine {
         return roundIfDue(head, log, log.start().isAfter(head.start()), now);
     }
 
-    /// A log that began again after the loss of all replicas must not replace the only copy of their records.
+    /// A log that began again after the loss of all replicas must not replace the only copy of their records. A log
+    /// that has copied a compaction gap over the whole backup has the same epochs, so it waits too.
     private static boolean beginsInLaterEpoch(ArchiveHead head, LogFacts.Backup backup) {
         return head.lastEpoch()
                 .flatMap(last -> backup.firstEpoch().filter(first -> first.isAfter(last)))
                 .isPresent();
-    }
-
-    /// Compaction keeps the first header of each epoch, but a deletion may move the log's start into the gap behind
-    /// it. A replica that copies such a log begins in a later epoch too, although nothing is lost. It has no batch
-    /// before the backup's end, which only a round can read.
-    ///
-    /// A log that began again can get the same gap. So no election since the backup's last epoch may have lost
-    /// records, and the log must have reached beyond the backup when this leader was elected.
-    private static boolean mayHaveCopiedGap(ArchiveHead head, LogFacts log, LogFacts.Backup backup) {
-        return log.start().isAfter(Offset.ZERO)
-                && log.epochStart().isAfter(head.end())
-                && head.lastEpoch()
-                        .flatMap(last -> backup.cleanSince().filter(clean -> !clean.isAfter(last)))
-                        .isPresent();
     }
 
     /// Deleted keys would return from a backup that has their values but can no longer get their tombstones.

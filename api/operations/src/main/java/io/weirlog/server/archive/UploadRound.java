@@ -5,15 +5,12 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
-import io.weirlog.log.ReadResult;
 import io.weirlog.log.archive.ArchiveKey;
 import io.weirlog.log.archive.Manifest;
 import io.weirlog.log.archive.ManifestCodec;
 import io.weirlog.log.store.ObjectStore;
-import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.partition.PartitionView;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /// Writes everything that the next head refers to: objects first, then full pages, then the manifest (A3).
@@ -34,7 +31,6 @@ final class UploadRound {
     private final ArchiveUploader.Ports ports;
     private final Target target;
     private final ArchiveHead base;
-    private final Optional<Offset> gapEnd;
     private Stage stage = Stage.READ_MANIFEST;
     private Manifest manifest = Manifest.EMPTY;
     private Offset end;
@@ -42,12 +38,11 @@ final class UploadRound {
     /// Tombstones dropped before this offset do not matter: a new backup has none of the values that they deleted.
     private Offset harmlessDeletesEnd = Offset.ZERO;
 
-    UploadRound(UploadConfig config, ArchiveUploader.Ports ports, Target target, UploadMachine.Round work) {
+    UploadRound(UploadConfig config, ArchiveUploader.Ports ports, Target target, ArchiveHead base) {
         this.config = config;
         this.ports = ports;
         this.target = target;
-        this.base = work.base();
-        this.gapEnd = work.gapEnd();
+        this.base = base;
         this.end = base.end();
     }
 
@@ -72,26 +67,12 @@ final class UploadRound {
     }
 
     private void readManifest(PartitionLog log) throws IOException {
-        if (gapEnd.isPresent() && !beginsWithGapTo(log, gapEnd.get())) {
-            throw new IOException(UploadMachine.BACKUP_KEPT);
-        }
         if (base.contents().isPresent()) {
             manifest = Manifest.Source.of(ports.store()).read(base);
         } else {
             harmlessDeletesEnd = log.compaction().deletes().end();
         }
         stage = Stage.PUT_OBJECT;
-    }
-
-    private boolean beginsWithGapTo(PartitionLog log, Offset offset) throws IOException {
-        if (!(log.read(base.start(), 1, log.logEndOffset()) instanceof ReadResult.Slice(var slice))) {
-            throw new IOException("the log's start has moved during the upload");
-        }
-        try (slice) {
-            var first = ByteBuffer.allocate(slice.length());
-            slice.copyTo(first);
-            return first.flip().hasRemaining() && RecordBatch.of(first).baseOffset() >= offset.value();
-        }
     }
 
     private void putObject(PartitionView.Leading view) throws IOException {

@@ -19,7 +19,6 @@ import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.core.Feature;
-import io.weirlog.record.BatchFormat;
 import io.weirlog.record.TransactionMarker;
 import io.weirlog.server.partition.TopicSettings;
 import java.time.Duration;
@@ -322,65 +321,6 @@ class ArchiveUploaderTest {
         scene.archive("b=1", "c=1");
         assertEquals(backup, scene.head());
         assertTrue(scene.lag().failure().orElseThrow().contains("restore"));
-    }
-
-    @Test
-    void aLogThatHasCopiedAGapOverItsBackupReplacesIt() throws Exception {
-        var scene = replicaThatBeginsWithinItsBackup();
-        copy(scene, 3);
-        scene.electCleanly();
-        scene.upload();
-        scene.assertArchived("b=2");
-        assertEquals(Optional.empty(), scene.lag().failure());
-    }
-
-    @Test
-    void aLogThatBeganAgainWithinItsBackupKeepsIt() throws Exception {
-        var scene = replicaThatBeginsWithinItsBackup();
-        scene.upload();
-        scene.assertArchived("a=1", "b=0", "b=1");
-        copy(scene, 2);
-        scene.electCleanly();
-        scene.archive("c=1", "d=1");
-        scene.assertArchived("a=1", "b=0", "b=1");
-        assertTrue(scene.lag().failure().orElseThrow().contains("restore"));
-    }
-
-    @Test
-    void aGapOverTheBackupDoesNotReplaceItAfterAnElectionThatMayHaveLostRecords() throws Exception {
-        var scene = replicaThatBeginsWithinItsBackup();
-        copy(scene, 3);
-        scene.restart();
-        scene.upload();
-        scene.assertArchived("a=1", "b=0", "b=1");
-        assertTrue(scene.lag().failure().orElseThrow().contains("restore"));
-    }
-
-    @Test
-    void aLogThatBeganAgainKeepsItsBackupWhenADeletionMovesItsStartIntoAGap() throws Exception {
-        var scene = replicaThatBeginsWithinItsBackup();
-        scene.archive("c=1", "c=2", "c=3", "c=4");
-        clean(scene);
-        scene.log().deleteRecordsBefore(new Offset(2));
-        scene.upload();
-        scene.assertArchived("a=1", "b=0", "b=1");
-        assertTrue(scene.lag().failure().orElseThrow().contains("restore"));
-    }
-
-    /// The backup ends at offset 3. The log is empty, and begins at offset 1 in a later epoch.
-    private static UploadScene replicaThatBeginsWithinItsBackup() throws Exception {
-        var scene = UploadScene.of("cleanup.policy=compact,delete");
-        scene.archive("a=1", "b=0", "b=1");
-        scene.log().cuts().truncateFullyAndStartAt(new Offset(1));
-        scene.electCleanly();
-        return scene;
-    }
-
-    private static void copy(UploadScene scene, long offset) throws Exception {
-        var batch = UploadScene.batch("b=2", scene.nowMillis).build();
-        scene.log()
-                .appendAsFollower(batch.putLong(0, offset)
-                        .putInt(BatchFormat.LEADER_EPOCH_AT, scene.epoch().value()));
     }
 
     private static void clean(UploadScene scene) throws Exception {

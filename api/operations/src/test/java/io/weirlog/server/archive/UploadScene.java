@@ -29,7 +29,6 @@ import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
@@ -145,29 +144,6 @@ final class UploadScene implements ReplicationClock {
     /// Starts a new uploader in a new leader epoch. The tasks of the former one still run.
     void restart() throws IOException {
         register();
-        lead();
-    }
-
-    /// Works like [#restart], but the metadata vouch for the election, as they do if a partition has more replicas.
-    void electCleanly() throws IOException {
-        var before = topic().partitions().getFirst();
-        var after = new PartitionImage(
-                before.partition(),
-                before.replicas(),
-                before.inSyncReplicas(),
-                before.leader(),
-                epoch().next(),
-                before.partitionEpoch() + 1,
-                List.of(),
-                Optional.empty(),
-                before.cleanSince().or(() -> Optional.of(epoch())),
-                List.of(),
-                before.review());
-        state = state.evolve(new MetadataEvent.PartitionChanged(topic().id(), "t", after, Optional.empty()));
-        lead();
-    }
-
-    private void lead() throws IOException {
         for (var log : logs) {
             log.beginEpoch(epoch());
         }
