@@ -2,6 +2,8 @@ package io.weirlog.bench.load;
 
 import io.weirlog.bench.Benchmark;
 import io.weirlog.bench.Figures;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -26,7 +28,8 @@ public final class Scale extends Benchmark {
         STOP(1),
         WIDE_FETCH(1),
         THREADS(4),
-        PARTITIONS(3);
+        PARTITIONS(3),
+        LARGE_CLUSTER(0);
 
         private final int nodes;
 
@@ -38,7 +41,7 @@ public final class Scale extends Benchmark {
             return switch (this) {
                 case COLD_READERS, DISTANT_CLIENT -> Side.NAMES;
                 case WIDE_FETCH -> List.of(Contenders.KAFKA_PORT_FSYNC, Contenders.KAFKA);
-                case PARTITIONS -> List.of(Contenders.FSYNC);
+                case PARTITIONS, LARGE_CLUSTER -> List.of(Contenders.FSYNC);
                 case CATCH_UP, DISTANT_FOLLOWER, GROUP, CRASH, STOP, THREADS ->
                     List.of(Contenders.FSYNC, Contenders.KAFKA);
             };
@@ -76,6 +79,11 @@ public final class Scale extends Benchmark {
         System.out.println("Medians (lowest–highest), ×: of the last column (95 % confidence).");
         for (var one : cases) {
             var title = one.name().toLowerCase(Locale.ROOT);
+            if (one == Case.LARGE_CLUSTER) {
+                System.out.printf("%n## %s%n%n", title);
+                largeCluster();
+                continue;
+            }
             var names = only.isEmpty() ? one.contenders() : only;
             var figures = Figures.comparedByRounds(names, names.getLast());
             for (var name : names) {
@@ -89,6 +97,19 @@ public final class Scale extends Benchmark {
             }
             System.out.printf("%n## %s%n%n", title);
             figures.print(System.out);
+        }
+    }
+
+    /// Runs in a JVM of its own, which has the heap and the classes of a node.
+    private void largeCluster() throws IOException, InterruptedException {
+        var program = Path.of(System.getProperty("weirlog.launcher", "weirlog"))
+                .resolveSibling("bench/programs/large-cluster");
+        var command = new ProcessBuilder(
+                program.toString(), Integer.toString(rounds), Integer.toString(quick ? QUICK_DIVISOR : 1));
+        command.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        int exitCode = command.inheritIO().start().waitFor();
+        if (exitCode != 0) {
+            throw new IOException(program + " has ended with exit code " + exitCode);
         }
     }
 
@@ -107,6 +128,7 @@ public final class Scale extends Benchmark {
             case WIDE_FETCH -> traffic.wideFetch();
             case THREADS -> traffic.threads();
             case PARTITIONS -> new ManyPartitions(side, sizes.get(run) / divisor).measure(sizeRounds);
+            case LARGE_CLUSTER -> throw new IllegalArgumentException("this case starts no nodes");
         }
     }
 }
