@@ -9,7 +9,9 @@ import io.weirlog.metadata.image.BrokerLists;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.Reassignment;
 import io.weirlog.metadata.image.TopicImage;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -43,6 +45,8 @@ final class PartitionChange {
     private final ElectionReason reason;
     private final Losses losses;
     private final Optional<BrokerId> candidate;
+    /// By replication factor. Parsing the config costs as much as the rest of a partition's change.
+    private final Map<Integer, Integer> minInSync = new HashMap<>();
 
     /// A partition's replicas and its reassignment in progress, if any.
     private record Layout(List<BrokerId> replicas, Optional<Reassignment> reassignment) {
@@ -210,9 +214,10 @@ final class PartitionChange {
     }
 
     private Result outcome(Layout layout, List<BrokerId> inSync, List<BrokerId> complete, Optional<BrokerId> leader) {
-        var eligible = inSync.size() >= rules.minInSync(layout.settled().size())
-                ? List.<BrokerId>of()
-                : BrokerLists.those(complete, replica -> !inSync.contains(replica));
+        var eligible =
+                inSync.size() >= minInSync.computeIfAbsent(layout.settled().size(), rules::minInSync)
+                        ? List.<BrokerId>of()
+                        : BrokerLists.those(complete, replica -> !inSync.contains(replica));
         return new Result(inSync, eligible, leader, true);
     }
 
