@@ -39,7 +39,7 @@ public final class CoordinatorMemory {
     }
 
     /// Sets the number of partitions of which this broker holds a replica.
-    synchronized void divideAmong(int heldReplicas) {
+    public synchronized void divideAmong(int heldReplicas) {
         replicas = Math.clamp(heldReplicas, 1, partitions);
         borrowedBytes = leases.stream().mapToLong(Lease::borrowed).sum();
     }

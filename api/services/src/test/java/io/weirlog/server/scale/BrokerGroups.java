@@ -2,7 +2,6 @@ package io.weirlog.server.scale;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.coordinator.CoordinatorMemory;
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
 import io.weirlog.coordinator.assignment.AssignorKind;
@@ -14,10 +13,12 @@ import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.coordinator.group.MemberMetadata;
 import io.weirlog.coordinator.group.Subscription;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.coordinator.CoordinatorEvent;
 import io.weirlog.server.coordinator.CoordinatorMachine;
+import io.weirlog.server.coordinator.CoordinatorMemory;
 import io.weirlog.server.group.GroupKind;
 import io.weirlog.server.group.OffsetsTopic;
 import java.nio.file.Path;
@@ -44,7 +45,12 @@ final class BrokerGroups {
 
     BrokerGroups(BrokerId broker, MetadataImage image) {
         var offsets = OffsetsTopic.in(image).orElseThrow();
-        var memory = new CoordinatorMemory(kind.memoryBytes(), kind.topic().partitions());
+        var account = new HeapAccount(Runtime.getRuntime().maxMemory(), Long.MAX_VALUE, Runnable::run);
+        var memory =
+                new CoordinatorMemory(kind.memoryBytes(), kind.topic().partitions(), account.heap(), kind.holder());
+        memory.divideAmong((int) offsets.partitions().stream()
+                .filter(partition -> partition.replicas().contains(broker))
+                .count());
         for (var partition : offsets.partitions()) {
             if (partition.leader().equals(Optional.of(broker))) {
                 var machine = kind.newMachine(memory.open());

@@ -132,9 +132,15 @@ public final class LargeCluster {
     private static BrokerMetadataPublisher open(ReplicaManager replicas, MetadataState state)
             throws InterruptedException {
         var broker = new BrokerMetadataPublisher(Followers.OBSERVER, replicas, new TopicSettings(Duration.ofDays(1)));
+        // A broker that starts with these topics would miss their logs, and keep its replicas offline.
+        broker.onSnapshot(MetadataImage.EMPTY);
         broker.onSnapshot(MetadataImage.of(state));
         if (!replicas.assignments().awaitOpen(replicas.hosted().ids(), OPEN_MILLIS_MAX)) {
             throw new IllegalStateException("the replicas do not open");
+        }
+        if (!replicas.hosted().ids().stream()
+                .allMatch(id -> replicas.hosted().soundLog(id).isPresent())) {
+            throw new IllegalStateException("a replica has no log");
         }
         return broker;
     }
@@ -234,12 +240,13 @@ public final class LargeCluster {
         var state = SnapshotCodec.decode(snapshot);
         double withImage = Costs.liveMebibytes();
         try (var replicas = replicas()) {
-            var broker = open(replicas, state);
+            var _ = open(replicas, state);
             double withReplicas = Costs.liveMebibytes();
             costs.add(IMAGE_HEAP, withImage - empty);
             costs.add(REPLICAS_HEAP, withReplicas - withImage);
             costs.add(HEAP, withReplicas - empty + costs.median(GROUPS_HEAP));
-            Reference.reachabilityFence(broker);
+        } finally {
+            Reference.reachabilityFence(state);
             Reference.reachabilityFence(snapshot);
         }
     }
