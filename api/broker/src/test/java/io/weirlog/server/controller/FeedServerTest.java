@@ -5,16 +5,27 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.TopicId;
 import io.weirlog.internal.v1.FollowMetadataResponse;
 import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.codec.EventCodec;
+import io.weirlog.metadata.codec.FeedReader;
+import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -65,6 +76,49 @@ class FeedServerTest {
         assertSame(first.take(), second.take());
     }
 
+    @Test
+    void aSlowFollowerFinishesItsSnapshotWhileTheMetadataMoveOn() throws Exception {
+        var replicas = List.of(new BrokerId(1));
+        var partitions = IntStream.range(0, 20_000)
+                .mapToObj(number -> new PartitionImage(
+                        number, replicas, replicas, Optional.of(new BrokerId(1)), new LeaderEpoch(0), 0))
+                .toList();
+        var topic = new TopicImage("orders", new TopicId(new UUID(1, 2)), partitions, Map.of());
+        feed.reset(MetadataState.EMPTY.followed(1, List.of(new MetadataEvent.TopicCreated(topic))));
+        var messages = new LinkedBlockingQueue<FollowMetadataResponse>();
+        var slow = new FeedCall(server, 0, 1, messages::add);
+        var reader = new FeedReader();
+        assertEquals(Optional.empty(), reader.read(MetadataState.EMPTY, messages.take()));
+
+        // The buffer loses the changes after that snapshot, and another follower replaces the shared snapshot.
+        feed.reset(feed.image().state().followed(2, List.of()));
+        awaitDelivery();
+        assertEquals(2, follower(0).take().getSnapshot().getIndex());
+        publish(1);
+        slow.resume();
+
+        var state = MetadataState.EMPTY;
+        var indexes = new ArrayList<Long>();
+        while (state.index() < 3) {
+            var received = reader.read(
+                    state, FollowMetadataResponse.parseFrom(messages.take().toByteArray()));
+            if (received.isPresent()) {
+                state = received.get().state();
+                indexes.add(state.index());
+            }
+        }
+        assertEquals(1, indexes.getFirst());
+        assertEquals(SnapshotCodec.hash(feed.image().state()), SnapshotCodec.hash(state));
+    }
+
+    /// The feed calls its listeners in the order in which they have subscribed.
+    private void awaitDelivery() throws InterruptedException {
+        var delivered = new CountDownLatch(1);
+        try (var _ = feed.subscribe(_ -> delivered.countDown())) {
+            delivered.await();
+        }
+    }
+
     /// Nodes of every version parse the bytes in this way.
     @Test
     void aHugeChangeArrivesAsEventsAlsoIfAnotherFollowsIt() throws Exception {
@@ -72,10 +126,7 @@ class FeedServerTest {
         assertTrue(follower(0).take().hasSnapshot());
         var events = publish(60_000);
         publish(1);
-        var delivered = new CountDownLatch(1);
-        try (var _ = feed.subscribe(_ -> delivered.countDown())) {
-            delivered.await();
-        }
+        awaitDelivery();
 
         var messages = follower(1);
         var received = new ArrayList<MetadataEvent>();
