@@ -2,6 +2,8 @@ package io.weirlog.server.scale;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
@@ -9,16 +11,15 @@ import io.weirlog.metadata.core.Applied;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.server.group.OffsetsTopic;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// The commands that build a cluster of three zones, and that change it.
 final class Commands {
@@ -30,10 +31,12 @@ final class Commands {
     private Commands() {}
 
     /// Returns a cluster with `__offsets` and with topics of about this many partitions. It has room for one more.
-    static MetadataState cluster(int brokers, int partitions) {
+    ///
+    /// @param disks the data directories of each broker
+    static MetadataState cluster(int brokers, int partitions, int disks) {
         var state = MetadataState.EMPTY;
         for (int broker = 1; broker <= brokers; broker++) {
-            state = apply(state, registration(broker)).state();
+            state = apply(state, registration(broker, disks)).state();
         }
         state = apply(state, new MetadataCommand.FinalizeFeatureLevel(request(), FeatureRange.SUPPORTED.max()))
                 .state();
@@ -42,8 +45,35 @@ final class Commands {
         for (int topic = 0; topic < Math.min(partitions, room) / TOPIC_PARTITIONS; topic++) {
             state = apply(state, creation(topicName(topic))).state();
         }
-        return apply(state, creation(offsets.name(), offsets.partitions(), offsets.configsFor(REPLICAS)))
+        state = apply(state, creation(offsets.name(), offsets.partitions(), offsets.configsFor(REPLICAS)))
                 .state();
+        return disks == 1 ? state : withDirectories(state);
+    }
+
+    /// Only a broker with several data directories records where its replicas are.
+    private static MetadataState withDirectories(MetadataState first) {
+        var state = first;
+        for (var broker : first.brokers().values()) {
+            var hosted = MetadataImage.of(first).partitions(partition -> partition.isHostedBy(broker.id()));
+            var report = new HashMap<TopicPartition, Optional<UUID>>();
+            int count = 0;
+            for (var id : hosted) {
+                report.put(
+                        id,
+                        Optional.of(broker.directories()
+                                .get(count++ % broker.directories().size())));
+                if (report.size() == MetadataLimits.DIRECTORY_CHANGES_PER_COMMAND_MAX || count == hosted.size()) {
+                    long version = state.replicaDirectories(broker.id()).version();
+                    state = apply(
+                                    state,
+                                    new MetadataCommand.AssignDirectories(
+                                            request(), broker.id(), broker.epoch(), version, report))
+                            .state();
+                    report.clear();
+                }
+            }
+        }
+        return state;
     }
 
     static String topicName(int number) {
@@ -54,7 +84,7 @@ final class Commands {
         return Optional.of("zone-" + broker % ZONES);
     }
 
-    private static MetadataCommand registration(int broker) {
+    private static MetadataCommand registration(int broker, int disks) {
         return new MetadataCommand.RegisterBroker(
                 request(),
                 new BrokerId(broker),
@@ -63,7 +93,7 @@ final class Commands {
                 Map.of("client", new Endpoint("broker-" + broker, 7171)),
                 false,
                 Optional.empty(),
-                List.of(UUID.randomUUID()),
+                Stream.generate(UUID::randomUUID).limit(disks).toList(),
                 FeatureRange.SUPPORTED,
                 Optional.empty(),
                 Map.of(),
@@ -83,14 +113,6 @@ final class Commands {
         return new MetadataCommand.DeleteTopic(request(), topic);
     }
 
-    static MetadataCommand loss(MetadataState state, Predicate<BrokerImage> isLost) {
-        var lives = state.brokers().values().stream()
-                .filter(isLost)
-                .map(broker -> new MetadataCommand.BrokerLife(broker.id(), broker.epoch()))
-                .toList();
-        return new MetadataCommand.FenceBrokers(request(), lives);
-    }
-
     static Applied apply(MetadataState state, MetadataCommand command) {
         var applied = MetadataMachine.apply(state, state.index() + 1, command);
         if (applied.reply() instanceof MetadataReply.Rejected rejected) {
@@ -99,7 +121,7 @@ final class Commands {
         return applied;
     }
 
-    private static RequestId request() {
+    static RequestId request() {
         return new RequestId(UUID.randomUUID());
     }
 }

@@ -1,5 +1,6 @@
 package io.weirlog.server.scale;
 
+import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -23,6 +24,11 @@ final class Costs {
         return millis(Thread.currentThread());
     }
 
+    /// Also counts the collector and the compiler. The system may count this time in steps of 10 ms.
+    static double processMillis() {
+        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime() / 1e6;
+    }
+
     static double liveMebibytes() {
         System.gc();
         return (double) ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / (1 << 20);
@@ -41,8 +47,11 @@ final class Costs {
         return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
     }
 
-    /// Returns the median, and the highest value if the rounds differ.
+    /// Returns the median, and the highest value if the rounds differ. A row that was not measured is blank.
     String cell(String row) {
+        if (!rows.containsKey(row)) {
+            return "";
+        }
         double highest =
                 rows.getOrDefault(row, List.of()).stream().max(Double::compare).orElseThrow();
         return text(median(row)) + (highest > median(row) ? " (" + text(highest) + ")" : "");

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /// The case `large_cluster` of `bench/scale`: what changes cost in a cluster that no single machine can run. It
 /// lives here because it needs the classes of a node, and none of Kafka's.
@@ -38,17 +39,18 @@ public final class LargeCluster {
     private static final String REPLICAS_HEAP = "live MiB: a broker's empty replicas";
     private static final String GROUPS_HEAP = "live MiB: the fullest broker's groups";
     private static final String HEAP = "live MiB: these three together";
-    private static final Size FULL = new Size(100, 200_000, 10_000);
+    private static final Size FULL = new Size(100, 200_000, 10_000, 1);
     private static final int TENTH = 10;
     private static final int BROKER_LOSS_MILLIS_GOAL = 500;
     private static final int ZONE_LOSS_MILLIS_GOAL = 1_500;
     private static final long OPEN_MILLIS_MAX = 120_000;
     private static final String COUNTED = """
             Times are the processor time of the threads that do the work: the median of the rounds (and the highest).
-            The sum counts one controller's decision and encoding, gRPC's serialization for every broker that is
-            left, and one broker's decoding, its new image, and handing the new roles to its replicas. It omits Raft,
-            sockets, TLS, the other listeners of the metadata, the replicas' own threads, the collector and the
-            compiler. The zone is lost after the broker, which is in another zone.
+            The sum counts one controller's watch over the heartbeats, its decision and encoding, gRPC's serialization
+            for every broker that is left, and one broker's decoding, its new image, and handing the new roles to its
+            replicas. The whole process also has the collector, the compiler and the replicas' own threads, until they
+            have taken their roles. Both omit Raft, sockets, TLS and the other listeners of the metadata. The zone is
+            lost after the broker, which is in another zone.
             """;
 
     private final Size size;
@@ -56,26 +58,38 @@ public final class LargeCluster {
     private final MetadataState first;
 
     /// @param brokers at least six
-    record Size(int brokers, int partitions, int groups) {}
+    /// @param disks the data directories of each broker, as far as the metadata show them
+    record Size(int brokers, int partitions, int groups, int disks) {}
+
+    /// The feed, and the one broker that follows it in full.
+    private record Round(Followers followers, ReplicaManager replicas, BrokerMetadataPublisher broker) {}
 
     LargeCluster(Size size) {
         this.size = size;
-        this.first = Commands.cluster(size.brokers(), size.partitions());
+        this.first = Commands.cluster(size.brokers(), size.partitions(), size.disks());
     }
 
     /// The arguments are the number of rounds, and a divisor of the partitions and groups.
     public static void main(String[] arguments) throws Exception {
         int rounds = Integer.parseInt(arguments[0]);
         int divisor = Integer.parseInt(arguments[1]);
-        var full = new Size(FULL.brokers(), FULL.partitions() / divisor, FULL.groups() / divisor);
-        var tenth = new Size(full.brokers() / TENTH, full.partitions() / TENTH, full.groups() / TENTH);
-        print(new LargeCluster(tenth).measure(rounds), new LargeCluster(full).measure(rounds), System.out);
+        var full = new Size(FULL.brokers(), FULL.partitions() / divisor, FULL.groups() / divisor, 1);
+        var tenth = new Size(full.brokers() / TENTH, full.partitions() / TENTH, full.groups() / TENTH, 1);
+        // The groups do not depend on the disks.
+        var withDisks = new Size(full.brokers(), full.partitions(), 0, 2);
+        print(
+                new LargeCluster(tenth).measure(rounds),
+                new LargeCluster(full).measure(rounds),
+                new LargeCluster(withDisks).measure(rounds),
+                System.out);
     }
 
-    static void print(Costs tenth, Costs full, PrintStream out) {
+    static void print(Costs tenth, Costs full, Costs withDisks, PrintStream out) {
         out.println(COUNTED);
-        out.println("| | a tenth | full size |\n|---|---|---|");
-        full.rows().forEach(row -> out.printf("| %s | %s | %s |%n", row, tenth.cell(row), full.cell(row)));
+        out.println("| | a tenth | full size | with two disks each |\n|---|---|---|---|");
+        for (var row : full.rows()) {
+            out.printf("| %s | %s | %s | %s |%n", row, tenth.cell(row), full.cell(row), withDisks.cell(row));
+        }
         out.println();
         Map.of(BROKER_LOSS, BROKER_LOSS_MILLIS_GOAL, ZONE_LOSS, ZONE_LOSS_MILLIS_GOAL).entrySet().stream()
                 .sorted(Map.Entry.comparingByValue())
@@ -83,7 +97,10 @@ public final class LargeCluster {
                         "All brokers learn of %s within %d ms: %s%n",
                         goal.getKey(),
                         goal.getValue(),
-                        full.median(goal.getKey() + ALL) <= goal.getValue() ? "met" : "MISSED"));
+                        Math.max(full.median(goal.getKey() + ALL), withDisks.median(goal.getKey() + ALL))
+                                        <= goal.getValue()
+                                ? "met"
+                                : "MISSED"));
         long heapMebibytes = Runtime.getRuntime().maxMemory() >> 20;
         out.printf(
                 Locale.ROOT,
@@ -95,12 +112,14 @@ public final class LargeCluster {
     Costs measure(int rounds) throws Exception {
         costs.add("brokers", size.brokers());
         costs.add("partitions", first.topics().partitionCount());
-        costs.add("groups", size.groups());
+        // The heap is measured before the rounds, whose ending threads may still hold their state.
+        heap();
+        if (size.groups() > 0) {
+            groups(rounds);
+        }
         for (int round = 0; round < rounds; round++) {
             changes();
         }
-        groups(rounds);
-        heap();
         return costs;
     }
 
@@ -111,15 +130,20 @@ public final class LargeCluster {
             costs.add("all brokers start: MB of the snapshot", start.bytes() / 1e6);
             costs.add("all brokers start: ms to encode it, and to send it to each", start.serverMillis());
             costs.add("all brokers start: ms for one to decode it", start.readMillis());
-            var broker = open(replicas, start.received().state());
-            var state = change(CREATION, first, Commands.creation("new"), followers, broker);
-            var lost = new BrokerId(2);
-            state = change(
-                    BROKER_LOSS, state, Commands.loss(state, one -> one.id().equals(lost)), followers, broker);
-            var zone = Commands.zoneOf(3);
-            var _ = change(
-                    ZONE_LOSS, state, Commands.loss(state, one -> one.rack().equals(zone)), followers, broker);
+            var round = new Round(
+                    followers, replicas, open(replicas, start.received().state()));
+            var created = change(CREATION, first, _ -> Commands.creation("new"), round);
+            var withoutBroker = change(BROKER_LOSS, created, LargeCluster::brokerLoss, round);
+            var _ = change(ZONE_LOSS, withoutBroker, LargeCluster::zoneLoss, round);
         }
+    }
+
+    private static MetadataCommand brokerLoss(MetadataState state) {
+        return Heartbeats.afterLoss(state, broker -> broker.id().equals(new BrokerId(2)));
+    }
+
+    private static MetadataCommand zoneLoss(MetadataState state) {
+        return Heartbeats.afterLoss(state, broker -> broker.rack().equals(Commands.zoneOf(3)));
     }
 
     private static ReplicaManager replicas() throws Exception {
@@ -135,9 +159,7 @@ public final class LargeCluster {
         // A broker that starts with these topics would miss their logs, and keep its replicas offline.
         broker.onSnapshot(MetadataImage.EMPTY);
         broker.onSnapshot(MetadataImage.of(state));
-        if (!replicas.assignments().awaitOpen(replicas.hosted().ids(), OPEN_MILLIS_MAX)) {
-            throw new IllegalStateException("the replicas do not open");
-        }
+        awaitRoles(replicas);
         if (!replicas.hosted().ids().stream()
                 .allMatch(id -> replicas.hosted().soundLog(id).isPresent())) {
             throw new IllegalStateException("a replica has no log");
@@ -145,15 +167,19 @@ public final class LargeCluster {
         return broker;
     }
 
+    private static void awaitRoles(ReplicaManager replicas) throws InterruptedException {
+        if (!replicas.assignments().awaitOpen(replicas.hosted().ids(), OPEN_MILLIS_MAX)) {
+            throw new IllegalStateException("the replicas do not take their roles");
+        }
+    }
+
     private MetadataState change(
-            String name,
-            MetadataState state,
-            MetadataCommand command,
-            Followers followers,
-            BrokerMetadataPublisher broker)
+            String name, MetadataState state, Function<MetadataState, MetadataCommand> command, Round round)
             throws Exception {
+        var followers = round.followers();
+        double processBefore = Costs.processMillis();
         double begin = Costs.ownMillis();
-        var applied = Commands.apply(state, command);
+        var applied = Commands.apply(state, command.apply(state));
         double deciding = Costs.ownMillis() - begin;
 
         followers.lose(applied.state());
@@ -167,8 +193,10 @@ public final class LargeCluster {
             throw new IllegalStateException(name + " has arrived as a snapshot");
         }
         begin = Costs.ownMillis();
-        broker.onEvents(MetadataImage.of(change.state()), change.events());
+        round.broker().onEvents(MetadataImage.of(change.state()), change.events());
         double handing = Costs.ownMillis() - begin;
+        awaitRoles(round.replicas());
+        double process = Costs.processMillis() - processBefore;
 
         costs.add(name + EVENTS, change.events().size());
         costs.add(name + ": ms to decide", deciding);
@@ -177,6 +205,7 @@ public final class LargeCluster {
         costs.add(name + ": ms for one to decode and apply", delivery.readMillis());
         costs.add(name + ": ms for it to hand out the roles", handing);
         costs.add(name + ALL, deciding + encoding + delivery.serverMillis() + delivery.readMillis() + handing);
+        costs.add(name + ": ms of the whole process", process);
         return applied.state();
     }
 
@@ -193,6 +222,7 @@ public final class LargeCluster {
         var fullest = byBroker.entrySet().stream()
                 .max(Map.Entry.comparingByValue(Comparator.comparingInt(List::size)))
                 .orElseThrow();
+        costs.add("groups", size.groups());
         costs.add("brokers that coordinate groups", byBroker.size());
         costs.add("groups of the fullest broker", fullest.getValue().size());
         long refused = 0;
@@ -216,6 +246,7 @@ public final class LargeCluster {
             groups.topicsChanged(MetadataImage.of(state));
         }
         costs.add(GROUPS_HEAP, filled - empty);
+        costs.add(HEAP, costs.median(IMAGE_HEAP) + costs.median(REPLICAS_HEAP) + filled - empty);
     }
 
     /// Returns the number of groups that were refused.
@@ -235,19 +266,26 @@ public final class LargeCluster {
     }
 
     private void heap() throws Exception {
-        byte[] snapshot = SnapshotCodec.encode(first.withoutRequests());
+        costs.add(IMAGE_HEAP, imageMebibytes(first));
+        costs.add(
+                IMAGE_HEAP + " after the loss of a zone",
+                imageMebibytes(Commands.apply(first, zoneLoss(first)).state()));
         double empty = Costs.liveMebibytes();
-        var state = SnapshotCodec.decode(snapshot);
-        double withImage = Costs.liveMebibytes();
         try (var replicas = replicas()) {
-            var _ = open(replicas, state);
-            double withReplicas = Costs.liveMebibytes();
-            costs.add(IMAGE_HEAP, withImage - empty);
-            costs.add(REPLICAS_HEAP, withReplicas - withImage);
-            costs.add(HEAP, withReplicas - empty + costs.median(GROUPS_HEAP));
+            var _ = open(replicas, first);
+            costs.add(REPLICAS_HEAP, Costs.liveMebibytes() - empty);
+        }
+    }
+
+    /// A follower's image shares fewer objects than the state that a controller has built.
+    private static double imageMebibytes(MetadataState state) throws Exception {
+        byte[] snapshot = SnapshotCodec.encode(state.withoutRequests());
+        double empty = Costs.liveMebibytes();
+        var image = SnapshotCodec.decode(snapshot);
+        try {
+            return Costs.liveMebibytes() - empty;
         } finally {
-            Reference.reachabilityFence(state);
-            Reference.reachabilityFence(snapshot);
+            Reference.reachabilityFence(List.of(image, snapshot, state));
         }
     }
 }

@@ -13,13 +13,13 @@ class LargeClusterTest {
     @Test
     @Tag("slow")
     void aTinyClusterHasAllItsFigures() throws Exception {
-        var costs = new LargeCluster(new LargeCluster.Size(6, 100, 20)).measure(1);
+        var costs = new LargeCluster(new LargeCluster.Size(6, 100, 20, 2)).measure(1);
 
         // The zone has two brokers, and a replica of each partition: those of three topics and of `__offsets`.
         assertEquals(2 + 3 * 50 + 16, costs.median(LargeCluster.ZONE_LOSS + LargeCluster.EVENTS));
         assertEquals(0, costs.median(LargeCluster.GROUPS_REFUSED));
         var printed = new ByteArrayOutputStream();
-        LargeCluster.print(costs, costs, new PrintStream(printed, true, StandardCharsets.UTF_8));
+        LargeCluster.print(costs, costs, costs, new PrintStream(printed, true, StandardCharsets.UTF_8));
         assertTrue(printed.toString(StandardCharsets.UTF_8).endsWith("MiB: met\n"), printed::toString);
     }
 }
