@@ -36,7 +36,9 @@ final class AddedPartitions {
     }
 
     /// Must run before the group's offsets are read or replaced under new topics.
-    void start(Group group, Changes changes) {
+    ///
+    /// @param postponed runs if the group has no room for all offsets
+    void start(Group group, Changes changes, Runnable postponed) {
         if (!unchecked.remove(group.id())) {
             return;
         }
@@ -66,7 +68,8 @@ final class AddedPartitions {
                 var partition = new TopicPartition(added.getKey(), number);
                 if (!group.offsets().containsKey(partition)) {
                     if (!hasRoom(group)) {
-                        return; // The next change of topics tries again.
+                        postponed.run();
+                        return;
                     }
                     put(group, partition, start, changes);
                 }

@@ -47,6 +47,14 @@ final class ClassicGroups {
         }
     }
 
+    boolean isConcerned(GroupId id, Topics.Change change) {
+        var group = groups.get(id);
+        return group != null
+                && group.members().all().stream()
+                        .anyMatch(
+                                member -> change.concernsNames(member.metadata().topics()));
+    }
+
     /// Looks for partitions without an owner, of which a member may have learned before this broker. Also stores a
     /// group that became stable below feature level 5, without waiting for its next rebalance.
     void followMetadata(GroupId id, Changes changes) {

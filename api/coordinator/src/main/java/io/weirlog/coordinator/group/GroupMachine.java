@@ -5,8 +5,11 @@ import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.MemoryShares;
 import io.weirlog.coordinator.RequestNumber;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// The pure state machine for all groups of one partition of `__offsets`. The partition's leader replays the log into a
 /// new machine, sends it `Loaded` and the current topics, and then passes it all events. [GroupResult] describes how
@@ -37,6 +40,10 @@ public final class GroupMachine {
     private final ForkedOffsets forked;
     private final GroupDescriptions descriptions;
     private final RegroupQueue toRegroup = new RegroupQueue();
+    /// The groups that a change of topics has concerned, until they have had their turn.
+    private final NavigableSet<GroupId> unvisited = new TreeSet<>();
+    /// The groups that the next change of topics visits in any case, because they could not follow the last one yet.
+    private final NavigableSet<GroupId> postponed = new TreeSet<>();
 
     private boolean loaded;
     private boolean topicsKnown;
@@ -150,7 +157,7 @@ public final class GroupMachine {
         expiry.begin(changes.now());
         if (isReady()) {
             beginWatch(changes);
-            regroupAll(changes);
+            regroup(_ -> true, changes);
         }
     }
 
@@ -159,13 +166,13 @@ public final class GroupMachine {
                 now, Math.max(store.metadataIndex(), topics.topics().metadataIndex()))) {
             return;
         }
-        topics.changed(now);
+        var change = topics.changed(now);
         var wasReady = isReady();
         topicsKnown = true;
         if (isReady() && !wasReady) {
             beginWatch(changes);
         }
-        regroupAll(changes);
+        regroup(group -> !wasReady || change.concerns(group) || classic.isConcerned(group.id(), change), changes);
     }
 
     private void beginWatch(Changes changes) {
@@ -187,12 +194,24 @@ public final class GroupMachine {
         return loaded && topicsKnown;
     }
 
-    private void regroupAll(Changes changes) {
+    private void regroup(Predicate<Group> isConcerned, Changes changes) {
         if (isReady()) {
             expiry.forgetGone(changes);
-            added.topicsChanged(store.groups().keySet());
-            forked.topicsChanged(store.groups().keySet());
-            store.groups().keySet().forEach(group -> toRegroup.add(group, nowMillis));
+            unvisited.addAll(postponed);
+            postponed.clear();
+            unvisited.removeIf(id -> store.group(id).isEmpty());
+            for (var group : store.groups().values()) {
+                if (!group.pending().isEmpty()) {
+                    // Its transaction may commit offsets that are older than a growth of their topic.
+                    postponed.add(group.id());
+                }
+                if (!group.pending().isEmpty() || isConcerned.test(group)) {
+                    unvisited.add(group.id());
+                }
+            }
+            added.topicsChanged(unvisited);
+            forked.topicsChanged(unvisited);
+            unvisited.forEach(group -> toRegroup.add(group, nowMillis));
             regroupSome(changes);
         }
     }
@@ -203,6 +222,7 @@ public final class GroupMachine {
             if (next.isEmpty()) {
                 break;
             }
+            unvisited.remove(next.get());
             store.group(next.get()).ifPresent(group -> {
                 expiry.forgetVanished(group, changes);
                 followTopics(group, changes);
@@ -214,7 +234,7 @@ public final class GroupMachine {
     }
 
     private void followTopics(Group group, Changes changes) {
-        forked.follow(group, changes, () -> added.start(group, changes));
+        forked.follow(group, changes, () -> added.start(group, changes, () -> postponed.add(group.id())));
     }
 
     private Optional<GroupReply> answer(RequestNumber requestNumber, GroupRequest request, Changes changes) {

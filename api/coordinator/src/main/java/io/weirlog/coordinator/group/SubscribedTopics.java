@@ -38,12 +38,21 @@ final class SubscribedTopics {
         return topics;
     }
 
-    void changed(Topics now) {
+    Topics.Change changed(Topics now) {
+        var change = now.since(topics);
         formerTopics = topics;
         formerlyFound = found;
         topics = now;
-        found = new HashMap<>();
-        foundBytes = 0;
+        found = new HashMap<>(found);
+        found.keySet().removeIf(query -> change.concerns(query.subscription()));
+        foundBytes = found.entrySet().stream()
+                .mapToLong(entry -> bytes(entry.getKey().subscription().heapBytes(), entry.getValue()))
+                .sum();
+        return change;
+    }
+
+    private static long bytes(long keyBytes, NavigableSet<TopicId> subscribed) {
+        return ENTRY_BYTES + keyBytes + subscribed.size() * TOPIC_BYTES;
     }
 
     NavigableSet<TopicId> of(MemberMetadata member) {
@@ -71,7 +80,7 @@ final class SubscribedTopics {
         if (keyBytes > FOUND_BYTES_MAX) {
             return subscribed;
         }
-        long bytes = ENTRY_BYTES + keyBytes + subscribed.size() * TOPIC_BYTES;
+        long bytes = bytes(keyBytes, subscribed);
         if (foundBytes + bytes > FOUND_BYTES_MAX) {
             found.clear();
             foundBytes = 0;

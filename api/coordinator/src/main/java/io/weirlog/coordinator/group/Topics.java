@@ -5,9 +5,12 @@ import io.weirlog.common.Invariant;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.TrashedTopics;
+import io.weirlog.coordinator.pattern.TopicPattern;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -141,6 +144,11 @@ public final class Topics {
         return features.contains(Feature.QUEUE_CONTROLS);
     }
 
+    /// @param former [#NONE] if the coordinator has followed no topics yet
+    public Change since(Topics former) {
+        return new Change(former, this);
+    }
+
     boolean isRecovering() {
         return recovering;
     }
@@ -195,5 +203,79 @@ public final class Topics {
     /// Formats the partition for messages, with the topic's name, or its id if the topic is unknown.
     String text(TopicPartition partition) {
         return name(partition.topicId()).orElseGet(() -> partition.topicId().toString()) + "-" + partition.partition();
+    }
+
+    /// The difference between two views, which says which groups and queues to visit. Its sets serve only for lookups.
+    public static final class Change {
+        private final boolean concernsAll;
+        private final Set<String> names = new HashSet<>();
+        private final Set<TopicId> ids = new HashSet<>();
+        /// Whether each pattern matches a changed name. Members share their patterns, and compiling one is costly.
+        private final Map<String, Boolean> patterns = new HashMap<>();
+
+        private Change(Topics former, Topics now) {
+            concernsAll = former.equals(Topics.NONE)
+                    || former.recovering != now.recovering
+                    || !former.features.equals(now.features)
+                    || former.trash.isSupported() != now.trash.isSupported();
+            if (!concernsAll) {
+                addChanged(former, now);
+                addChanged(now, former);
+            }
+        }
+
+        /// Adds what `one` has, and `other` lacks or has in another form.
+        private void addChanged(Topics one, Topics other) {
+            one.byName().forEach((name, topic) -> {
+                if (!topic.equals(other.byName().get(name))) {
+                    names.add(name);
+                    ids.add(topic.id());
+                }
+            });
+            for (var id : one.trash().deleted().keySet()) {
+                if (!other.trash().deleted().containsKey(id)) {
+                    ids.add(id);
+                }
+            }
+            for (var id : one.trash().restoring()) {
+                if (!other.isRestoring(id)) {
+                    ids.add(id);
+                    one.name(id).ifPresent(names::add);
+                }
+            }
+        }
+
+        public boolean concernsNames(Collection<String> topics) {
+            return concernsAll || topics.stream().anyMatch(names::contains);
+        }
+
+        boolean concerns(Subscription subscription) {
+            return concernsNames(subscription.topics())
+                    || subscription.visibleMatches().filter(this::concernsNames).isPresent()
+                    || subscription.pattern().filter(this::concernsPattern).isPresent();
+        }
+
+        private boolean concernsPattern(String pattern) {
+            return !names.isEmpty()
+                    && patterns.computeIfAbsent(
+                            pattern, _ -> names.stream().anyMatch(TopicPattern.compile(pattern)::matches));
+        }
+
+        /// Whether the change concerns the group's committed offsets or stored members, except those of a classic
+        /// group.
+        boolean concerns(Group group) {
+            return concernsAll
+                    || concernsOneOf(group.offsets())
+                    || group.members().values().stream().anyMatch(member -> concerns(member.subscription()));
+        }
+
+        /// Looks at one partition of each topic.
+        private boolean concernsOneOf(NavigableMap<TopicPartition, ?> partitions) {
+            var next = partitions.isEmpty() ? null : partitions.firstKey();
+            while (next != null && !ids.contains(next.topicId())) {
+                next = partitions.higherKey(new TopicPartition(next.topicId(), Integer.MAX_VALUE));
+            }
+            return next != null;
+        }
     }
 }

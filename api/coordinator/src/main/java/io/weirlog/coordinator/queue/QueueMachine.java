@@ -37,6 +37,9 @@ public final class QueueMachine {
     private final Administration administration;
     private final Replay replay;
     private Topics topics = Topics.NONE;
+    /// The topics that all queues have followed.
+    private Topics followed = Topics.NONE;
+
     private boolean loaded;
     private boolean topicsKnown;
 
@@ -127,7 +130,12 @@ public final class QueueMachine {
             queue.memory().configured(queue.settings(), queue.sources().size());
             queue.memory().charge();
         }
+        var change = topics.since(followed);
+        followed = topics;
         for (var queue : queues.values()) {
+            if (!change.concernsNames(queue.settings().allTopics()) && !queue.postponesPartitions()) {
+                continue;
+            }
             Subscriptions.follow(queue, topics, changes);
             if (topics.hasQueueControls() && !queue.hasControls()) {
                 Upgrade.raise(queue, topics, changes);

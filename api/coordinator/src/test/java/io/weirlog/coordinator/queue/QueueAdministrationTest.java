@@ -280,4 +280,16 @@ class QueueAdministrationTest {
         bench.budget.heapIsFull = false;
         assertInstanceOf(QueueReply.Described.class, bench.ask(bench.creation("more", "ann", settings())));
     }
+
+    /// Each visit asks how much room the queue has for further partitions.
+    @Test
+    void aChangedTopicVisitsOnlyTheQueuesThatReadIt() {
+        bench.create(QueueBench.settings());
+        for (var topic : List.of("unread", "urgent", "mail")) {
+            bench.budgetReads = 0;
+            bench.topics.addPartition(topic);
+            bench.announceTopics();
+            assertEquals(topic.equals("mail"), bench.budgetReads > 0, topic);
+        }
+    }
 }

@@ -39,9 +39,13 @@ final class QueueBench {
     final Set<SimPartition> silent = new HashSet<>();
 
     long budgetBytes = 1 << 30;
+    int budgetReads;
     private final Map<TopicPartition, Demand> lastDemands = new HashMap<>();
     private final Map<RequestNumber, QueueReply> replies = new HashMap<>();
-    final MovableBudget budget = new MovableBudget(() -> budgetBytes);
+    final MovableBudget budget = new MovableBudget(() -> {
+        budgetReads++;
+        return budgetBytes;
+    });
     private QueueMachine machine = new QueueMachine(budget);
     private long nowMillis;
     private long numbers;
