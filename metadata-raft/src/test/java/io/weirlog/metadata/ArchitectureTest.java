@@ -26,7 +26,8 @@ class ArchitectureTest {
                         "io.weirlog.metadata.balance",
                         "io.weirlog.metadata.core",
                         "io.weirlog.metadata.command",
-                        "io.weirlog.metadata.image")
+                        "io.weirlog.metadata.image",
+                        "io.weirlog.metadata.room")
                 .should()
                 .dependOnClassesThat(resideInAPackage("java.io")
                         .or(resideInAPackage("java.nio.."))

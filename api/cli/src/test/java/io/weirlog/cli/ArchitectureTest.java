@@ -392,6 +392,7 @@ class ArchitectureTest {
                 "CoordinatorCalls",
                 "DelayedFetch",
                 "LeaderQuery",
+                "OwnRoom",
                 "PartitionLogs",
                 "PendingAssignments",
                 "ProposingClient",

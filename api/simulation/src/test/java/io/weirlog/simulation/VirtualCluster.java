@@ -121,6 +121,13 @@ public final class VirtualCluster implements AutoCloseable {
         return this;
     }
 
+    /// The heap and the limit of open files that one node's account has, from when it is started next.
+    public VirtualCluster withLimits(int id, long heapBytes, long filesMax) {
+        sim.node(id).heapBytes = heapBytes;
+        sim.node(id).filesMax = filesMax;
+        return this;
+    }
+
     /// The feature level at the first start, in place of the highest.
     public VirtualCluster withFeatureLevel(int first) {
         level = first;

@@ -44,7 +44,7 @@ class NodeAlertsTest implements Watched {
     private static final long YOUNG_BYTES = 16 << 20;
     private static final int COMPACTED_RECORDS = 40;
     private static final int SCRUBBED_RECORDS = 30;
-    private static final int FILES_MAX = 300;
+    private static final int FILES_MAX = 2_000;
 
     @TempDir
     private Path folder;
@@ -91,11 +91,10 @@ class NodeAlertsTest implements Watched {
 
     @Fires("WeirlogOpenFilesNearLimit")
     void itMayOpenFewFiles() throws Exception {
-        cluster.restart(NODE, List.of("sh", "-c", "ulimit -n " + FILES_MAX + "; exec \"$@\"", "sh"));
-        var open = prometheus().awaitValue("process_files_open_files and process_files_max_files == " + FILES_MAX);
-        // Each partition has its segment open.
-        var partitions = (int) (FILES_MAX * 0.9 - open);
-        cluster.create(new NewTopic("many", partitions, 1, Map.of()));
+        // A node refuses to take so many files for partitions, so it inherits them.
+        var script = "ulimit -n %d; for _ in $(seq %d); do exec {file}</dev/null; done; exec \"$@\""
+                .formatted(FILES_MAX, FILES_MAX * 8 / 10);
+        cluster.restart(NODE, List.of("bash", "-c", script, "bash"));
     }
 
     /// The idle node counts as 208 files, of the 221 that it may keep open.

@@ -15,7 +15,8 @@ import java.util.function.Predicate;
 
 /// Plans a rebalance: a pure function.
 ///
-/// 1. Leaving brokers give away all replicas, and brokers with overfull disks as many as they must.
+/// 1. Leaving brokers give away all replicas, and brokers with overfull disks or too many replicas as many as they
+///    must.
 /// 2. Replicas move until bytes, counts and written traffic are even.
 /// 3. Leaderships move until their counts and the brokers' whole traffic are even. That copies nothing.
 /// 4. Replicas move between the disks of each broker ([DiskPlanner]).
@@ -53,6 +54,7 @@ public final class BalancePlanner {
         }
         var leaders = planner.layout.openBrokers();
         planner.relieveFullBrokers();
+        planner.relieveCrowdedBrokers();
         planner.levelReplicas();
         planner.levelLeaders(leaders);
         return planner.result();
@@ -80,6 +82,13 @@ public final class BalancePlanner {
             return "too few racks: %s would be in fewer racks than now. To accept that, use: weirlog broker evacuate %s"
                     .formatted(partition.name(), layout.nodes[replica.broker()].broker.id());
         }
+        if (layout.openBrokers().stream()
+                .noneMatch(broker -> replica.isVacant(broker)
+                        && destinations.keepsRacks(replica, broker)
+                        && replica.hasSlot(broker))) {
+            return "no broker has room for another replica of %s: raise the heap (-Xmx) or the limit of open files, or add brokers"
+                    .formatted(partition.name());
+        }
         return "the disks cannot hold the plan: %s (%d bytes) fits on no broker within balance.disk.percent=%d"
                 .formatted(partition.name(), partition.sizeBytes(), load.diskPercent());
     }
@@ -98,6 +107,23 @@ public final class BalancePlanner {
         replicas.forEach(replica -> shed(replica, replica.sizeBytes));
         // Each remaining replica frees more space than is needed, so move the smallest.
         replicas.reversed().forEach(replica -> shed(replica, 1));
+    }
+
+    /// Moves the smallest replicas away from brokers that have more than their heap or open files allow.
+    private void relieveCrowdedBrokers() {
+        for (var node : layout.nodes) {
+            node.open &= node.broker.slots() >= 0;
+        }
+        var moved = new int[layout.nodes.length];
+        for (var replica : largestFirst(node -> node.broker.slots() < 0).reversed()) {
+            int from = replica.broker();
+            if (moved[from] + layout.nodes[from].broker.slots() < 0) {
+                destinations.best(replica, _ -> true).ifPresent(broker -> {
+                    replica.go(broker);
+                    moved[from]++;
+                });
+            }
+        }
     }
 
     private void shed(Replica replica, long excessBytesMin) {

@@ -29,12 +29,14 @@ public record ClusterLoad(List<Broker> brokers, List<Partition> partitions, int 
     }
 
     /// @param replicas the replicas with their disks; only a broker with several disks needs them
+    /// @param slots how many more replicas its heap and open files allow; negative if it has too many
     public record Broker(
             BrokerId id,
             Optional<String> rack,
             Role role,
             List<Survey.Disk> disks,
-            Map<TopicPartition, Survey.Replica> replicas) {}
+            Map<TopicPartition, Survey.Replica> replicas,
+            int slots) {}
 
     /// @param replicas the preferred leader first; during a reassignment its target
     /// @param leader one of the replicas
@@ -64,7 +66,8 @@ public record ClusterLoad(List<Broker> brokers, List<Partition> partitions, int 
                         broker.rack(),
                         role(broker, survey, removed),
                         survey.disks(broker.id()),
-                        survey.of(broker.id()).map(Survey.Report::replicas).orElseGet(Map::of)))
+                        survey.of(broker.id()).map(Survey.Report::replicas).orElseGet(Map::of),
+                        image.state().room().slots(broker.id())))
                 .toList();
         // Sum a partition's traffic over all brokers: a former leader's rate fades as the new leader's rises.
         var traffic = new HashMap<TopicPartition, Survey.Traffic>();

@@ -30,9 +30,12 @@ final class Destinations {
     }
 
     /// As [#best], but accepts fewer racks or a full disk if it must. Racks count before space, because a disk above
-    /// the planner's limit usually still has room.
+    /// the planner's limit usually still has room. It returns a broker without a slot only if none has one.
     OptionalInt bestAvailable(Replica replica) {
-        var any = leastLoaded(replica, _ -> true);
+        var any = leastLoaded(replica, replica::hasSlot);
+        if (any.isEmpty()) {
+            return leastLoaded(replica, _ -> true);
+        }
         var fitting = leastLoaded(replica, replica::fits);
         return fitting.isPresent() && replica.inRackOf(fitting.getAsInt()) == replica.inRackOf(any.orElseThrow())
                 ? fitting

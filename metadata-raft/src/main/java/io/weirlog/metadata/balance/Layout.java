@@ -1,6 +1,7 @@
 package io.weirlog.metadata.balance;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.access.ReservedTopics;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -29,6 +30,8 @@ final class Layout {
         boolean open;
         /// The space left for new replicas. Departing replicas do not add to it, so moves fit in any order.
         long roomBytes;
+        /// How many more replicas the broker can take. Departing replicas do not add to it either.
+        long slots;
 
         long sizeBytes;
         int replicas;
@@ -42,6 +45,7 @@ final class Layout {
             this.rack = rack;
             this.open = broker.role() == ClusterLoad.Role.OPEN;
             this.roomBytes = rooms.getSum();
+            this.slots = broker.slots();
             this.replicaBytesMax = rooms.getMax();
         }
     }
@@ -123,7 +127,13 @@ final class Layout {
         }
 
         boolean fits(int broker) {
-            return sizeBytes <= Math.min(nodes[broker].roomBytes, nodes[broker].replicaBytesMax) || !isCopy(broker);
+            return hasSlot(broker)
+                    && (sizeBytes <= Math.min(nodes[broker].roomBytes, nodes[broker].replicaBytesMax)
+                            || !isCopy(broker));
+        }
+
+        boolean hasSlot(int broker) {
+            return nodes[broker].slots > 0 || !isCopy(broker) || ReservedTopics.contains(placed.partition.topic());
         }
 
         /// Counts the partition's other replicas in the broker's rack.
@@ -161,6 +171,7 @@ final class Layout {
             var node = nodes[broker()];
             node.replicas += sign;
             node.sizeBytes += sign * sizeBytes;
+            node.slots -= isCopy(broker()) ? sign : 0;
             node.roomBytes -= isCopy(broker()) ? sign * sizeBytes : 0;
             if (ofTopic.length > 0) {
                 ofTopic[broker()] += sign;

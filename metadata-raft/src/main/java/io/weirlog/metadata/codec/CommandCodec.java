@@ -84,6 +84,8 @@ public final class CommandCodec {
             case CreatePartitions create -> record.setCreatePartitions(TopicCodec.encoded(create));
             case AlterTopicConfigs alter -> record.setAlterTopicConfigs(TopicCodec.encoded(alter));
             case RegisterController register -> record.setRegisterController(NodeCodec.encoded(register));
+            case MetadataCommand.RegisterRoom(var _, var node, var room) ->
+                record.setRegisterRoom(NodeCodec.encoded(node, room));
             case UnregisterController unregister -> record.setUnregisterController(NodeCodec.encoded(unregister));
             case FinalizeFeatureLevel level ->
                 record.setFinalizeFeatureLevel(
@@ -137,6 +139,7 @@ public final class CommandCodec {
             case CREATE_PARTITIONS -> TopicCodec.decoded(requestId, record.getCreatePartitions());
             case ALTER_TOPIC_CONFIGS -> TopicCodec.decoded(requestId, record.getAlterTopicConfigs());
             case REGISTER_CONTROLLER -> NodeCodec.decoded(requestId, record.getRegisterController());
+            case REGISTER_ROOM -> NodeCodec.decoded(requestId, record.getRegisterRoom());
             case UNREGISTER_CONTROLLER -> NodeCodec.decoded(requestId, record.getUnregisterController());
             case FINALIZE_FEATURE_LEVEL ->
                 new FinalizeFeatureLevel(

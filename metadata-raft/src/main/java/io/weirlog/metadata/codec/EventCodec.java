@@ -44,6 +44,8 @@ public final class EventCodec {
             case MetadataEvent.ControllerUnregistered(var id) ->
                 record.setControllerUnregistered(
                         ControllerUnregisteredEventRecord.newBuilder().setControllerId(id.value()));
+            case MetadataEvent.RoomRegistered(var node, var room) ->
+                record.setRoomRegistered(NodeCodec.encoded(node, room));
             case MetadataEvent.FeatureLevelFinalized(var level) ->
                 record.setFeatureLevelFinalized(
                         FeatureLevelFinalizedEventRecord.newBuilder().setLevel(level));
@@ -130,6 +132,7 @@ public final class EventCodec {
             case CONTROLLER_UNREGISTERED ->
                 new MetadataEvent.ControllerUnregistered(
                         Fields.brokerId(record.getControllerUnregistered().getControllerId()));
+            case ROOM_REGISTERED -> NodeCodec.event(record.getRoomRegistered());
             case FEATURE_LEVEL_FINALIZED ->
                 new MetadataEvent.FeatureLevelFinalized(
                         record.getFeatureLevelFinalized().getLevel());

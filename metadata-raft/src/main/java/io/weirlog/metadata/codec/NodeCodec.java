@@ -1,16 +1,21 @@
 package io.weirlog.metadata.codec;
 
+import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.command.CordonAction;
 import io.weirlog.metadata.command.MetadataCommand.AlterCordon;
 import io.weirlog.metadata.command.MetadataCommand.CheckState;
 import io.weirlog.metadata.command.MetadataCommand.RegisterBroker;
 import io.weirlog.metadata.command.MetadataCommand.RegisterController;
+import io.weirlog.metadata.command.MetadataCommand.RegisterRoom;
 import io.weirlog.metadata.command.MetadataCommand.UnregisterController;
+import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.command.StateHash;
+import io.weirlog.metadata.image.NodeRoom;
 import io.weirlog.storage.v1.AlterCordonRecord;
 import io.weirlog.storage.v1.CheckStateRecord;
 import io.weirlog.storage.v1.ControllerLifeRecord;
+import io.weirlog.storage.v1.NodeRoomRecord;
 import io.weirlog.storage.v1.RegisterBrokerRecord;
 import io.weirlog.storage.v1.RegisterControllerRecord;
 import io.weirlog.storage.v1.StateHashRecord;
@@ -104,6 +109,31 @@ final class NodeCodec {
             throws MalformedRecordException {
         return new UnregisterController(
                 requestId, Fields.brokerId(record.getControllerId()), Fields.uuid(record.getIncarnation()));
+    }
+
+    static NodeRoomRecord encoded(BrokerId node, NodeRoom room) {
+        return NodeRoomRecord.newBuilder()
+                .setNodeId(node.value())
+                .setHeapBytes(room.heapBytes())
+                .setReplicaBytes(room.replicaBytes())
+                .setFiles(room.files())
+                .build();
+    }
+
+    static RegisterRoom decoded(RequestId requestId, NodeRoomRecord record) throws MalformedRecordException {
+        return new RegisterRoom(requestId, Fields.brokerId(record.getNodeId()), room(record));
+    }
+
+    static MetadataEvent event(NodeRoomRecord record) throws MalformedRecordException {
+        var room = room(record);
+        if (!room.isValid()) {
+            throw new MalformedRecordException("an invalid room of a node");
+        }
+        return new MetadataEvent.RoomRegistered(Fields.brokerId(record.getNodeId()), room);
+    }
+
+    private static NodeRoom room(NodeRoomRecord record) {
+        return new NodeRoom(record.getHeapBytes(), record.getReplicaBytes(), record.getFiles());
     }
 
     static CheckStateRecord encoded(CheckState command) {

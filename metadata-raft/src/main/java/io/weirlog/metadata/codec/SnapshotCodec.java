@@ -89,6 +89,7 @@ public final class SnapshotCodec {
         }
         state.brokers().values().forEach(broker -> record.addBrokers(ImageCodec.record(broker)));
         state.controllers().values().forEach(controller -> record.addControllers(ImageCodec.record(controller)));
+        state.rooms().forEach((node, room) -> record.addRooms(NodeCodec.encoded(node, room)));
         state.topics().byNames().forEach(topic -> record.addTopics(ImageCodec.record(topic)));
         state.requests().answers().forEach(answer -> record.addAnswers(record(answer)));
         if (state.featureLevel() != FeatureRange.FIRST_LEVEL) {
@@ -127,6 +128,7 @@ public final class SnapshotCodec {
         for (var controller : record.getControllersList()) {
             events.add(new MetadataEvent.ControllerRegistered(ImageCodec.image(controller)));
         }
+        events.addAll(Fields.list(record.getRoomsList(), NodeCodec::event));
         for (var topic : record.getTopicsList()) {
             events.add(new MetadataEvent.TopicCreated(ImageCodec.image(topic)));
         }

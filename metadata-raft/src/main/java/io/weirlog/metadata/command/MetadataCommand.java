@@ -6,6 +6,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.metadata.image.NodeRoom;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -284,6 +285,9 @@ public sealed interface MetadataCommand {
             endpoints = Map.copyOf(endpoints);
         }
     }
+
+    /// Records how much a registered broker or controller can hold.
+    record RegisterRoom(RequestId requestId, BrokerId node, NodeRoom room) implements MetadataCommand {}
 
     /// Forgets a member that has left the quorum.
     ///

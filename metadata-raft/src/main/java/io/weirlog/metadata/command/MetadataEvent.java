@@ -8,6 +8,7 @@ import io.weirlog.metadata.access.AccessEvent;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.ControllerImage;
 import io.weirlog.metadata.image.MetadataLineage;
+import io.weirlog.metadata.image.NodeRoom;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.SettingImage;
@@ -113,6 +114,8 @@ public sealed interface MetadataEvent {
     record ControllerRegistered(ControllerImage controller) implements MetadataEvent {}
 
     record ControllerUnregistered(BrokerId id) implements MetadataEvent {}
+
+    record RoomRegistered(BrokerId node, NodeRoom room) implements MetadataEvent {}
 
     record FeatureLevelFinalized(int level) implements MetadataEvent {}
 

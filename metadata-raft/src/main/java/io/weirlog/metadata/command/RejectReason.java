@@ -67,5 +67,7 @@ public enum RejectReason {
     /// The request contradicts the state of the archive.
     INVALID_ARCHIVE,
     /// The request contradicts the state of the recovery.
-    INVALID_RECOVERY
+    INVALID_RECOVERY,
+    /// A node's heap or open files cannot hold the result. The same request may succeed later.
+    NO_ROOM
 }

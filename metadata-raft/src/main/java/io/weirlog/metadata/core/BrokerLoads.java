@@ -12,12 +12,19 @@ import org.pcollections.TreePMap;
 /// for each new topic would make creating many topics quadratic. They are immutable and derived from the topics, so
 /// snapshots omit them.
 final class BrokerLoads {
-    static final BrokerLoads EMPTY = new BrokerLoads(TreePMap.empty());
+    static final BrokerLoads EMPTY = new BrokerLoads(TreePMap.empty(), 0);
 
     private final TreePMap<BrokerId, BrokerLoad> loads;
+    private final long replicas;
 
-    private BrokerLoads(TreePMap<BrokerId, BrokerLoad> loads) {
+    private BrokerLoads(TreePMap<BrokerId, BrokerLoad> loads, long replicas) {
         this.loads = loads;
+        this.replicas = replicas;
+    }
+
+    /// Counts the replicas of all brokers.
+    long replicas() {
+        return replicas;
     }
 
     BrokerLoad of(BrokerId broker) {
@@ -34,13 +41,15 @@ final class BrokerLoads {
 
     private BrokerLoads sum(SortedMap<BrokerId, BrokerLoad> changes, boolean subtract) {
         var sums = loads;
+        long total = replicas;
         for (var change : changes.entrySet()) {
             var delta = subtract ? change.getValue().negated() : change.getValue();
+            total += delta.replicas();
             var sum = of(change.getKey()).plus(delta);
             Invariant.check(sum.replicas() >= 0 && sum.preferredLeaders() >= 0, "broker load %s", sum);
             sums = sum.equals(BrokerLoad.NONE) ? sums.minus(change.getKey()) : sums.plus(change.getKey(), sum);
         }
-        return new BrokerLoads(sums);
+        return new BrokerLoads(sums, total);
     }
 
     private static SortedMap<BrokerId, BrokerLoad> count(Collection<PartitionImage> partitions) {

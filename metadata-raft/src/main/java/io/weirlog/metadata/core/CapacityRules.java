@@ -7,6 +7,9 @@ import io.weirlog.metadata.access.CapacityQuotas;
 import io.weirlog.metadata.access.CapacitySubject;
 import io.weirlog.metadata.access.ReservedTopics;
 import io.weirlog.metadata.command.AccessRequest;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,9 +17,32 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Changes capacity quotas, and enforces those on partitions. A lowered limit removes nothing.
+/// Records and enforces the limits on partitions: capacity quotas, and the rooms of nodes. A lowered limit removes
+/// nothing.
 final class CapacityRules {
     private CapacityRules() {}
+
+    static Decision register(MetadataState state, MetadataCommand.RegisterRoom command) {
+        var node = command.node();
+        if (!state.isRegistered(node)) {
+            return Decision.reject(RejectReason.BROKER_NOT_FOUND, "there is no node " + node);
+        }
+        if (!command.room().isValid()) {
+            return Decision.reject(RejectReason.INVALID_BROKER, "node %s has an invalid room".formatted(node));
+        }
+        var reply = new MetadataReply.Done(state.index());
+        return command.room().equals(state.rooms().get(node))
+                ? new Decision(List.of(), reply)
+                : new Decision(List.of(new MetadataEvent.RoomRegistered(node, command.room())), reply);
+    }
+
+    /// Returns the decision, unless a node cannot hold its result. A retry of a refused request is decided anew.
+    static Decision withinRoom(MetadataState state, Decision decision) {
+        return state.room()
+                .refusal(decision.events())
+                .map(refusal -> new Decision(List.of(), refusal, true))
+                .orElse(decision);
+    }
 
     static List<AccessEvent> alter(
             CapacityQuotas quotas, AccessRequest.AlterCapacityQuota request, CommandProblems problems) {

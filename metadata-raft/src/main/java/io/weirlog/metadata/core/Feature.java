@@ -221,6 +221,9 @@ public enum Feature {
     /// Below the level, only the member that read the lost records can go back to that offset.
     COMMITS_LOCATE_EPOCHS(
             4, "A group notices that an unclean election has lost a whole leader epoch while it was away."),
+    /// Each node registers its room, which placement, creation and reassignment respect (ADR 121).
+    /// Below the level, only the broker that takes a request compares the result with its own room.
+    NODE_ROOM(6, "New replicas go only to brokers whose heap and limit of open files can hold them."),
     /// The trash's entry of a deleted topic keeps the transaction markers that its logs lack (ADR 107).
     TRASHED_MARKERS(6, "A restore from the trash brings back the transactions that commit after a topic's deletion.");
 

@@ -68,6 +68,7 @@ public final class FeatureGate {
                     UnfenceBroker _,
                     DrainBroker _,
                     CancelDrain _,
+                    MetadataCommand.RegisterRoom _,
                     AlterCordon _,
                     RecordGeneration _,
                     AssignDirectories _,
@@ -145,6 +146,7 @@ public final class FeatureGate {
             case AlterRebalance _ -> Feature.REBALANCING.since();
             case AlterAccess alter -> feature(alter.request()).since();
             case AlterSettings _ -> Feature.SETTINGS.since();
+            case MetadataCommand.RegisterRoom _ -> Feature.NODE_ROOM.since();
             case AlterCordon _ -> Feature.CORDONS.since();
             case CancelDrain _ -> Feature.DRAINS_ARE_CANCELLED_IN_THE_LOG.since();
             case AssignDirectories _ -> Feature.REPLICA_DIRECTORIES.since();

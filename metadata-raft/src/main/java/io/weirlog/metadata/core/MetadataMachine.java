@@ -15,8 +15,8 @@ import java.util.List;
 /// after its sender has received a rejection. Transient rejections are the exception.
 ///
 /// Replies to `RecordGeneration` are not cached either. That command is idempotent, and busy brokers would keep the
-/// cache full in every snapshot. The same holds for rebalance steps, changes of archive heads, and directory
-/// assignments.
+/// cache full in every snapshot. The same holds for rebalance steps, changes of archive heads, directory
+/// assignments, and the rooms of nodes.
 public final class MetadataMachine {
     private MetadataMachine() {}
 
@@ -35,6 +35,7 @@ public final class MetadataMachine {
             current = current.advancedTo(index + skipped);
         }
         boolean kept = !(command instanceof MetadataCommand.RecordGeneration)
+                && !(command instanceof MetadataCommand.RegisterRoom)
                 && !(command instanceof MetadataCommand.AssignDirectories)
                 && !(command instanceof MetadataCommand.AlterRebalance(var _, RebalanceRequest.Advance _))
                 && !(command instanceof MetadataCommand.AlterArchive(var _, ArchiveRequest.Commit _))
@@ -73,6 +74,7 @@ public final class MetadataMachine {
             case MetadataCommand.AlterTopicConfigs alter -> ConfigRules.alter(state, alter);
             case MetadataCommand.AlterSettings alter -> SettingRules.alter(state, alter);
             case MetadataCommand.RegisterController register -> ControllerRules.register(state, register);
+            case MetadataCommand.RegisterRoom register -> CapacityRules.register(state, register);
             case MetadataCommand.UnregisterController unregister -> ControllerRules.unregister(state, unregister);
             case MetadataCommand.FinalizeFeatureLevel level -> FeatureGate.finalizeLevel(state, level);
             case MetadataCommand.AlterAccess alter -> AccessChanges.alter(state, alter.request());

@@ -12,11 +12,14 @@ import io.weirlog.metadata.core.BrokerLoads.BrokerLoad;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.ControllerImage;
 import io.weirlog.metadata.image.MetadataLineage;
+import io.weirlog.metadata.image.NodeRoom;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.ReplicaDirectories;
 import io.weirlog.metadata.image.SettingImage;
 import io.weirlog.metadata.image.TrashTable;
+import io.weirlog.metadata.room.ClusterRoom;
+import io.weirlog.metadata.room.MetadataSize;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -121,6 +124,24 @@ public final class MetadataState {
     /// The run-time node settings, in [SettingImage#ORDER]. Expired ones stay until the next change.
     public List<SettingImage> settings() {
         return nodes.settings();
+    }
+
+    /// The rooms that the nodes have registered, in the order of their ids.
+    public TreePMap<BrokerId, NodeRoom> rooms() {
+        return nodes.rooms();
+    }
+
+    public ClusterRoom room() {
+        return new ClusterRoom(
+                rooms(),
+                heapBytes(),
+                this::replicaCount,
+                id -> topics.existing(id.topicId()).partitions().get(id.partition()));
+    }
+
+    /// Estimates the heap that this state takes on each node.
+    public long heapBytes() {
+        return topics.heapBytes() + MetadataSize.ofRules(access.ruleCount());
     }
 
     /// Whether the node is a registered broker or controller.
@@ -243,12 +264,13 @@ public final class MetadataState {
                                 .withGenerations(id, Map.of())
                                 .withHistory(history().with(history().recovery().without(id)))
                                 .withDirectories(replicaDirectories().minus(id)))
-                        .withoutSettingsOfFormerNodes();
+                        .withoutRemainsOf(id);
             case MetadataEvent.GenerationsChanged(var id, var changed) -> with(nodes.withGenerations(id, changed));
             case MetadataEvent.ControllerRegistered(var controller) ->
                 with(nodes.withControllers(controllers().plus(controller.id(), controller)));
             case MetadataEvent.ControllerUnregistered(var id) ->
-                with(nodes.withControllers(controllers().minus(id))).withoutSettingsOfFormerNodes();
+                with(nodes.withControllers(controllers().minus(id))).withoutRemainsOf(id);
+            case MetadataEvent.RoomRegistered(var node, var room) -> with(nodes.withRooms(rooms().plus(node, room)));
             case MetadataEvent.SettingsChanged changed ->
                 withSetting(nodes.withSettings(SettingRules.evolved(settings(), changed)));
             case MetadataEvent.FeatureLevelFinalized(var level) -> withSetting(nodes.withFeatureLevel(level));
@@ -328,10 +350,12 @@ public final class MetadataState {
         };
     }
 
-    private MetadataState withoutSettingsOfFormerNodes() {
-        return with(nodes.withSettings(settings().stream()
-                .filter(one -> one.node().map(this::isRegistered).orElse(true))
-                .toList()));
+    private MetadataState withoutRemainsOf(BrokerId unregistered) {
+        var rooms = isRegistered(unregistered) ? rooms() : rooms().minus(unregistered);
+        return with(nodes.withRooms(rooms)
+                .withSettings(settings().stream()
+                        .filter(one -> one.node().map(this::isRegistered).orElse(true))
+                        .toList()));
     }
 
     private MetadataState without(TopicId deleted) {

@@ -7,6 +7,7 @@ import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.PartitionLineage;
 import io.weirlog.metadata.image.PartitionReview;
+import io.weirlog.metadata.room.MetadataSize;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -46,7 +47,7 @@ record NewPartitions(
                     MetadataLimits.REPLICAS_PER_PARTITION_MAX,
                     replicationFactor);
         } else if (replicas.isEmpty()) {
-            checkRoom(state, problems);
+            checkBrokers(state, problems);
         } else {
             checkReplicas(state, problems);
         }
@@ -62,7 +63,7 @@ record NewPartitions(
         return state.brokers().keySet().stream().filter(state::acceptsReplicas).count();
     }
 
-    private void checkRoom(MetadataState state, CommandProblems problems) {
+    private void checkBrokers(MetadataState state, CommandProblems problems) {
         if (placeableReplicas(state) < replicationFactor) {
             long live = liveBrokers(state);
             problems.addPassing(
@@ -135,9 +136,7 @@ record NewPartitions(
 
     /// @param siblings the partitions that the topic has already
     List<PartitionImage> create(MetadataState state, Collection<PartitionImage> siblings) {
-        var placed = replicas.isEmpty()
-                ? ReplicaPlacement.place(count, replicationFactor, candidates(state, siblings))
-                : replicas;
+        var placed = replicas.isEmpty() ? place(state, siblings) : replicas;
         var partitions = new ArrayList<PartitionImage>(count);
         boolean mayBeInOtherHistory =
                 siblings.stream().anyMatch(one -> one.lineage().predatesLeapOf(state.history()));
@@ -145,6 +144,13 @@ record NewPartitions(
             partitions.add(create(state, first + partitions.size(), chosen, mayBeInOtherHistory));
         }
         return partitions;
+    }
+
+    private List<List<BrokerId>> place(MetadataState state, Collection<PartitionImage> siblings) {
+        var room = state.room();
+        long addedBytes = MetadataSize.ofTopics(first == 0 ? 1 : 0, count, (long) count * replicationFactor);
+        return ReplicaPlacement.place(
+                count, replicationFactor, candidates(state, siblings), broker -> room.slots(broker, addedBytes));
     }
 
     /// Creates a partition whose live replicas all start in sync, because the log is empty.

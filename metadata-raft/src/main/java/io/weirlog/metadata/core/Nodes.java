@@ -6,6 +6,7 @@ import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.ControllerImage;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.MetadataLineage;
+import io.weirlog.metadata.image.NodeRoom;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.ReplicaDirectories;
 import io.weirlog.metadata.image.SettingImage;
@@ -27,7 +28,8 @@ record Nodes(
         Optional<RebalanceImage> rebalance,
         ArchiveTable archives,
         MetadataLineage history,
-        TrashTable trash) {
+        TrashTable trash,
+        TreePMap<BrokerId, NodeRoom> rooms) {
     static final Nodes NONE = new Nodes(
             TreePMap.empty(),
             TreePMap.empty(),
@@ -38,7 +40,8 @@ record Nodes(
             Optional.empty(),
             ArchiveTable.EMPTY,
             MetadataLineage.NONE,
-            TrashTable.EMPTY);
+            TrashTable.EMPTY,
+            TreePMap.empty());
 
     Nodes withGenerations(BrokerId broker, Map<UUID, Long> changed) {
         return new Nodes(
@@ -51,7 +54,8 @@ record Nodes(
                 rebalance,
                 archives,
                 history,
-                trash);
+                trash,
+                rooms);
     }
 
     Nodes withDirectories(TreePMap<BrokerId, ReplicaDirectories> changed) {
@@ -65,7 +69,8 @@ record Nodes(
                 rebalance,
                 archives,
                 history,
-                trash);
+                trash,
+                rooms);
     }
 
     Nodes withSettings(List<SettingImage> changed) {
@@ -79,7 +84,8 @@ record Nodes(
                 rebalance,
                 archives,
                 history,
-                trash);
+                trash,
+                rooms);
     }
 
     Nodes withBrokers(TreePMap<BrokerId, BrokerImage> changed) {
@@ -93,7 +99,8 @@ record Nodes(
                 rebalance,
                 archives,
                 history,
-                trash);
+                trash,
+                rooms);
     }
 
     Nodes withControllers(TreePMap<BrokerId, ControllerImage> changed) {
@@ -107,7 +114,8 @@ record Nodes(
                 rebalance,
                 archives,
                 history,
-                trash);
+                trash,
+                rooms);
     }
 
     Nodes withRebalance(RebalanceImage changed) {
@@ -121,7 +129,8 @@ record Nodes(
                 Optional.of(changed),
                 archives,
                 history,
-                trash);
+                trash,
+                rooms);
     }
 
     Nodes withArchives(ArchiveTable changed) {
@@ -135,7 +144,8 @@ record Nodes(
                 rebalance,
                 changed,
                 history,
-                trash);
+                trash,
+                rooms);
     }
 
     Nodes withHistory(MetadataLineage changed) {
@@ -149,7 +159,8 @@ record Nodes(
                 rebalance,
                 archives,
                 changed,
-                trash);
+                trash,
+                rooms);
     }
 
     Nodes withTrash(TrashTable changed) {
@@ -163,12 +174,38 @@ record Nodes(
                 rebalance,
                 archives,
                 history,
+                changed,
+                rooms);
+    }
+
+    Nodes withRooms(TreePMap<BrokerId, NodeRoom> changed) {
+        return new Nodes(
+                brokers,
+                controllers,
+                featureLevel,
+                generations,
+                directories,
+                settings,
+                rebalance,
+                archives,
+                history,
+                trash,
                 changed);
     }
 
     Nodes withFeatureLevel(int level) {
         Invariant.check(level > featureLevel, "feature level %s after %s", level, featureLevel);
         return new Nodes(
-                brokers, controllers, level, generations, directories, settings, rebalance, archives, history, trash);
+                brokers,
+                controllers,
+                level,
+                generations,
+                directories,
+                settings,
+                rebalance,
+                archives,
+                history,
+                trash,
+                rooms);
     }
 }

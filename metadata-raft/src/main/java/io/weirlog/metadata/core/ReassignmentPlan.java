@@ -242,7 +242,9 @@ public sealed interface ReassignmentPlan {
         return state.brokers().values().stream()
                 .filter(chosen)
                 .map(broker -> new ReplicaSpread.Candidate(
-                        broker.id(), state.load(broker.id()).replicas()))
+                        broker.id(),
+                        state.replicaCount(broker.id()),
+                        state.room().slots(broker.id())))
                 .toList();
     }
 

@@ -84,7 +84,7 @@ final class ReassignmentRules {
         List<MetadataEvent> events = change.of(partition, reassignment)
                 .<List<MetadataEvent>>map(List::of)
                 .orElseGet(List::of);
-        return new Decision(events, reply);
+        return CapacityRules.withinRoom(state, new Decision(events, reply));
     }
 
     private static void checkTarget(

@@ -8,6 +8,9 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
+import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 
 /// Places the replicas of a topic's new partitions. The priorities are rack diversity, then balance within the topic,
 /// then balance across the cluster.
@@ -16,6 +19,9 @@ import java.util.Optional;
 /// one by one: the least loaded broker, counting the leaders just placed, in the rack with the fewest replicas of that
 /// partition. Ties go to the next broker after the leader, shifted by one in each round over the brokers. This spreads
 /// the followers of one broker's partitions, so many brokers share its load if it fails.
+///
+/// If that would give a broker more replicas than it has slots, the partitions are placed one after the other instead,
+/// each on brokers that still have a slot. Room then counts before racks.
 final class ReplicaPlacement {
     /// @param here the broker's existing load from this topic
     /// @param load the broker's load from all topics
@@ -65,8 +71,59 @@ final class ReplicaPlacement {
         return placed;
     }
 
+    /// As above, but within each broker's `slots`. If no such placement exists, the result ignores them.
+    static List<List<BrokerId>> place(
+            int partitions, int replicationFactor, List<Candidate> candidates, ToIntFunction<BrokerId> slots) {
+        var even = place(partitions, replicationFactor, candidates);
+        var counts = new HashMap<BrokerId, Integer>();
+        even.forEach(replicas -> replicas.forEach(broker -> counts.merge(broker, 1, Integer::sum)));
+        int[] left = candidates.stream()
+                .mapToInt(candidate -> Math.max(0, slots.applyAsInt(candidate.id())))
+                .toArray();
+        boolean fits = IntStream.range(0, left.length)
+                .allMatch(i -> counts.getOrDefault(candidates.get(i).id(), 0) <= left[i]);
+        if (fits || usable(left, partitions) < (long) partitions * replicationFactor) {
+            return even;
+        }
+        var placement = new ReplicaPlacement(candidates);
+        var placed = new ArrayList<List<BrokerId>>(partitions);
+        while (placed.size() < partitions) {
+            placed.add(placement.placeWithin(left, partitions - 1 - placed.size(), replicationFactor));
+        }
+        return placed;
+    }
+
+    /// Counts the slots that so many partitions can use, each with at most one replica on a broker.
+    private static long usable(int[] slots, int partitions) {
+        return Arrays.stream(slots).mapToLong(one -> Math.min(one, partitions)).sum();
+    }
+
+    /// Places one partition, and takes its slots.
+    ///
+    /// @param later the number of partitions that must still fit afterwards
+    private List<BrokerId> placeWithin(int[] slots, int later, int replicationFactor) {
+        // A broker with more slots than the later partitions can use gives one for free. Any other slot must be spare.
+        long spare = usable(slots, later) - (long) later * replicationFactor;
+        var replicas = new ArrayList<BrokerId>(replicationFactor);
+        int start = 0;
+        while (replicas.size() < replicationFactor) {
+            int slotsMin = spare > 0 ? 1 : later + 1;
+            Order order = replicas.isEmpty() ? this::compareAsLeader : this::compareAsFollower;
+            int next = best(order, start, candidate -> slots[candidate] >= slotsMin);
+            if (replicas.isEmpty()) {
+                leadsHere[next]++;
+                start = next + 1 + later / slots.length;
+            }
+            spare -= slots[next] > later ? 0 : 1;
+            slots[next]--;
+            holdsHere[next]++;
+            take(next, replicas);
+        }
+        return finish(replicas);
+    }
+
     private int placeLeader() {
-        int leader = best(this::compareAsLeader, 0);
+        int leader = best(this::compareAsLeader, 0, _ -> true);
         leadsHere[leader]++;
         holdsHere[leader]++;
         return leader;
@@ -76,10 +133,14 @@ final class ReplicaPlacement {
         var replicas = new ArrayList<BrokerId>(replicationFactor);
         take(leader, replicas);
         while (replicas.size() < replicationFactor) {
-            int follower = best(this::compareAsFollower, leader + 1 + round);
+            int follower = best(this::compareAsFollower, leader + 1 + round, _ -> true);
             holdsHere[follower]++;
             take(follower, replicas);
         }
+        return finish(replicas);
+    }
+
+    private List<BrokerId> finish(List<BrokerId> replicas) {
         Arrays.fill(chosen, false);
         Arrays.fill(usesOfRack, 0);
         return List.copyOf(replicas);
@@ -96,14 +157,16 @@ final class ReplicaPlacement {
         int compare(int candidate, int other);
     }
 
-    /// Returns the smallest candidate by `order` that is not chosen yet. Ties go to the first from `start`, wrapping
-    /// around.
-    private int best(Order order, int start) {
+    /// Returns the smallest allowed candidate by `order` that is not chosen yet. Ties go to the first from `start`,
+    /// wrapping around.
+    private int best(Order order, int start, IntPredicate allowed) {
         int count = candidates.size();
         int best = count;
         for (int step = 0; step < count; step++) {
             int candidate = (start + step) % count;
-            if (!chosen[candidate] && (best == count || order.compare(candidate, best) < 0)) {
+            if (!chosen[candidate]
+                    && allowed.test(candidate)
+                    && (best == count || order.compare(candidate, best) < 0)) {
                 best = candidate;
             }
         }

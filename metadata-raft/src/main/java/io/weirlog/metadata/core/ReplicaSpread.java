@@ -24,10 +24,16 @@ import java.util.function.Function;
 ///    places in the replica list. That copies no data.
 public final class ReplicaSpread {
     /// @param load the broker's replica count over all topics
-    public record Candidate(BrokerId id, int load) {}
+    /// @param slots how many more replicas it can take. It gets more only if no other candidate can take them
+    public record Candidate(BrokerId id, int load, int slots) {
+        public Candidate(BrokerId id, int load) {
+            this(id, load, Integer.MAX_VALUE);
+        }
+    }
 
     private final List<Candidate> candidates;
     private final Set<BrokerId> ids = new HashSet<>();
+    private final Map<BrokerId, Integer> slots = new HashMap<>();
     private final Function<BrokerId, Optional<String>> racks;
     private final Map<BrokerId, Integer> holds = new HashMap<>();
     private final Map<BrokerId, Integer> gains = new HashMap<>();
@@ -39,6 +45,7 @@ public final class ReplicaSpread {
         this.candidates = candidates;
         this.racks = racks;
         candidates.forEach(candidate -> ids.add(candidate.id()));
+        candidates.forEach(candidate -> slots.put(candidate.id(), candidate.slots()));
     }
 
     public void add(List<BrokerId> replicas) {
@@ -96,10 +103,15 @@ public final class ReplicaSpread {
         return candidate.load() + gains.getOrDefault(candidate.id(), 0);
     }
 
+    private boolean isFull(BrokerId broker) {
+        return gains.getOrDefault(broker, 0) >= slots.getOrDefault(broker, 0);
+    }
+
     private BrokerId best(List<BrokerId> replicas, int replaced) {
         return candidates.stream()
                 .filter(candidate -> !replicas.contains(candidate.id()))
-                .min(Comparator.<Candidate>comparingLong(candidate -> sameRack(replicas, replaced, candidate.id()))
+                .min(Comparator.<Candidate, Boolean>comparing(candidate -> isFull(candidate.id()))
+                        .thenComparingLong(candidate -> sameRack(replicas, replaced, candidate.id()))
                         .thenComparingInt(candidate -> count(candidate.id()))
                         .thenComparingInt(this::load))
                 .map(Candidate::id)
@@ -119,7 +131,7 @@ public final class ReplicaSpread {
         for (int i = replicas.size() - 1; i > 0 && !replicas.containsAll(ids); i--) {
             if (sameRack(replicas, i, replicas.get(i)) > 0) {
                 var to = best(replicas, i);
-                if (sameRack(replicas, i, to) == 0) {
+                if (sameRack(replicas, i, to) == 0 && !isFull(to)) {
                     replace(replicas, i, to);
                 }
             }
@@ -147,6 +159,7 @@ public final class ReplicaSpread {
                     int at = replicas.indexOf(from);
                     if (at >= 0
                             && !replicas.contains(to)
+                            && !isFull(to)
                             && sameRack(replicas, at, to) <= sameRack(replicas, at, from)) {
                         replace(replicas, at, to);
                         return true;

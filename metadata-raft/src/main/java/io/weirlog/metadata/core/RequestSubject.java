@@ -72,6 +72,7 @@ final class RequestSubject {
             case MetadataCommand.AllocateProducerIds allocate -> "producer ids for " + allocate.brokerId();
             case MetadataCommand.ReserveSchemaIds reserve -> "schema ids from " + reserve.first();
             case MetadataCommand.RegisterController register -> "register controller " + register.controllerId();
+            case MetadataCommand.RegisterRoom register -> "room of node " + register.node();
             case MetadataCommand.UnregisterController unregister ->
                 "unregister controller " + unregister.controllerId();
             case MetadataCommand.FinalizeFeatureLevel level -> "feature level " + level.level();

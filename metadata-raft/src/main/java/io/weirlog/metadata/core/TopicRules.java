@@ -56,9 +56,8 @@ public final class TopicRules {
             var configs = SafeDefaults.marked(state, topic.name(), topic.configs());
             ConfigRules.markCompression(state, configs);
             var image = new TopicImage(topic.name(), topic.topicId(), partitions.create(state, List.of()), configs);
-            return new Decision(
-                    List.of(new MetadataEvent.TopicCreated(image)),
-                    new MetadataReply.TopicCreated(image.id(), state.index()));
+            var reply = new MetadataReply.TopicCreated(image.id(), state.index());
+            return CapacityRules.withinRoom(state, new Decision(List.of(new MetadataEvent.TopicCreated(image)), reply));
         });
     }
 
@@ -94,7 +93,8 @@ public final class TopicRules {
             var event = new MetadataEvent.PartitionsCreated(
                     topic.id(), topic.name(), added.create(state, topic.partitions()));
             var events = Stream.concat(SafeDefaults.growing(state, topic).stream(), Stream.of(event));
-            return new Decision(events.toList(), new MetadataReply.Done(state.index()));
+            return CapacityRules.withinRoom(
+                    state, new Decision(events.toList(), new MetadataReply.Done(state.index())));
         });
     }
 

@@ -12,6 +12,7 @@ import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.core.BrokerLoads.BrokerLoad;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.metadata.room.MetadataSize;
 import java.util.AbstractCollection;
 import java.util.Collection;
 import java.util.Iterator;
@@ -85,6 +86,10 @@ public final class TopicTable {
 
     public int partitionCount() {
         return partitionCount;
+    }
+
+    long heapBytes() {
+        return MetadataSize.ofTopics(ids.size(), partitionCount, loads.replicas());
     }
 
     /// Returns the partitions without a leader, in order and without visiting the others.

@@ -39,6 +39,29 @@ class BalancePlannerTest {
     private static final TopicId TOPIC = new TopicId(new UUID(1, 1));
 
     @Test
+    void aPlanEmptiesABrokersExcessIntoTheSlotsOfOthers() {
+        var slots = List.of(-16, 2, 100);
+        var brokers = IntStream.range(0, 3)
+                .mapToObj(id -> broker(id, "", Role.OPEN, ROOMY))
+                .map(one -> new Broker(
+                        one.id(),
+                        one.rack(),
+                        one.role(),
+                        one.disks(),
+                        Map.of(),
+                        slots.get(one.id().value())))
+                .toList();
+        var partitions = IntStream.range(0, 18)
+                .mapToObj(id -> partition(id, List.of(new BrokerId(0)), GIB, 0, true))
+                .toList();
+        var plan = (Planned) BalancePlanner.plan(new ClusterLoad(brokers, partitions, 100));
+        assertEquals(
+                Map.of(new BrokerId(1), 2L, new BrokerId(2), 14L),
+                plan.moves().stream()
+                        .collect(Collectors.groupingBy(move -> move.to().getFirst(), Collectors.counting())));
+    }
+
+    @Test
     void noPlanBreaksARule() {
         int moves = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
@@ -189,8 +212,13 @@ class BalancePlannerTest {
 
     @Test
     void anOverfullBrokerGivesAwayItsExcess() {
-        var full =
-                new Broker(new BrokerId(0), Optional.empty(), Role.OPEN, List.of(disk("a", 100, 10, false)), Map.of());
+        var full = new Broker(
+                new BrokerId(0),
+                Optional.empty(),
+                Role.OPEN,
+                List.of(disk("a", 100, 10, false)),
+                Map.of(),
+                Integer.MAX_VALUE);
         var partitions = IntStream.range(0, 60)
                 .mapToObj(id -> partition(id, ids(id % 2), 3 * GIB, 0, true))
                 .toList();
@@ -205,7 +233,7 @@ class BalancePlannerTest {
                 .toList();
         var replicas = partitions.stream().collect(Collectors.toMap(Partition::id, _ -> new Survey.Replica(GIB, "a")));
         var disks = List.of(disk("a", 100, 88, false), disk("b", 200, 200, false), disk("c", 900, 900, true));
-        var broker = new Broker(new BrokerId(0), Optional.empty(), Role.OPEN, disks, replicas);
+        var broker = new Broker(new BrokerId(0), Optional.empty(), Role.OPEN, disks, replicas, Integer.MAX_VALUE);
         var moves = planned(new ClusterLoad(List.of(broker), partitions, 80)).diskMoves();
         assertEquals(
                 Collections.nCopies(8, "b"),
@@ -270,7 +298,13 @@ class BalancePlannerTest {
 
     private static Broker broker(int id, String rack, Role role, long freeBytes) {
         var disks = List.of(new Survey.Disk("a", ROOMY, freeBytes, false, false, false));
-        return new Broker(new BrokerId(id), Optional.of(rack).filter(name -> !name.isEmpty()), role, disks, Map.of());
+        return new Broker(
+                new BrokerId(id),
+                Optional.of(rack).filter(name -> !name.isEmpty()),
+                role,
+                disks,
+                Map.of(),
+                Integer.MAX_VALUE);
     }
 
     private static Partition partition(int id, List<BrokerId> replicas, long bytes, long written, boolean movable) {

@@ -29,6 +29,7 @@ import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.command.TrashRequest;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.metadata.image.NodeRoom;
 import io.weirlog.metadata.image.RebalanceImage;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -305,6 +306,9 @@ final class GoldenMessages {
         golden.put(
                 new MetadataCommand.UnregisterController(REQUEST, new BrokerId(300), INCARNATION),
                 REQUEST_HEX + "92011508ac02121000000000000000050000000000000006");
+        golden.put(
+                new MetadataCommand.RegisterRoom(REQUEST, new BrokerId(300), new NodeRoom(5, 6, 7)),
+                REQUEST_HEX + "ca020908ac02100518062007");
         golden.put(new MetadataCommand.FinalizeFeatureLevel(REQUEST, 2), REQUEST_HEX + "9a01020802");
         golden.put(
                 new MetadataCommand.CheckState(REQUEST, Optional.of(new StateHash(7, "ab"))),

@@ -24,6 +24,7 @@ import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.CheckpointId;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.metadata.image.NodeRoom;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.RebalanceImage.State;
@@ -83,6 +84,10 @@ public final class RandomOperations {
             return aboutTrash(id, state);
         }
         var broker = any(state.brokers().values());
+        if (state.has(Feature.NODE_ROOM) && random.nextInt(12) == 0) {
+            var room = new NodeRoom(random.nextInt(200_000), 1_000, random.nextInt(40));
+            return new MetadataCommand.RegisterRoom(id, broker.id(), room);
+        }
         return switch (random.nextInt(14)) {
             case 12, 13 -> new MetadataCommand.AlterHistory(id, history(broker, state));
             case 0 ->

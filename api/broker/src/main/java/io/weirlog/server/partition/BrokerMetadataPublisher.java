@@ -125,6 +125,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                 case MetadataEvent.SettingsChanged _ -> LOG.debug("settings changed");
                 case MetadataEvent.ControllerRegistered(var controller) ->
                     LOG.debug("controller {} registered", controller.id());
+                case MetadataEvent.RoomRegistered(var id, var room) -> LOG.debug("node {} has {}", id, room);
                 case MetadataEvent.ControllerUnregistered(var id) -> LOG.debug("controller {} unregistered", id);
                 case MetadataEvent.FeatureLevelFinalized(var level) ->
                     LOG.info("the cluster works at feature level {} now", level);

@@ -189,6 +189,7 @@ public final class TroubleTimes implements MetadataListener {
                         MetadataEvent.HistoryChanged _,
                         MetadataEvent.ControllerRegistered _,
                         MetadataEvent.ControllerUnregistered _,
+                        MetadataEvent.RoomRegistered _,
                         MetadataEvent.FeatureLevelFinalized _,
                         MetadataEvent.AccessChanged _ -> {}
             }

@@ -77,7 +77,7 @@ final class AdminServices implements BrokerPart {
         var local = connect(broker, Stream.concat(others.stream(), own.stream()).toList());
         var backups = new BackupApi(startCheckpoints(broker, local, delays), executor);
         var trash = new TrashApi(
-                new TrashApi.Parts(topics, metadata.requests(), broker.openings, local, holders, delays.census()),
+                new TrashApi.Parts(topics, broker.requests, broker.openings, local, holders, delays.census()),
                 executor);
         forClients = Stream.concat(own.stream(), Stream.of(backups.definition(status.flushes), trash.definition()))
                 .toList();
@@ -96,7 +96,8 @@ final class AdminServices implements BrokerPart {
     private AdminApi topicApi(BrokerContext broker, StatusServices status, BalanceCalls brokers, TrashTableRoom room) {
         return new AdminApi(
                 broker.topics,
-                broker.metadata.requests(),
+                broker.requests,
+                broker.room,
                 broker.openings,
                 status.reports,
                 status.observations,
@@ -125,7 +126,7 @@ final class AdminServices implements BrokerPart {
             return Optional.empty();
         }
 
-        var metadata = broker.metadata.requests();
+        var metadata = broker.requests;
         var context = new BackupContext(
                 archive.get().config(),
                 archive.get().store(),

@@ -2,6 +2,7 @@ package io.weirlog.server.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.memory.HeapAccount;
+import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.controller.LinkTimes;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.BuildInfo;
@@ -9,6 +10,7 @@ import io.weirlog.server.NodeFacts;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.clock.ClusterClock;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.controller.OwnRoom;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.history.RecentMetrics;
@@ -56,6 +58,9 @@ final class BrokerContext {
     final BrokerFanOut fanOut;
     final BrokerLinks links;
     final RecentMetrics history;
+    final OwnRoom room;
+    /// Proposes the commands of clients that may create partitions.
+    final MetadataClient requests;
 
     BrokerContext(
             NodeIdentity identity,
@@ -94,6 +99,8 @@ final class BrokerContext {
                 config.limits().relayMaxInFlight(),
                 registry));
         resources.opened(relay.follow(metadata.feed()));
+        room = new OwnRoom(config.nodeId(), account, metadata.feed(), metadata.client(), relay.timers());
+        requests = room.guarding(metadata.requests());
         openings = new TopicOpenings(identity, metadata.feed(), publisher, metadata.connections(), executor);
         fanOut = new BrokerFanOut(identity, metadata.connections(), executor);
         links = resources.opened(new BrokerLinks(

@@ -113,6 +113,8 @@ final class BrokerServices implements AutoCloseable {
         context.storage.registered(epoch);
         data.producerIds.registered(epoch);
         var feed = context.metadata.feed();
+        // The image is charged before the logs are, which open only if they fit.
+        resources.opened(feed.subscribe(context.room));
         resources.opened(feed.subscribe(context.verdicts));
         context.storageSubscription.opened(feed.subscribe(context.publisher));
         resources.opened(feed.subscribe(recovery));

@@ -100,8 +100,7 @@ final class CoordinatorServices implements BrokerPart {
                 logs,
                 logs.withAppends(data.producer::appendAsBroker),
                 broker.executor);
-        return broker.resources.opened(
-                new MoverServices(dependencies, broker.metadata.requests(), broker.openings, delayed));
+        return broker.resources.opened(new MoverServices(dependencies, broker.requests, broker.openings, delayed));
     }
 
     private static GroupConfig groups(NodeConfig config) {

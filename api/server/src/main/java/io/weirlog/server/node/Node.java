@@ -15,6 +15,7 @@ import io.weirlog.server.config.AdvertisedHosts;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.Role;
+import io.weirlog.server.controller.OwnRoom;
 import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.http.Readiness;
 import io.weirlog.server.listener.ClientPort;
@@ -151,6 +152,7 @@ public final class Node implements AutoCloseable {
                 http.serve(broker.get());
                 broker.get().start(new Endpoint(internalName(), internal.port()));
             } else {
+                reportRoom(config, account);
                 watchClock(new NodeReports(identity, api, metadata.controllers(), metadata.connections(), executor));
             }
             metadata.ballast()
@@ -179,6 +181,14 @@ public final class Node implements AutoCloseable {
     /// The installer and an operator ask the probe long before they read the log.
     private void waits(String why) {
         readiness.set(() -> new Readiness.State.NotReady(JOINING.why() + ": " + why));
+    }
+
+    /// A broker reports its own room. A controller without one holds the metadata too.
+    private void reportRoom(NodeConfig config, HeapAccount account) {
+        var timer = Timers.named("weirlog-room");
+        resources.opened((AutoCloseable) timer::shutdownNow);
+        var feed = metadata.feed();
+        resources.opened(feed.subscribe(new OwnRoom(config.nodeId(), account, feed, metadata.client(), timer)));
     }
 
     /// A broker has its own watch. A controller without one needs the right time for the trash.

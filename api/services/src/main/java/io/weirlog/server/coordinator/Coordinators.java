@@ -172,6 +172,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
                     MetadataEvent.BrokerRegistered _,
                     MetadataEvent.ControllerRegistered _,
                     MetadataEvent.ControllerUnregistered _,
+                    MetadataEvent.RoomRegistered _,
                     MetadataEvent.AccessChanged _ -> false;
         };
     }

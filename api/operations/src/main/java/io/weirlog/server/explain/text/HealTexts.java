@@ -28,8 +28,8 @@ public final class HealTexts {
             case NO_SPACE ->
                 text(
                         finding,
-                        "No other broker has room within balance.disk.percent.",
-                        "Add a disk or a broker, delete records, or raise balance.disk.percent.",
+                        "No other broker has room within balance.disk.percent, its heap and its limit of open files.",
+                        "Add a disk or a broker, delete records, or raise the limit that is reached.",
                         Commands.weirlog("topic describe", topic));
             case NO_SOURCE ->
                 text(

@@ -17,6 +17,7 @@ import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.balance.EvacuationPlans;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.controller.OwnRoom;
 import io.weirlog.server.delay.DelayedTopic;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.TopicOpenings;
@@ -79,6 +80,7 @@ public final class AdminApi {
     public AdminApi(
             TopicLookup topics,
             MetadataClient metadata,
+            OwnRoom ownRoom,
             TopicOpenings openings,
             BrokerReports reports,
             BrokerObservations observations,
@@ -103,8 +105,8 @@ public final class AdminApi {
         this.room = room;
         this.measures = new TopicMeasures(topics, observations);
         this.newTopics = newTopics;
-        this.quota = new CreationQuota(topics);
-        this.changes = new TopicChanges(topics, requests, openings, descriptions, reports, newTopics);
+        this.quota = new CreationQuota(topics, ownRoom);
+        this.changes = new TopicChanges(topics, requests, openings, descriptions, reports, newTopics, quota);
     }
 
     public ServerServiceDefinition definition() {
@@ -197,7 +199,7 @@ public final class AdminApi {
         ProblemException.throwIfPresent(configs.problem(request, command));
         archive.beforeCreation(command);
         if (request.getValidateOnly()) {
-            MetadataRequests.accepted(topics.image().dryRun(command), request.getName());
+            MetadataRequests.accepted(quota.dryRun(command), request.getName());
             return CompletableFuture.completedFuture(CreateTopicResponse.newBuilder()
                     .putAllParsedConfigs(request.getConfigsMap())
                     .build());

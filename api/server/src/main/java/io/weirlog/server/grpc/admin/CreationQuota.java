@@ -4,6 +4,7 @@ import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.controller.OwnRoom;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestOrigin;
@@ -12,9 +13,17 @@ import io.weirlog.server.request.RequestOrigin;
 /// because each partition is a permanent cost to the whole cluster.
 final class CreationQuota {
     private final TopicLookup topics;
+    private final OwnRoom room;
 
-    CreationQuota(TopicLookup topics) {
+    CreationQuota(TopicLookup topics, OwnRoom room) {
         this.topics = topics;
+        this.room = room;
+    }
+
+    /// Returns the reply that a proposal through this broker would get now.
+    MetadataReply dryRun(MetadataCommand command) {
+        var refusal = room.refusal(command);
+        return refusal.isPresent() ? refusal.get() : topics.image().dryRun(command);
     }
 
     /// Charges the partitions to the quota. Must run in the client's call. A command that would be rejected is free,
@@ -24,7 +33,7 @@ final class CreationQuota {
     void charge(MetadataCommand command, int partitions) {
         var origin = RequestOrigin.current();
         if (!origin.isLimited(QuotaKey.PARTITIONS_CREATED_PER_MINUTE)
-                || topics.image().dryRun(command) instanceof MetadataReply.Rejected) {
+                || dryRun(command) instanceof MetadataReply.Rejected) {
             return;
         }
         var wait = origin.admit(QuotaKey.PARTITIONS_CREATED_PER_MINUTE, partitions);

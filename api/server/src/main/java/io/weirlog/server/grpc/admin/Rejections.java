@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
 /// Translates the metadata state machine's rejections into protobuf problems.
 final class Rejections {
     private static final Logger LOG = LoggerFactory.getLogger(Rejections.class);
-    /// The retry delay during a lasting controller outage. The Java client's timeout is equally long, so it fails at
-    /// once instead of retrying.
-    private static final long OUTAGE_RETRY_MILLIS = 30_000;
+    /// The retry delay for a cause that an operator must mend. The Java client's timeout is equally long, so it fails
+    /// at once instead of retrying.
+    private static final long LONG_RETRY_MILLIS = 30_000;
 
     private Rejections() {}
 
@@ -38,6 +38,10 @@ final class Rejections {
                 of(Status.Code.INVALID_ARGUMENT, ErrorReason.ERROR_REASON_INVALID_CONFIG, rejected, topic);
             case LIMIT_EXCEEDED ->
                 of(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED, rejected, topic);
+            case NO_ROOM ->
+                Problems.retryAfterMillis(
+                        of(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED, rejected, topic),
+                        LONG_RETRY_MILLIS);
             case BROKER_NOT_FOUND ->
                 of(Status.Code.NOT_FOUND, ErrorReason.ERROR_REASON_UNKNOWN_BROKER, rejected, topic);
             case PARTITION_NOT_FOUND ->
@@ -113,7 +117,7 @@ final class Rejections {
                             e.getMessage()
                                     + ". Records and groups are served meanwhile. Start the controllers, then try again"
                                     + (e.outcomeKnownNotApplied() ? "" : " with the same request_id")),
-                    OUTAGE_RETRY_MILLIS);
+                    LONG_RETRY_MILLIS);
         }
         return ServerProblems.unavailable(
                 ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,

@@ -64,14 +64,15 @@ final class TopicChanges {
             TopicOpenings openings,
             TopicDescriptions descriptions,
             BrokerReports reports,
-            Supplier<NodeConfig.NewTopics> defaults) {
+            Supplier<NodeConfig.NewTopics> defaults,
+            CreationQuota quota) {
         this.topics = topics;
         this.requests = requests;
         this.openings = openings;
         this.descriptions = descriptions;
         this.reports = reports;
         this.defaults = defaults;
-        this.quota = new CreationQuota(topics);
+        this.quota = quota;
     }
 
     CompletableFuture<AlterTopicResponse> alterTopic(
@@ -130,7 +131,7 @@ final class TopicChanges {
                 request.getPartitions(),
                 replicas(request.getReplicasList()));
         if (request.getValidateOnly()) {
-            MetadataRequests.accepted(topics.image().dryRun(command), request.getName());
+            MetadataRequests.accepted(quota.dryRun(command), request.getName());
             return CompletableFuture.completedFuture(CreatePartitionsResponse.getDefaultInstance());
         }
         var before = topics.image()
