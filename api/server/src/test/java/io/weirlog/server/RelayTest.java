@@ -2,6 +2,9 @@ package io.weirlog.server;
 
 import static io.weirlog.server.fixture.Refusals.problemOf;
 import static io.weirlog.server.fixture.SomeRequests.batchAppend;
+import static io.weirlog.server.fixture.SomeRequests.creditOf;
+import static io.weirlog.server.fixture.SomeRequests.openConsume;
+import static io.weirlog.server.fixture.SomeRequests.readerOf;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,20 +13,27 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
+import io.grpc.ClientStreamTracer;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.weirlog.internal.v1.Caller;
 import io.weirlog.record.Compression;
 import io.weirlog.server.fixture.Loopback;
+import io.weirlog.server.fixture.Shared;
+import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResult;
+import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
+import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
@@ -36,25 +46,46 @@ import io.weirlog.v1.RecordForm;
 import io.weirlog.v1.Routing;
 import io.weirlog.v1.StartPosition;
 import io.weirlog.wire.Problems;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Single calls, to brokers that do not lead the partitions: partition 0 of the topic is led by broker 1, 1 by 2, 2 by
 /// 3.
-class RelayTest extends StreamRelay {
+@Timeout(120)
+class RelayTest {
+    private static final int PARTITIONS = 3;
+
+    @RegisterExtension
+    static final Shared<TestCluster> SHARED = Shared.cluster();
+
+    private final TestCluster cluster = SHARED.get();
+    private final String orders = SHARED.name("orders-" + UUID.randomUUID());
+
+    @BeforeEach
+    void create() {
+        var topic = CreateTopicRequest.newBuilder().setName(orders);
+        for (var brokers : List.of(List.of(1, 2, 3), List.of(2, 3, 1), List.of(3, 2, 1))) {
+            topic.addReplicasBuilder().addAllBrokerIds(brokers);
+        }
+        cluster.node(1).admin().createTopic(topic.build());
+    }
+
     private FetchRequest.Builder fetchAll(long... offsets) {
         var request = FetchRequest.newBuilder();
         for (int partition = 0; partition < PARTITIONS; partition++) {
@@ -303,63 +334,35 @@ class RelayTest extends StreamRelay {
         assertTrue(tookMillis >= 900 && tookMillis < 10_000, () -> tookMillis + " ms");
     }
 
-    @Test
-    @Tag("slow")
-    void aLeaderThatStopsCostsAWriterNoMoreThanAPause(@TempDir Path folder) throws Exception {
-        useOwnCluster(folder);
-        int leader = 3;
-        var stop = new AtomicBoolean();
-        List<String> acknowledged = new ArrayList<>();
-        Set<String> unknown = new HashSet<>();
-        var writer = CompletableFuture.runAsync(
-                () -> {
-                    for (int i = 0; !stop.get(); i++) {
-                        try {
-                            cluster.node(1).append(orders, leader - 1, "v" + i);
-                            acknowledged.add("v" + i);
-                        } catch (StatusRuntimeException e) {
-                            // What was under way when its leader went may be there or not: nobody knows.
-                            assertEquals(
-                                    Optional.of(AppendOutcome.APPEND_OUTCOME_UNKNOWN),
-                                    Problems.outcome(Problems.fromThrowable(e)));
-                            unknown.add("v" + i);
-                        }
+    @ParameterizedTest
+    @ValueSource(strings = {"RECORD_FORM_RECORDS", "RECORD_FORM_BATCHES"})
+    void gzipShrinksTheMessages(RecordForm form) throws InterruptedException {
+        var value = "x".repeat(200_000);
+        cluster.node(1).append(orders, 0, value);
+        var wireBytes = new AtomicLong();
+        var counting = CallOptions.DEFAULT.withStreamTracerFactory(new ClientStreamTracer.Factory() {
+            @Override
+            public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+                return new ClientStreamTracer() {
+                    @Override
+                    public void inboundWireSize(long bytes) {
+                        wireBytes.addAndGet(bytes);
                     }
-                },
-                task -> Thread.ofPlatform().start(task));
-        await(() -> leaderOf(leader - 1) == leader);
-        cluster.stop(leader);
-        await(() -> leaderOf(leader - 1) != leader);
-        assertTrue(
-                cluster.node(2).append(orders, leader - 1, "from 2").getFirst().hasAppended());
-        stop.set(true);
-        writer.get(30, TimeUnit.SECONDS);
-        assertTrue(unknown.size() <= 3, unknown::toString);
-        assertEquals(
-                acknowledged,
-                readAll(leader - 1).stream()
-                        .filter(value -> value.startsWith("v") && !unknown.contains(value))
-                        .toList());
-    }
-
-    private List<String> readAll(int partition) {
-        List<String> values = new ArrayList<>();
-        for (long offset = 0; ; ) {
-            var wanted = FetchPartition.newBuilder()
-                    .setTopic(orders)
-                    .setPartition(partition)
-                    .setOffset(offset);
-            var found =
-                    fetch(1, FetchRequest.newBuilder().addPartitions(wanted)).getPartitions(0);
-            assertFalse(found.hasProblem(), found::toString);
-            if (found.getRecords().getRecordsCount() == 0) {
-                return values;
+                };
             }
-            found.getRecords()
-                    .getRecordsList()
-                    .forEach(record -> values.add(record.getValue().toStringUtf8()));
-            offset = found.getNextOffset();
-        }
+        });
+        var responses = new StreamProbe<ConsumeResponse>();
+        var requests = ClientCalls.asyncBidiStreamingCall(
+                cluster.node(1).channel.newCall(ConsumerServiceGrpc.getConsumeMethod(), counting), responses);
+        requests.onNext(openConsume(readerOf(orders)
+                .setCredit(creditOf(1_000_000, 1 << 30))
+                .setForm(form)
+                .setColumns(true)
+                .setGzip(true)));
+        var batch = responses.next(ConsumeResponse::hasBatch).getBatch();
+        requests.onCompleted();
+        assertTrue(batch.getBatches().toStringUtf8().contains(value));
+        assertTrue(wireBytes.get() > 0 && wireBytes.get() < 5_000, wireBytes::toString);
     }
 
     /// What reaches a broker on the port for nodes is never passed on, whatever it asks for.
@@ -407,5 +410,28 @@ class RelayTest extends StreamRelay {
                         .build()
                         .toByteArray());
         return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    @Test
+    void aCallForAnotherClusterIdIsRefused() {
+        var id = cluster.node(1)
+                .cluster()
+                .describeCluster(DescribeClusterRequest.getDefaultInstance())
+                .getClusterId();
+        assertEquals(id, describe(id));
+        var refused = assertThrows(StatusRuntimeException.class, () -> describe("another"));
+        assertEquals(
+                ErrorReason.ERROR_REASON_CLUSTER_MISMATCH,
+                Problems.fromThrowable(refused).getReason());
+    }
+
+    private String describe(String clusterId) {
+        var headers = new Metadata();
+        headers.put(Metadata.Key.of("weirlog-cluster-id", Metadata.ASCII_STRING_MARSHALLER), clusterId);
+        return cluster.node(1)
+                .cluster()
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .describeCluster(DescribeClusterRequest.getDefaultInstance())
+                .getClusterId();
     }
 }

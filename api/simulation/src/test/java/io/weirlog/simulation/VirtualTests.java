@@ -75,7 +75,8 @@ final class VirtualTests implements InvocationInterceptor {
     }
 
     private static void callAll(Object instance, Class<? extends Annotation> mark) throws Throwable {
-        var marked = Stream.of(instance.getClass().getDeclaredMethods())
+        var marked = Stream.of(instance.getClass().getSuperclass(), instance.getClass())
+                .flatMap(type -> Stream.of(type.getDeclaredMethods()))
                 .filter(method -> method.isAnnotationPresent(mark))
                 .sorted(Comparator.comparing(Method::getName));
         for (var method : marked.toList()) {

@@ -36,7 +36,6 @@ import org.junit.jupiter.api.Test;
 
 /// Whole consumers in one stream each, as a client in any language would write them: through any broker, with
 /// partitions that come and go.
-@Tag("slow")
 @VirtualTime
 class GroupStreamTest {
     private static final int PARTITIONS = 6;
@@ -233,6 +232,7 @@ class GroupStreamTest {
     }
 
     @Test
+    @Tag("slow")
     void othersTakeOverWhenABrokerStopsWithItsConsumers() {
         var cluster = VirtualCluster.ofThree(TOPIC, PARTITIONS);
         var consumers = new ArrayList<Consumer>();
@@ -254,6 +254,7 @@ class GroupStreamTest {
 
     /// As a client does whose connection broke while its broker lives on.
     @Test
+    @Tag("slow")
     void aStreamGoesOnAsTheMemberOfOneThatIsStillThere() {
         var cluster = VirtualCluster.ofThree(TOPIC, PARTITIONS);
         var consumers = new ArrayList<Consumer>();

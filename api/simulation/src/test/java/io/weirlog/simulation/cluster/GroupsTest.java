@@ -44,7 +44,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Groups through the service for clients that fetch by themselves: over several brokers, any of which is asked.
-@Tag("slow")
 @VirtualTime
 class GroupsTest {
     private static final int PARTITIONS = 6;
@@ -145,6 +144,7 @@ class GroupsTest {
     }
 
     @Test
+    @Tag("slow")
     void committedOffsetsSurviveTheCoordinator() {
         var cluster = VirtualCluster.ofThree(TOPIC, PARTITIONS);
         var member = settled(List.of(new Member(cluster.node(1)))).getFirst();
@@ -173,6 +173,7 @@ class GroupsTest {
     }
 
     @Test
+    @Tag("slow")
     void toolsListResetAndDelete() {
         var cluster = VirtualCluster.ofThree(TOPIC, PARTITIONS);
         cluster.node(1).append(TOPIC, 0, "a", "b", "c", "d");
@@ -264,6 +265,7 @@ class GroupsTest {
 
     /// Topics that were deleted while a client read them do not keep it from committing the others.
     @Test
+    @Tag("slow")
     void unknownPartitionsAreRefusedByThemselves() {
         var node = new VirtualCluster(1, 1).startAll().node(1);
         node.createTopic(TOPIC, 1, Map.of());

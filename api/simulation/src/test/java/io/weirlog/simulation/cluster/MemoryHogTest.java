@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A client whose appends are not answered for long, since the partition has no leader, beside one at another address.
-@Tag("slow")
 @VirtualTime
 class MemoryHogTest {
     private static final String LOST = "lost";
@@ -38,6 +37,7 @@ class MemoryHogTest {
     private static final int RECORD_BYTES = 900_000;
 
     @Test
+    @Tag("slow")
     void whoHoldsItsShareLeavesTheRestToOthers() throws Exception {
         var cluster = withLittleMemory(2)
                 .with(RequestKeys.REQUEST_MEMORY_PERCENT_PER_ADDRESS, "50")

@@ -46,7 +46,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-@Tag("slow")
 @VirtualTime
 class SchemaServiceTest {
     private static final OptionalInt NONE = OptionalInt.empty();
@@ -66,6 +65,7 @@ class SchemaServiceTest {
     }
 
     @Test
+    @Tag("slow")
     void oneNodeKeepsItsRulesAcrossARestart() {
         var cluster = withSchemas(1).startAll();
         var node = cluster.node(1);
@@ -104,6 +104,7 @@ class SchemaServiceTest {
     }
 
     @Test
+    @Tag("slow")
     void aQuotaStopsOneTeamAndAFillingRegistryIsExplained() {
         var node = withSchemas(1)
                 .with(RequestKeys.SCHEMAS_MAX_BYTES, "1MiB")
@@ -208,6 +209,7 @@ class SchemaServiceTest {
     }
 
     @Test
+    @Tag("slow")
     void brokersAgreeOnIdsAndSurviveTheCoordinator() throws Exception {
         var cluster = withSchemas(3).startAll();
         var threads = Executors.newVirtualThreadPerTaskExecutor();

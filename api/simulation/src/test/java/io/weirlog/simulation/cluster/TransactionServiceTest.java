@@ -23,11 +23,9 @@ import io.weirlog.v1.TransactionSummary;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Producers without records, at any broker of a cluster.
-@Tag("slow")
 @VirtualTime
 class TransactionServiceTest {
     private VirtualCluster cluster;

@@ -1,22 +1,32 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.StatusRuntimeException;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ProduceResponse;
-import java.nio.file.Path;
+import io.weirlog.wire.Problems;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// A Produce stream to one broker writes to all leaders.
 @Tag("slow")
+@VirtualTime
 class ProduceRelayTest extends StreamRelay {
     @Test
     void oneProduceStreamWritesToAllLeadersInOrder() throws InterruptedException {
@@ -47,8 +57,7 @@ class ProduceRelayTest extends StreamRelay {
     }
 
     @Test
-    void aProduceStreamOutlivesTheLeadersThatStop(@TempDir Path folder) throws InterruptedException {
-        useOwnCluster(folder);
+    void aProduceStreamOutlivesTheLeadersThatStop() throws InterruptedException {
         var stream = new Producing(1);
         int sent = 0;
         int answered = 0;
@@ -90,5 +99,57 @@ class ProduceRelayTest extends StreamRelay {
         assertEquals(List.of(), refused.stream().filter(read::contains).toList());
         var inOrder = numbered("v", 300).stream().filter(read::contains).toList();
         assertEquals(inOrder, read);
+    }
+
+    @Test
+    void aLeaderThatStopsCostsAWriterNoMoreThanAPause() throws Exception {
+        int leader = 3;
+        var stop = new AtomicBoolean();
+        List<String> acknowledged = new ArrayList<>();
+        Set<String> unknown = new HashSet<>();
+        var writer = CompletableFuture.runAsync(
+                () -> {
+                    for (int i = 0; !stop.get(); i++) {
+                        try {
+                            cluster.node(1).append(orders, leader - 1, "v" + i);
+                            acknowledged.add("v" + i);
+                        } catch (StatusRuntimeException e) {
+                            // What was under way when its leader went may be there or not: nobody knows.
+                            assertEquals(
+                                    Optional.of(AppendOutcome.APPEND_OUTCOME_UNKNOWN),
+                                    Problems.outcome(Problems.fromThrowable(e)));
+                            unknown.add("v" + i);
+                        }
+                    }
+                },
+                Executors.newVirtualThreadPerTaskExecutor());
+        await(() -> leaderOf(leader - 1) == leader);
+        cluster.stop(leader);
+        await(() -> leaderOf(leader - 1) != leader);
+        assertTrue(
+                cluster.node(2).append(orders, leader - 1, "from 2").getFirst().hasAppended());
+        stop.set(true);
+        writer.get(30, TimeUnit.SECONDS);
+        assertTrue(unknown.size() <= 3, unknown::toString);
+        assertEquals(
+                acknowledged,
+                readAll(leader - 1).stream()
+                        .filter(value -> value.startsWith("v") && !unknown.contains(value))
+                        .toList());
+    }
+
+    private List<String> readAll(int partition) {
+        List<String> values = new ArrayList<>();
+        for (long offset = 0; ; ) {
+            var found = cluster.node(1).fetch(orders, partition, offset);
+            assertFalse(found.hasProblem(), found::toString);
+            if (found.getRecords().getRecordsCount() == 0) {
+                return values;
+            }
+            found.getRecords()
+                    .getRecordsList()
+                    .forEach(record -> values.add(record.getValue().toStringUtf8()));
+            offset = found.getNextOffset();
+        }
     }
 }

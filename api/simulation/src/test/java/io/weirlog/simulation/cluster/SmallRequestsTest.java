@@ -1,24 +1,22 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import io.weirlog.server.config.RequestKeys;
-import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.testing.Await;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster with the lowest `max.request.bytes`.
-@Timeout(120)
 @Tag("slow")
+@VirtualTime
 class SmallRequestsTest {
     private static final String TOPIC = "orders";
 
     /// It gets several batches in one message, which is larger than any request.
     @Test
-    void aFollowerThatWasAwayCatchesUp(@TempDir Path folder) throws Exception {
-        try (var cluster = new TestCluster(folder, 2, 1).with(RequestKeys.MAX_REQUEST_BYTES, "64KiB")) {
+    void aFollowerThatWasAwayCatchesUp() throws Exception {
+        try (var cluster = new VirtualCluster(2, 1).with(RequestKeys.MAX_REQUEST_BYTES, "64KiB")) {
             cluster.start(1, 2);
             cluster.createTopic(TOPIC, 1);
             cluster.stop(2);
@@ -33,8 +31,8 @@ class SmallRequestsTest {
     }
 
     @Test
-    void aFollowerTakesAStoredBatchAboveItsOwnLimit(@TempDir Path folder) throws Exception {
-        try (var cluster = new TestCluster(folder, 2, 1).with(2, RequestKeys.MAX_REQUEST_BYTES, "64KiB")) {
+    void aFollowerTakesAStoredBatchAboveItsOwnLimit() throws Exception {
+        try (var cluster = new VirtualCluster(2, 1).with(2, RequestKeys.MAX_REQUEST_BYTES, "64KiB")) {
             cluster.start(1, 2);
             cluster.createTopic(TOPIC, 1);
             cluster.stop(2);

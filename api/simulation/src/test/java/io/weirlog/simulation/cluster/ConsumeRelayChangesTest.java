@@ -1,8 +1,9 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.Assign;
 import io.weirlog.v1.Batch;
 import io.weirlog.v1.ConsumeInitial;
@@ -15,14 +16,13 @@ import io.weirlog.v1.ExplicitPartition;
 import io.weirlog.v1.ExplicitPartitions;
 import io.weirlog.v1.StartPosition;
 import io.weirlog.v1.Unassign;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// A Consume stream goes on while partitions, leaders and topics come and go.
 @Tag("slow")
+@VirtualTime
 class ConsumeRelayChangesTest extends StreamRelay {
     @Test
     void partitionsComeAndGoWhileTheStreamLives() throws InterruptedException {
@@ -66,8 +66,7 @@ class ConsumeRelayChangesTest extends StreamRelay {
     }
 
     @Test
-    void aLeaderThatStopsCostsAReaderNoMoreThanAPause(@TempDir Path folder) throws InterruptedException {
-        useOwnCluster(folder);
+    void aLeaderThatStopsCostsAReaderNoMoreThanAPause() throws InterruptedException {
         var stream = new Consuming(1).begin(whole());
         write(2, "a", 20);
         stream.read(2, 20);
@@ -86,7 +85,7 @@ class ConsumeRelayChangesTest extends StreamRelay {
 
     @Test
     void aTopicThatIsDeletedIsToldAndTheOthersGoOn() throws InterruptedException {
-        var other = SHARED.name("other");
+        var other = "other";
         create(other);
         var stream = new Consuming(1)
                 .begin(ConsumeInitial.newBuilder()

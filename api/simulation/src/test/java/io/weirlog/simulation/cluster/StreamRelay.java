@@ -1,4 +1,4 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.fixture.SomeRequests.creditOf;
 import static io.weirlog.server.fixture.SomeRequests.openProduce;
@@ -7,12 +7,11 @@ import static io.weirlog.server.fixture.SomeRequests.readerOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Timestamp;
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.weirlog.server.StreamProbe;
 import io.weirlog.server.config.ControllerKeys;
-import io.weirlog.server.fixture.Shared;
-import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.server.fixture.TestNode;
+import io.weirlog.server.fixture.NodeCalls;
+import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.v1.Assigned;
 import io.weirlog.v1.Batch;
 import io.weirlog.v1.ConsumeInitial;
@@ -28,60 +27,30 @@ import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.Replicas;
 import io.weirlog.v1.Seek;
 import io.weirlog.v1.StartPosition;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Calls and streams to one broker of three, over partitions that others lead: partition 0 of the topic is led by
 /// broker 1, partition 1 by broker 2, and partition 2 by broker 3.
-@Timeout(120)
 abstract class StreamRelay {
     static final int PARTITIONS = 3;
     static final Credit PLENTY = creditOf(1_000_000, 1 << 30).build();
 
-    @RegisterExtension
-    static final Shared<TestCluster> SHARED = Shared.cluster("relay", StreamRelay::startCluster);
-
-    private final List<StreamObserver<?>> streams = new ArrayList<>();
-    TestCluster cluster;
+    VirtualCluster cluster;
     /// The topic of this test.
-    String orders;
+    String orders = "orders";
 
     /// Leaders that come back do not get their partitions back: the test says who leads.
-    private static TestCluster startCluster(Path folder) {
-        return new TestCluster(folder, 3, 1)
+    @BeforeEach
+    void start() {
+        cluster = new VirtualCluster(3, 1)
                 .with(ControllerKeys.AUTO_LEADER_REBALANCE_ENABLE, "false")
                 .startAll();
-    }
-
-    @BeforeEach
-    void start(TestInfo test) {
-        cluster = SHARED.get();
-        orders = SHARED.name(test.getTestMethod().orElseThrow().getName()
-                + test.getDisplayName().hashCode());
         create(orders);
-    }
-
-    /// A test that stops a node calls this first.
-    void useOwnCluster(Path folder) {
-        cluster = startCluster(folder);
-        create(orders);
-    }
-
-    @AfterEach
-    void stop() {
-        streams.forEach(stream -> stream.onError(Status.CANCELLED.asException()));
-        if (!cluster.equals(SHARED.get())) {
-            cluster.close();
-        }
     }
 
     void create(String topic) {
@@ -93,6 +62,7 @@ abstract class StreamRelay {
                         .addReplicas(replicas(2, 3, 1))
                         .addReplicas(replicas(3, 2, 1))
                         .build());
+        cluster.awaitServing();
     }
 
     static Replicas replicas(Integer... brokers) {
@@ -105,13 +75,12 @@ abstract class StreamRelay {
 
         Producing(int node) throws InterruptedException {
             requests = ProducerServiceGrpc.newStub(cluster.node(node).channel).produce(responses);
-            streams.add(requests);
             requests.onNext(openProduce());
             assertTrue(responses.next().hasInitial());
         }
 
         void append(long id, int partition, String... values) {
-            requests.onNext(produceRequest(id, orders, partition, TestNode.records(values)));
+            requests.onNext(produceRequest(id, orders, partition, NodeCalls.records(values)));
         }
     }
 
@@ -124,7 +93,6 @@ abstract class StreamRelay {
 
         Consuming(int node) {
             requests = ConsumerServiceGrpc.newStub(cluster.node(node).channel).consume(responses);
-            streams.add(requests);
         }
 
         Consuming begin(ConsumeInitial.Builder initial) throws InterruptedException {

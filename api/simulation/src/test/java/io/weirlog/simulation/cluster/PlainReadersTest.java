@@ -1,30 +1,19 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
-import static io.weirlog.server.fixture.SomeRequests.openConsume;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientStreamTracer;
-import io.grpc.Metadata;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.MetadataUtils;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.ConsumeResponse;
-import io.weirlog.v1.ConsumerServiceGrpc;
-import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ExplicitPartitions;
-import io.weirlog.v1.RecordForm;
 import io.weirlog.v1.StartPosition;
-import io.weirlog.wire.Problems;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The broker's work for clients that decode no batches. Broker 1 leads partition 0, and broker 2 forwards.
+@VirtualTime
 class PlainReadersTest extends StreamRelay {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
@@ -63,33 +52,6 @@ class PlainReadersTest extends StreamRelay {
         assertTrue(fetched.hasLastLeaderEpoch());
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"RECORD_FORM_RECORDS", "RECORD_FORM_BATCHES"})
-    void gzipShrinksTheMessages(RecordForm form) throws InterruptedException {
-        var value = "x".repeat(200_000);
-        cluster.node(1).append(orders, 0, value);
-        var wireBytes = new AtomicLong();
-        var counting = CallOptions.DEFAULT.withStreamTracerFactory(new ClientStreamTracer.Factory() {
-            @Override
-            public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
-                return new ClientStreamTracer() {
-                    @Override
-                    public void inboundWireSize(long bytes) {
-                        wireBytes.addAndGet(bytes);
-                    }
-                };
-            }
-        });
-        var responses = new StreamProbe<ConsumeResponse>();
-        var requests = ClientCalls.asyncBidiStreamingCall(
-                cluster.node(1).channel.newCall(ConsumerServiceGrpc.getConsumeMethod(), counting), responses);
-        requests.onNext(openConsume(whole().setForm(form).setColumns(true).setGzip(true)));
-        var batch = responses.next(ConsumeResponse::hasBatch).getBatch();
-        requests.onCompleted();
-        assertTrue(batch.getBatches().toStringUtf8().contains(value));
-        assertTrue(wireBytes.get() > 0 && wireBytes.get() < 5_000, wireBytes::toString);
-    }
-
     @Test
     void aStartBeyondTheEndWithTheEpochOfAnotherLogIsOutOfRange() throws InterruptedException {
         write(0, "v", 1);
@@ -101,28 +63,5 @@ class PlainReadersTest extends StreamRelay {
         assertEquals(
                 ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
                 problem.getProblem().getReason());
-    }
-
-    @Test
-    void aCallForAnotherClusterIdIsRefused() {
-        var id = cluster.node(1)
-                .cluster()
-                .describeCluster(DescribeClusterRequest.getDefaultInstance())
-                .getClusterId();
-        assertEquals(id, describe(id));
-        var refused = assertThrows(StatusRuntimeException.class, () -> describe("another"));
-        assertEquals(
-                ErrorReason.ERROR_REASON_CLUSTER_MISMATCH,
-                Problems.fromThrowable(refused).getReason());
-    }
-
-    private String describe(String clusterId) {
-        var headers = new Metadata();
-        headers.put(Metadata.Key.of("weirlog-cluster-id", Metadata.ASCII_STRING_MARSHALLER), clusterId);
-        return cluster.node(1)
-                .cluster()
-                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
-                .describeCluster(DescribeClusterRequest.getDefaultInstance())
-                .getClusterId();
     }
 }

@@ -1,4 +1,4 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.weirlog.record.RecordBatch;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
@@ -21,6 +22,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// A Consume stream from one broker reads from all leaders as if it led everything.
+@VirtualTime
 class ConsumeRelayTest extends StreamRelay {
     @Test
     void oneConsumeStreamReadsFromAllLeaders() throws InterruptedException {

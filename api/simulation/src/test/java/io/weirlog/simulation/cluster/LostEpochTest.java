@@ -1,4 +1,4 @@
-package io.weirlog.server;
+package io.weirlog.simulation.cluster;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -7,6 +7,7 @@ import io.weirlog.client.ConsumerRecord;
 import io.weirlog.client.GroupOptions;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.CreateTopicRequest;
@@ -16,19 +17,17 @@ import io.weirlog.v1.ExplicitPartitions;
 import io.weirlog.v1.RecordForm;
 import io.weirlog.v1.Seek;
 import io.weirlog.v1.StartPosition;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// An unclean election brings back a longer log that lacks the epoch of a reader's last records.
+@VirtualTime
 class LostEpochTest extends StreamRelay {
     @Test
     @Tag("slow")
-    void streamsGoBackToWhereTheLostEpochBegan(@TempDir Path folder) throws InterruptedException {
-        useOwnCluster(folder);
+    void streamsGoBackToWhereTheLostEpochBegan() throws InterruptedException {
         orders = "unclean";
         cluster.node(1)
                 .admin()
