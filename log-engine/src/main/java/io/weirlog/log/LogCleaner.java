@@ -335,7 +335,7 @@ public final class LogCleaner implements AutoCloseable {
         } catch (OwnerBusyException e) {
             entry.busyAtNanos = OptionalLong.of(nanoTime.getAsLong());
             LOG.debug("{}", e.getMessage());
-        } catch (IOException | RuntimeException | InternalError e) {
+        } catch (IOException | RuntimeException | VirtualMachineError e) {
             failed(entry, e);
         } finally {
             locked(() -> entry.cleaning = false);

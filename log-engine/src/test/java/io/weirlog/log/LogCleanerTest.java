@@ -84,6 +84,37 @@ class LogCleanerTest {
         good.log().close();
     }
 
+    @Test
+    void aLogThatNeedsTooMuchHeapDoesNotEndTheCleaner() throws Exception {
+        var large = filled("large");
+        try (var log = large.log();
+                var cleaner = LogCleaner.withoutThreads(CLEANER, () -> TestLogs.NOW, () -> 0)) {
+            cleaner.add(new CleanableLog() {
+                @Override
+                public String name() {
+                    return large.name();
+                }
+
+                @Override
+                public PartitionLog log() {
+                    return log;
+                }
+
+                @Override
+                public Optional<Offset> cleanPointMax() {
+                    return large.cleanPointMax();
+                }
+
+                @Override
+                public void run(Step step) {
+                    throw new OutOfMemoryError("injected");
+                }
+            });
+            assertTrue(cleaner.cleanNext());
+            assertEquals(Set.of("large"), cleaner.uncleanable().keySet());
+        }
+    }
+
     /// The cleaner reads the wall clock once for each inspection and each cleaning.
     @Test
     void oneRankingServesManyCleanings() throws Exception {

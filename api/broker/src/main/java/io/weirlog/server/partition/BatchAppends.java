@@ -214,7 +214,7 @@ public final class BatchAppends {
                             ? new Admission.Refused(new AppendRefusal.InternalTopic())
                             : check(append, topic, share, shortage))
                     .orElseGet(() -> new Admission.Refused(new AppendRefusal.UnknownPartition()));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("an append to {} could not be prepared", append.id(), e);
             return new Admission.Refused(new AppendRefusal.Failed());
         }

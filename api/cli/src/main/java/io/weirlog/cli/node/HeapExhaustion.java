@@ -7,40 +7,72 @@ import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
 import io.weirlog.server.config.LoggingFormat;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 import picocli.CommandLine.ExitCode;
 
-/// Ends the process of a node whose heap has run out, because any of its threads may have lost its work (ADR 117).
+/// Ends the process of a node whose heap has run out, so that its supervisor starts it again (ADR 117).
 ///
 /// Netty, gRPC, Ratis and the node's own loops catch errors and log them, so this watches the log as well as the
-/// threads that die. A lack of direct memory or of threads passes, and ends nothing.
+/// threads that die. An error alone proves nothing: one request may have asked for more than the heap, and Ratis passes
+/// on the errors of other nodes. So a thread of its own then checks whether the heap stays full.
 final class HeapExhaustion extends TurboFilter {
     private static final String MESSAGE = "the heap has run out, so the node ends: raise -Xmx";
     private static final int CAUSES_MAX = 16;
+    /// The account lets the state fill 85 %.
+    private static final int FULL_PERCENT = 90;
 
-    private final Runnable end;
+    private static final int LOOKS = 3;
+    private static final long WRITE_MILLIS_MAX = 1_000;
 
-    HeapExhaustion(Runnable end) {
-        this.end = end;
+    /// Lets the requests end that fill the heap only for a moment.
+    static final Duration PAUSE = Duration.ofSeconds(2);
+
+    private final Runnable suspect;
+
+    /// @param suspect runs on the thread that reports a lack of heap, and must neither block nor allocate
+    HeapExhaustion(Runnable suspect) {
+        this.suspect = suspect;
     }
 
-    /// Halts, because a graceful stop would need memory. The next start recovers as after a kill.
-    static void endProcess(LoggerContext context, LoggingFormat format) {
+    /// Returns the thread that examines the heap. It waits without a timeout while nothing is suspected.
+    static Thread endProcess(LoggerContext context, LoggingFormat format, Duration pause) {
         var line = (switch (format) {
                     case TEXT -> "weirlog: " + MESSAGE + "\n";
                     case JSON -> "{\"level\":\"ERROR\",\"message\":\"" + MESSAGE + "\"}\n";
                 })
                 .getBytes(StandardCharsets.UTF_8);
-        var watch = new HeapExhaustion(() -> {
+        var farewell = Thread.ofPlatform().daemon().unstarted(() -> System.err.write(line, 0, line.length));
+        var isSuspected = new AtomicBoolean();
+        long pauseMillis = pause.toMillis();
+        // This loads the JDK's classes for a halt, which would need memory later.
+        Runtime.getRuntime().removeShutdownHook(farewell);
+        var examiner = Thread.ofPlatform().daemon().name("weirlog-heap").start(() -> {
             try {
-                System.err.write(line, 0, line.length);
-            } finally {
-                Runtime.getRuntime().halt(ExitCode.SOFTWARE);
+                while (!isSuspected.getAndSet(false) || !staysFull(pauseMillis)) {
+                    LockSupport.park();
+                }
+                // The output may be blocked.
+                farewell.start();
+                farewell.join(WRITE_MILLIS_MAX);
+            } catch (InterruptedException e) {
+                return;
+            } catch (OutOfMemoryError e) {
+                // The node then ends without its message.
             }
+            // A graceful stop would need memory. The next start recovers as after a kill.
+            Runtime.getRuntime().halt(ExitCode.SOFTWARE);
         });
-        // A first call links its classes, which needs memory too.
-        watch.check(new OutOfMemoryError(""));
+        Runnable suspect = () -> {
+            isSuspected.set(true);
+            LockSupport.unpark(examiner);
+        };
+        var watch = new HeapExhaustion(suspect);
+        // A first examination links its classes, which needs memory too.
+        watch.check(new OutOfMemoryError("Java heap space"));
         context.addTurboFilter(watch);
         var next = Thread.getDefaultUncaughtExceptionHandler();
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
@@ -51,6 +83,25 @@ final class HeapExhaustion extends TurboFilter {
                 next.uncaughtException(thread, failure);
             }
         });
+        return examiner;
+    }
+
+    private static boolean staysFull(long pauseMillis) throws InterruptedException {
+        for (int look = 0; look < LOOKS; look++) {
+            Thread.sleep(look == 0 ? 1 : pauseMillis);
+            if (isFull()) {
+                System.gc();
+            }
+            if (!isFull()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean isFull() {
+        var runtime = Runtime.getRuntime();
+        return runtime.totalMemory() - runtime.freeMemory() > runtime.maxMemory() / 100 * FULL_PERCENT;
     }
 
     @Override
@@ -72,7 +123,7 @@ final class HeapExhaustion extends TurboFilter {
         var cause = failure;
         for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
             if (cause instanceof OutOfMemoryError && isOfHeap(cause.getMessage())) {
-                end.run();
+                suspect.run();
                 return;
             }
             cause = cause.getCause();

@@ -69,7 +69,7 @@ public final class Logging {
             context.addListener(propagator);
             LoggerLevels.follow(context, configs);
             if (ownsProcess) {
-                HeapExhaustion.endProcess(context, format);
+                var _ = HeapExhaustion.endProcess(context, format, HeapExhaustion.PAUSE);
             }
         }
     }

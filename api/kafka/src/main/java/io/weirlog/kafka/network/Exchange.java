@@ -56,7 +56,6 @@ final class Exchange {
     private final int requestBytes;
     private final long arrivedNanos = System.nanoTime();
     private volatile Duration delay = Duration.ZERO;
-    private volatile boolean isLarge;
 
     /// The parts of the connection that are needed to serve a request and encode its response.
     ///
@@ -214,13 +213,12 @@ final class Exchange {
         Optional<WorkMemory.Lease> lease;
         try {
             lease = api.reserve(request.data(), context);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             return CompletableFuture.completedFuture(failed(request, e));
         }
         if (lease.isEmpty()) {
             return CompletableFuture.completedFuture(overloaded(request));
         }
-        isLarge = !lease.get().equals(WorkMemory.Lease.UNCOUNTED);
         CompletableFuture<Reply> reply;
         try {
             reply = apis.serve(api, request.data(), context);
@@ -306,10 +304,6 @@ final class Exchange {
     /// Returns the API's error response for the whole request.
     private Result failed(AbstractRequest request, Throwable failure) {
         var cause = Futures.cause(failure);
-        if (isLarge && cause instanceof OutOfMemoryError) {
-            // One answer that is too large for a small heap must not end the node.
-            return new Result.Disconnect(NO_HEAP);
-        }
         var error = clientError(cause);
         if (cause instanceof Error) {
             // An error response could fail too, for lack of memory or a readable file. Clients reconnect and retry.

@@ -134,7 +134,7 @@ final class RequestIntake {
                 port.admit(connected, next.context().client())
                         .ifPresent(refusal -> connection.end(context, refusal.getMessage()));
             }
-        } catch (InvalidRequestException e) {
+        } catch (InvalidRequestException | OutOfMemoryError e) {
             next = null;
             frame.release();
             connection.end(context, String.valueOf(e.getMessage()));

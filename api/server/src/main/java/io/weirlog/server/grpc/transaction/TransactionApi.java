@@ -185,7 +185,7 @@ public final class TransactionApi {
     private WritePlans.Read read(WriteRequest request, Runnable begun) {
         try {
             return plans.read(request);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | OutOfMemoryError e) {
             begun.run();
             throw e;
         }
