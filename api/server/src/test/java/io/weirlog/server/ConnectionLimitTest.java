@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse;
+import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.weirlog.memory.Holder;
@@ -23,9 +26,11 @@ import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.CheckHealthRequest;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.DeleteGroupRequest;
 import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.InitProducerRequest;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.wire.Problems;
@@ -149,6 +154,13 @@ class ConnectionLimitTest {
             assertTrue(value("weirlog_room_used_ratio{holder=\"segments\",key=\"LimitNOFILE\"") >= 1);
             AdminServiceGrpc.newBlockingStub(operator)
                     .deleteTopic(DeleteTopicRequest.newBuilder().setName("t").build());
+            var probed = HealthGrpc.newBlockingStub(operator).check(HealthCheckRequest.getDefaultInstance());
+            assertEquals(HealthCheckResponse.ServingStatus.SERVING, probed.getStatus());
+            var unknown = assertThrows(
+                    StatusRuntimeException.class,
+                    () -> GroupsServiceGrpc.newBlockingStub(operator)
+                            .deleteGroup(DeleteGroupRequest.getDefaultInstance()));
+            assertEquals(Status.Code.INVALID_ARGUMENT, unknown.getStatus().getCode(), unknown::getMessage);
         } finally {
             for (var socket : sockets) {
                 socket.close();
@@ -158,6 +170,25 @@ class ConnectionLimitTest {
         produce(channel(ONE));
         channels.forEach(ManagedChannel::shutdownNow);
         await(0, "weirlog_connections_open{");
+        // Only the scrapes' connections remain, and they are smaller than one of gRPC.
+        Await.await(() -> NodeAccounts.of(cluster.node(1).node).heap().used(Holder.CONNECTIONS) < 12 << 10);
+    }
+
+    @Test
+    void aHeapThatOthersHaveFilledLeavesAShareToConnections() throws Exception {
+        cluster.with(RequestKeys.CLIENT_MAX_CONNECTIONS, "1000")
+                .with(RequestKeys.CLIENT_MAX_CONNECTIONS_PER_ADDRESS, "1000")
+                .start(1);
+        var account = NodeAccounts.of(cluster.node(1).node);
+        account.heap().charge(Holder.GROUPS, account.heap().free());
+        while (channels.size() < 40) {
+            call(channel(ONE));
+        }
+        await(40, "weirlog_connections_open{");
+        account.heap().charge(Holder.CONNECTIONS, account.heapBytes() / 64);
+        var late = channel(ONE);
+        var problem = Problems.fromThrowable(assertThrows(StatusRuntimeException.class, () -> produce(late)));
+        assertTrue(problem.getMessage().matches(".*its groups take.*-Xmx.*"), problem::getMessage);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.Channel;
 import io.weirlog.memory.FixedPool;
 import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.Holder;
 import io.weirlog.memory.Ledger;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.LogRateLimiter;
@@ -24,8 +25,13 @@ import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.ExplainServiceGrpc;
+import io.weirlog.v1.GroupsServiceGrpc;
+import io.weirlog.v1.QueueServiceGrpc;
+import io.weirlog.v1.SchemaServiceGrpc;
 import io.weirlog.v1.SettingsServiceGrpc;
+import io.weirlog.v1.TransactionServiceGrpc;
 import io.weirlog.v1.TrashServiceGrpc;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -37,6 +43,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,13 +70,37 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
     /// A node that other holders have filled still takes this many connections, so that it can be read and repaired.
     private static final int ASSURED = 32;
 
-    /// The services with which an operator finds out why a node is full, and makes room.
-    private static final Set<String> REPAIRING = Set.of(
+    /// Connections may always fill this fraction of the heap. Otherwise a restart of a full node would lock out the
+    /// clients that it had.
+    private static final int ASSURED_HEAP_FRACTION = 64;
+
+    /// The services with which an operator or a probe finds out how a node is, and makes room.
+    private static final Set<String> REPAIRING_SERVICES = Set.of(
             AdminServiceGrpc.SERVICE_NAME,
             ClusterServiceGrpc.SERVICE_NAME,
             ExplainServiceGrpc.SERVICE_NAME,
-            SettingsServiceGrpc.SERVICE_NAME,
+            "grpc.health.v1.Health",
             TrashServiceGrpc.SERVICE_NAME);
+
+    /// Each remedy of a [Holder] must be possible on a full node.
+    private static final Set<String> REPAIRING_METHODS = Stream.of(
+                    GroupsServiceGrpc.getListGroupsMethod(),
+                    GroupsServiceGrpc.getDescribeGroupMethod(),
+                    GroupsServiceGrpc.getFetchOffsetsMethod(),
+                    GroupsServiceGrpc.getDeleteGroupMethod(),
+                    GroupsServiceGrpc.getDeleteOffsetsMethod(),
+                    QueueServiceGrpc.getListQueuesMethod(),
+                    QueueServiceGrpc.getDescribeQueueMethod(),
+                    QueueServiceGrpc.getDeleteQueueMethod(),
+                    SchemaServiceGrpc.getListSubjectsMethod(),
+                    SchemaServiceGrpc.getListSchemaVersionsMethod(),
+                    SchemaServiceGrpc.getDeleteSchemasMethod(),
+                    TransactionServiceGrpc.getListTransactionsMethod(),
+                    TransactionServiceGrpc.getDescribeTransactionMethod(),
+                    TransactionServiceGrpc.getDeleteTransactionalIdMethod(),
+                    ConsumerServiceGrpc.getListOffsetsMethod())
+            .map(MethodDescriptor::getFullMethodName)
+            .collect(Collectors.toUnmodifiableSet());
 
     private final HeapAccount account;
     /// The connections beyond the node's room. A new one evicts an old one, so refused clients lock out no operator.
@@ -184,6 +216,7 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
                 ? ConnectionCharge.GRPC_BYTES
                 : ConnectionCharge.SIMPLE_BYTES;
         var full = account.heap().free() < bytes
+                        && account.heap().used(Holder.CONNECTIONS) > account.heapBytes() / ASSURED_HEAP_FRACTION
                 ? Optional.of(account.heap())
                 : Optional.of(account.files()).filter(Ledger::isFull);
         // The charge of a full account also asks the holders that can give way.
@@ -296,12 +329,17 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
 
     /// Returns whether a refused connection may still make this call.
     private boolean mayServe(Told refused, MethodDescriptor<?, ?> method) {
-        return (refused.mayRepair() && REPAIRING.contains(method.getServiceName()))
+        return (refused.mayRepair() && repairs(method))
                 || SettingsServiceGrpc.SERVICE_NAME.equals(method.getServiceName())
                 || ((isLowered() || refused.mayRepair())
                         && AccessServiceGrpc.getLoginMethod()
                                 .getFullMethodName()
                                 .equals(method.getFullMethodName()));
+    }
+
+    private static boolean repairs(MethodDescriptor<?, ?> method) {
+        return REPAIRING_SERVICES.contains(method.getServiceName())
+                || REPAIRING_METHODS.contains(method.getFullMethodName());
     }
 
     /// Closes the call with `OVERLOADED`, so that the client retries a little later.

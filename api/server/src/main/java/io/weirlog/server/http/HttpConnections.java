@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 final class HttpConnections<C> {
     static final int CONNECTIONS_MAX = 128;
     static final int LINGERING_MAX = 1_024;
-    /// The slots, and the lingering connections, of a node that has no room for connections.
+    /// The idle connections, and the lingering ones, of a node that has no room for more open files.
     static final int CROWDED_MAX = 16;
 
     private final int connectionsMax;
@@ -80,7 +80,7 @@ final class HttpConnections<C> {
         var others = places(false);
         var leaves = others.size() < within(connectionsMax)
                 ? Optional.<C>empty()
-                : Optional.of(longestWaiting(others).orElse(newcomer));
+                : longestWaiting(others).or(() -> Optional.of(newcomer).filter(_ -> others.size() >= connectionsMax));
         leaves.ifPresent(places::remove);
         if (!leaves.equals(Optional.of(newcomer))) {
             places.put(newcomer, new Place(AddressBlock.of(address), Optional.empty(), State.ASKING, nowMillis));

@@ -51,8 +51,7 @@ final class HttpListener implements AutoCloseable {
     /// @param errors gives a refusal the port's form of errors
     HttpListener(HeapAccount account, int connectionsMax, Function<HttpRefusal, HttpAnswer> errors) {
         this.account = account;
-        this.connections = new HttpConnections<>(
-                connectionsMax, () -> account.heap().isFull() || account.files().isFull());
+        this.connections = new HttpConnections<>(connectionsMax, account.files()::isFull);
         this.connectionsMax = connectionsMax;
         this.turnedAway =
                 errors.apply(new HttpRefusal(ServerProblems.overloaded(connectionsMax + " connections over HTTP")));

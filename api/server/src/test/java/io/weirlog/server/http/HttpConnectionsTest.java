@@ -33,6 +33,16 @@ class HttpConnectionsTest {
     }
 
     @Test
+    void aProbeGetsIntoAFullNodeWhoseConnectionsAreAllServed() throws Exception {
+        isNodeFull = true;
+        for (int i = 0; i < RequestPermits.REQUESTS_MAX; i++) {
+            fill(1, i, i + 1);
+            connections.becomes("1-" + i, HttpConnections.State.SERVED, i);
+        }
+        assertEquals(Optional.empty(), connections.enter("probe", address(2), 1_000));
+    }
+
+    @Test
     void whoHoldsMostLosesTheLongestWaitingOne() throws Exception {
         fill(2, 0, 10);
         fill(1, 10, MAX);
