@@ -16,12 +16,15 @@ import org.jspecify.annotations.Nullable;
 /// A cache that is bounded in bytes, charges the node's account, and gives way when the account has no room.
 /// Thread-safe. Reads take no lock.
 ///
-/// It always keeps its newest entry and a sixteenth of its limit, because some readers advance only after a hit.
+/// It always keeps a sixteenth of its limit, and its newest entry unless that is very large, because some readers
+/// advance only after a hit.
 public final class HeapCache<K, V> implements AutoCloseable {
     private static final int KEPT_FRACTION = 16;
+    /// No entry of the archive's indexes counts as more.
+    private static final int NEWEST_BYTES_MAX = 8 << 20;
 
     private final Ledger heap;
-    private final long keptBytes;
+    private final long bytesMax;
     private final ToIntBiFunction<K, V> size;
     private final Consumer<K> removed;
     private final Cache<K, V> entries;
@@ -44,7 +47,7 @@ public final class HeapCache<K, V> implements AutoCloseable {
             Optional<Duration> idleMax,
             Consumer<K> removed) {
         this.heap = account.heap();
-        this.keptBytes = bytesMax / KEPT_FRACTION;
+        this.bytesMax = bytesMax;
         this.size = size;
         this.removed = removed;
         // Several segments would divide the limit, so that a large entry could not use all of it.
@@ -73,10 +76,16 @@ public final class HeapCache<K, V> implements AutoCloseable {
         return entries.getIfPresent(key);
     }
 
+    /// Returns whether it is worth building an entry of this size.
+    public boolean hasRoomFor(long bytes) {
+        return bytes <= bytesMax && bytes <= Math.max(NEWEST_BYTES_MAX, heap.free());
+    }
+
     public void put(K key, V value) {
-        charge(size.applyAsInt(key, value));
+        int bytes = size.applyAsInt(key, value);
+        newest = bytes <= NEWEST_BYTES_MAX ? key : null;
+        charge(bytes);
         entries.put(key, value);
-        newest = key;
         if (closed) {
             invalidateAll();
         } else if (heap.used() > heap.room()) {
@@ -85,7 +94,7 @@ public final class HeapCache<K, V> implements AutoCloseable {
     }
 
     private void giveWay(long wantedBytes) {
-        long targetBytes = Math.max(keptBytes, chargedBytes.get() - wantedBytes);
+        long targetBytes = Math.max(bytesMax / KEPT_FRACTION, chargedBytes.get() - wantedBytes);
         var keys = entries.asMap().keySet().iterator();
         while (chargedBytes.get() > targetBytes && keys.hasNext()) {
             if (!keys.next().equals(newest)) {

@@ -44,19 +44,13 @@ public final class Ledger {
         if (holder != Holder.CACHES) {
             firm.addAndGet(amount);
         }
-        // A cache that grows makes room by itself.
-        if (amount > 0 && holder != Holder.CACHES && used() > room) {
+        if (amount > 0 && used() > room) {
             exceeded.run();
         }
     }
 
-    /// Charges the amount if there is room for it. Otherwise the caller refuses with [#refusal].
+    /// Charges a holder other than the caches if there is room. Otherwise the caller refuses with [#refusal].
     public boolean tryCharge(Holder holder, long amount) {
-        if (holder == Holder.CACHES) {
-            var fits = used() + amount <= room;
-            of(holder).addAndGet(fits ? amount : 0);
-            return fits;
-        }
         long before;
         do {
             before = firm.get();

@@ -11,6 +11,10 @@ import java.util.function.LongConsumer;
 /// are unpacked, and large answers. Thread-safe.
 ///
 /// A request that is alone always runs. Its estimate is an upper bound, so it may well fit where the estimate does not.
+/// For the same reason no request counts as more than three quarters of the room.
+///
+/// Requests wait in order. One may pass the first if both fit together with all others that have passed. So the first
+/// waits only for earlier requests, and a queue of large reads does not hold up scrapes and metadata.
 public final class WorkMemory {
     /// How long a request waits that has no deadline of its own. Streams must send heartbeats soon after.
     public static final Duration WAIT_MAX = Duration.ofSeconds(5);
@@ -23,10 +27,25 @@ public final class WorkMemory {
     private final long usableBytes;
     private final Ledger state;
     private final LongConsumer shrinkCaches;
-    /// The waiting threads, which go in order, so that small requests cannot starve a large one.
-    private final Queue<Thread> waiting = new ArrayDeque<>();
+    private final Queue<Claim> waiting = new ArrayDeque<>();
 
     private long bytesInUse;
+    /// The part of `bytesInUse` whose requests have passed a waiting one.
+    private long passingBytes;
+
+    private final class Claim implements Lease {
+        private final long bytes;
+        private boolean hasPassed;
+
+        Claim(long bytes) {
+            this.bytes = bytes;
+        }
+
+        @Override
+        public void close() {
+            release(this);
+        }
+    }
 
     /// The memory of one request. It must be closed once.
     public interface Lease extends AutoCloseable {
@@ -53,16 +72,23 @@ public final class WorkMemory {
         return (heapBytes / 3 * 2) >> 20 << 20;
     }
 
-    /// Returns empty if there was no room in time. A wait of zero never blocks, and passes the waiting requests.
+    /// Returns empty if there was no room in time. A wait of zero never blocks.
     public Optional<Lease> take(long bytes, Duration waitMax) {
         if (bytes <= SMALL_BYTES_MAX) {
             return Optional.of(Lease.UNCOUNTED);
         }
-        if (!admit(bytes, waitMax)) {
+        var claim = new Claim(Math.min(bytes, roomBytes() / 4 * 3));
+        var lease = Optional.<Lease>of(claim);
+        if (!admit(claim, waitMax)) {
             return Optional.empty();
         }
-        shrinkCaches.accept(state.used() + Math.min(bytesInUse(), bytesMax) - usableBytes);
-        return Optional.of(() -> release(bytes));
+        try {
+            shrinkCaches.accept(state.used() + Math.min(bytesInUse() - claim.bytes + bytes, bytesMax) - usableBytes);
+        } catch (RuntimeException | Error e) {
+            claim.close();
+            throw e;
+        }
+        return lease;
     }
 
     /// Runs the task within a lease. Returns empty if there was no room in time, or if the heap was too small for it.
@@ -74,45 +100,51 @@ public final class WorkMemory {
         try (var _ = lease.get()) {
             return Optional.of(task.run());
         } catch (OutOfMemoryError e) {
-            // A few kilobytes may unpack to more than a small heap, and must not end the node.
+            // A few kilobytes may unpack to more than a small heap.
             return Optional.empty();
         }
     }
 
-    private synchronized boolean admit(long bytes, Duration waitMax) {
-        boolean isAdmitted = waitMax.isPositive() ? awaitTurn(bytes, waitMax) : fits(bytes);
-        bytesInUse += isAdmitted ? bytes : 0;
-        return isAdmitted;
-    }
-
-    private boolean awaitTurn(long bytes, Duration waitMax) {
-        var self = Thread.currentThread();
+    private synchronized boolean admit(Claim claim, Duration waitMax) {
         long deadlineNanos = System.nanoTime() + waitMax.toNanos();
-        waiting.add(self);
+        waiting.add(claim);
         try {
-            while (!self.equals(waiting.peek()) || !fits(bytes)) {
+            while (!mayRun(claim)) {
                 long leftNanos = deadlineNanos - System.nanoTime();
                 if (leftNanos <= 0) {
                     return false;
                 }
                 TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
             }
+            claim.hasPassed = !claim.equals(waiting.element());
+            passingBytes += claim.hasPassed ? claim.bytes : 0;
+            bytesInUse += claim.bytes;
             return true;
         } catch (InterruptedException e) {
-            self.interrupt();
+            Thread.currentThread().interrupt();
             return false;
         } finally {
-            waiting.remove(self);
+            waiting.remove(claim);
             notifyAll();
         }
     }
 
-    private boolean fits(long bytes) {
-        return bytesInUse == 0 || bytesInUse + bytes <= Math.min(bytesMax, usableBytes - state.usedWithoutCaches());
+    private boolean mayRun(Claim claim) {
+        var first = waiting.element();
+        long leftBytes = roomBytes() - claim.bytes;
+        return claim.equals(first)
+                ? bytesInUse == 0 || bytesInUse <= leftBytes
+                : bytesInUse <= leftBytes && passingBytes + first.bytes <= leftBytes;
     }
 
-    private synchronized void release(long bytes) {
-        bytesInUse -= bytes;
+    /// An overdrawn account leaves a little room too, so that its requests still count.
+    private long roomBytes() {
+        return Math.clamp(usableBytes - state.usedWithoutCaches(), bytesMax / 16, bytesMax);
+    }
+
+    private synchronized void release(Claim claim) {
+        bytesInUse -= claim.bytes;
+        passingBytes -= claim.hasPassed ? claim.bytes : 0;
         notifyAll();
     }
 

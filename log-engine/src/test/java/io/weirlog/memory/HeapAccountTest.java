@@ -4,6 +4,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -96,14 +97,46 @@ class HeapAccountTest {
     }
 
     @Test
-    void aWaitingRequestRunsBeforeLaterOnes() throws Exception {
-        var waiter = new FutureTask<>(() -> work.run(60 * MIB, Duration.ofMinutes(1), () -> "done"));
-        try (var _ = work.take(20 * MIB, Duration.ZERO).orElseThrow()) {
-            var thread = Thread.ofPlatform().start(waiter);
-            await(() -> thread.getState() == Thread.State.TIMED_WAITING);
-            assertEquals(Optional.empty(), work.run(2 * MIB, Duration.ofMillis(1), () -> "later"));
+    void laterRequestsPassAWaitingOneOnlyIfTheyCannotDelayIt() throws Exception {
+        var waiter = new FutureTask<>(() -> work.run(500 * MIB, Duration.ofMinutes(1), () -> "done"));
+        var earlier = work.take(20 * MIB, Duration.ZERO).orElseThrow();
+        var thread = Thread.ofPlatform().start(waiter);
+        await(() -> thread.getState() == Thread.State.TIMED_WAITING);
+        try (var _ = work.take(10 * MIB, Duration.ofMillis(1)).orElseThrow()) {
+            assertEquals(Optional.empty(), work.run(10 * MIB, Duration.ofMillis(1), () -> "patient"));
+            assertEquals(Optional.empty(), work.run(10 * MIB, Duration.ZERO, () -> "impatient"));
+            earlier.close();
+            assertEquals(Optional.of("done"), waiter.get());
         }
-        assertEquals(Optional.of("done"), waiter.get());
+        assertEquals(0, work.bytesInUse());
+    }
+
+    @Test
+    void aLeaseEndsIfACacheFailsToGiveWay() {
+        heap.charge(Holder.CACHES, 80 * MIB);
+        var _ = account.whenFull(Holder.CACHES, _ -> {
+            throw new IllegalStateException("injected");
+        });
+        assertThrows(IllegalStateException.class, () -> work.take(20 * MIB, Duration.ZERO));
+        assertEquals(0, work.bytesInUse());
+    }
+
+    @Test
+    void aFullNodeKeepsNoVeryLargeEntry() {
+        var cache = cacheOf(0);
+        assertTrue(cache.hasRoomFor(12 * MIB));
+        cache.put(0, 12 * MIB);
+        heap.charge(Holder.GROUPS, 85 * MIB);
+        assertEquals(0, heap.used(Holder.CACHES));
+        assertFalse(cache.hasRoomFor(12 * MIB));
+    }
+
+    @Test
+    void anUnusedCacheGivesWayToAGrowingOne() {
+        heap.charge(Holder.GROUPS, 55 * MIB);
+        var _ = cacheOf(30);
+        assertEquals(20, cacheOf(20).size());
+        assertTrue(heap.used() <= heap.room());
     }
 
     @Test

@@ -40,8 +40,8 @@ final class MemoryCache<V> {
 
     synchronized void put(String name, long number, V value, long bytes) {
         var key = new Key(name, number);
-        values.put(key, new Sized<>(value, bytes));
         keys.add(key);
+        values.put(key, new Sized<>(value, bytes));
     }
 
     synchronized void remove(String name, long number) {

@@ -25,6 +25,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +59,8 @@ final class Recompression {
     private final Queue<Turn> ready = new PriorityBlockingQueue<>(1, (a, b) -> Long.signum(a.lateNanos - b.lateNanos));
 
     /// @param lateNanos when the batch goes on without a conversion
-    private record Turn(long lateNanos, Runnable work) {}
+    /// @param work gets the time until which it may wait for heap
+    private record Turn(long lateNanos, LongConsumer work) {}
 
     /// @param batchBytesMax the limit for the converted batch
     record Target(Codec codec, int batchBytesMax) {
@@ -109,10 +111,10 @@ final class Recompression {
         var nowNanos = nanoTime.getAsLong();
         var lateNanos = nowNanos + Math.min(WAIT_NANOS_MAX, (batch.append().deadlineNanos() - nowNanos) / 2);
         var passed = new CompletableFuture<Void>();
-        var turn = new Turn(lateNanos, () -> {
+        var turn = new Turn(lateNanos, waitEndNanos -> {
             try {
                 next.accept(target.filter(_ -> nanoTime.getAsLong() - lateNanos < 0)
-                        .flatMap(wanted -> converted(batch, wanted, lateNanos))
+                        .flatMap(wanted -> converted(batch, wanted, waitEndNanos))
                         .orElse(batch));
             } finally {
                 newest.remove(id, passed);
@@ -131,45 +133,47 @@ final class Recompression {
     private void start(Turn turn) {
         ready.add(turn);
         var begun = new AtomicBoolean();
-        Runnable once = () -> {
-            if (begun.compareAndSet(false, true)) {
-                ready.remove().work().run();
-            }
-        };
         try {
-            threads.execute(once);
+            threads.execute(() -> runOnce(begun, true));
         } catch (OutOfMemoryError e) {
-            once.run();
+            runOnce(begun, false); // The caller may be a network thread.
         }
     }
 
-    private Optional<ByteBuffer> convert(RecordBatch batch, Codec codec, long lateNanos)
+    private void runOnce(AtomicBoolean begun, boolean mayWait) {
+        if (begun.compareAndSet(false, true)) {
+            var turn = ready.remove();
+            turn.work().accept(mayWait ? turn.lateNanos() : nanoTime.getAsLong());
+        }
+    }
+
+    private Optional<ByteBuffer> convert(RecordBatch batch, Codec codec, long waitEndNanos)
             throws MalformedBatchException {
         int usualBytes =
                 Math.clamp(8L * batch.sizeBytes(), Math.min(SMALL_BYTES, UNPACKED_BYTES_MAX), UNPACKED_BYTES_MAX);
         try {
-            return convert(batch, codec, usualBytes, lateNanos);
+            return convert(batch, codec, usualBytes, waitEndNanos);
         } catch (DecompressedTooLargeException e) {
             if (usualBytes == UNPACKED_BYTES_MAX) {
                 throw e;
             }
-            return convert(batch, codec, UNPACKED_BYTES_MAX, lateNanos);
+            return convert(batch, codec, UNPACKED_BYTES_MAX, waitEndNanos);
         }
     }
 
-    private Optional<ByteBuffer> convert(RecordBatch batch, Codec codec, int bytesMax, long lateNanos)
+    private Optional<ByteBuffer> convert(RecordBatch batch, Codec codec, int bytesMax, long waitEndNanos)
             throws MalformedBatchException {
-        var left = Duration.ofNanos(lateNanos - nanoTime.getAsLong());
+        var left = Duration.ofNanos(waitEndNanos - nanoTime.getAsLong());
         return work.run(COPIES * bytesMax, left, () -> codec.convert(batch, bytesMax));
     }
 
     /// Returns the replacement, which has taken over the batch's memory; empty if the batch has to stay.
-    private Optional<CheckedBatch> converted(CheckedBatch batch, Target target, long lateNanos) {
+    private Optional<CheckedBatch> converted(CheckedBatch batch, Target target, long waitEndNanos) {
         var sent = batch.append().batch();
         var peer = batch.append().peer();
         Optional<ByteBuffer> result;
         try {
-            result = convert(RecordBatch.of(sent.buffer()), target.codec(), lateNanos);
+            result = convert(RecordBatch.of(sent.buffer()), target.codec(), waitEndNanos);
         } catch (DecompressedTooLargeException e) {
             return Optional.empty();
         } catch (MalformedBatchException | RuntimeException | LinkageError e) {

@@ -74,6 +74,7 @@ public final class MetadataHandler extends BrokerHandler<MetadataRequestData, Me
         var shown = wantsAll(request, context)
                 ? image.topics().stream()
                 : request.topics().stream()
+                        .distinct()
                         .flatMap(one -> (isById(one)
                                         ? image.topic(ClusterView.id(one.topicId()))
                                         : image.topic(one.name()))

@@ -193,8 +193,8 @@ public final class FetchSessions {
             logLimiter
                     .take(nanoTime.getAsLong())
                     .ifPresent(leftOut -> LOG.warn(
-                            "the fetch sessions of user '{}' would exceed its share of {} bytes, so a client makes"
-                                    + " full fetches: a larger heap gives more room; {} more cases were not logged",
+                            "the fetch sessions of user '{}' would exceed its share of {} bytes or the node's room,"
+                                    + " so a client makes full fetches: a larger heap gives more room; {} more cases were not logged",
                             SafeText.of(slot.key.user()),
                             shareBytes,
                             leftOut));
@@ -222,7 +222,8 @@ public final class FetchSessions {
             }
             drop(user.idle.getFirst());
         }
-        if (moreBytes > 0 && heap.used() + moreBytes > heap.room()) {
+        // Other caches must not keep sessions out, so they are asked to give way.
+        if (moreBytes > 0 && bytes + moreBytes > heap.free()) {
             return false;
         }
         count(slot, moreBytes);

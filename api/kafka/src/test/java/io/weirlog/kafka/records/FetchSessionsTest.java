@@ -11,6 +11,8 @@ import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.HeapCache;
+import io.weirlog.memory.Holder;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.image.BrokerImage;
@@ -47,9 +49,13 @@ class FetchSessionsTest {
     private long nowNanos;
     private MetadataImage image = MetadataImage.EMPTY;
 
+    private final HeapAccount account = new HeapAccount(1 << 20, 1_000, Runnable::run);
+
+    private final HeapCache<Integer, Integer> other = new HeapCache<>(account, 1 << 20, (_, bytes) -> bytes);
+
     /// One user's room is that of a session with four partitions.
     private final FetchSessions sessions = new FetchSessions(
-            HeapAccount.unlimited(),
+            account,
             10 * (FetchSession.ENTRY_BYTES + 2),
             (more, wake) -> {
                 watches.put(wake, more.id().partition());
@@ -90,6 +96,20 @@ class FetchSessionsTest {
                 ? new MetadataEvent.BrokerChanged(broker)
                 : new MetadataEvent.BrokerRegistered(broker);
         image = MetadataImage.of(image.state().followed(image.index() + 1, List.of(event)));
+    }
+
+    @Test
+    void sessionsGiveWayToTheStateButNotToOtherCaches() {
+        var heap = account.heap();
+        other.put(0, (int) heap.room() - 1);
+        other.put(1, 1);
+        int id = open(ANN, 0);
+        assertNotEquals(0, id);
+        other.close();
+        heap.charge(Holder.GROUPS, heap.room());
+        assertRefused(Errors.FETCH_SESSION_ID_NOT_FOUND, ANN, request(id, 1), VERSION);
+        assertEquals(0, open(ANN, 0));
+        assertEquals(0, heap.used(Holder.CACHES));
     }
 
     @Test

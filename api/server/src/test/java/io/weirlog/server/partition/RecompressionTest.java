@@ -27,9 +27,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class RecompressionTest {
     private static final int MEMORY_BYTES = 100_000;
@@ -108,6 +110,20 @@ class RecompressionTest {
         recompression.pass(batch(OTHER, Compression.LZ4, 60_000), to(Compression.NONE, 70_000), passed::add);
         assertEquals(List.of(Compression.LZ4, Compression.NONE, Compression.LZ4), work());
         assertTrue(memory.bytesInUse() > 60_000);
+    }
+
+    @Test
+    @Timeout(3)
+    void aCallerThatConvertsForLackOfThreadsDoesNotWaitForHeap() {
+        var account = new HeapAccount(4 << 20, 1_000, Runnable::run);
+        Executor none = _ -> {
+            throw new OutOfMemoryError("unable to create native thread");
+        };
+        try (var _ = account.work().take(4 << 20, Duration.ZERO).orElseThrow()) {
+            new Recompression(account, memory, none, () -> nowNanos)
+                    .pass(batch(OTHER, Compression.NONE, 90_000), to(Compression.ZSTD, 1000), passed::add);
+        }
+        assertEquals(List.of(Compression.NONE), work());
     }
 
     @Test

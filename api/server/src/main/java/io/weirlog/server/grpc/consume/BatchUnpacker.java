@@ -19,6 +19,8 @@ final class BatchUnpacker {
     /// A batch needs twice its memory while its buffer grows, and once more for the copy that is kept.
     private static final int COPIES = 3;
 
+    private static final int GROWTH = 8;
+
     private final int bytesMax;
     private final WorkMemory work;
     private final PartlyReadBatches partlyRead;
@@ -47,11 +49,23 @@ final class BatchUnpacker {
                 throw e;
             }
         }
+        // The size is not known in advance, and a lease for the largest batch would keep most other work waiting.
+        for (long bytes = (long) GROWTH * common; bytes < bytesMax; bytes *= GROWTH) {
+            try {
+                return decodeLarge(source, room, sink, (int) bytes);
+            } catch (DecompressedTooLargeException e) {
+                // The next attempt allows more.
+            }
+        }
+        return decodeLarge(source, room, sink, bytesMax);
+    }
+
+    private Optional<BatchDecoder.Progress> decodeLarge(
+            BatchDecoder.Source source, BatchDecoder.Room room, RecordSink sink, int bytes)
+            throws MalformedBatchException {
         sink.clear();
-        var unpacking = new BatchDecoder.Unpacking(bytesMax, partlyRead, true);
+        var unpacking = new BatchDecoder.Unpacking(bytes, partlyRead, true);
         return work.run(
-                (long) COPIES * bytesMax,
-                WorkMemory.WAIT_MAX,
-                () -> BatchDecoder.decode(source, room, sink, unpacking));
+                (long) COPIES * bytes, WorkMemory.WAIT_MAX, () -> BatchDecoder.decode(source, room, sink, unpacking));
     }
 }

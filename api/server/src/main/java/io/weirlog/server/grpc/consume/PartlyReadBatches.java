@@ -15,11 +15,9 @@ import java.util.Optional;
 final class PartlyReadBatches {
     private static final Duration IDLE_MAX = Duration.ofSeconds(30);
 
-    private final long bytesMax;
     private final HeapCache<ByteBuffer, ByteBuffer> unread;
 
     PartlyReadBatches(HeapAccount account, long bytesMax) {
-        this.bytesMax = bytesMax;
         unread = new HeapCache<>(
                 account,
                 bytesMax,
@@ -37,10 +35,9 @@ final class PartlyReadBatches {
 
     /// Keeps a copy, because `unpacked` is only lent, and its array may be twice as large as its content.
     void keep(RecordBatch batch, ByteBuffer unpacked) {
-        if ((long) batch.sizeBytes() + unpacked.limit() > bytesMax) {
-            return;
+        if (unread.hasRoomFor((long) batch.sizeBytes() + unpacked.limit())) {
+            unread.put(copy(batch.slice()), copy(unpacked));
         }
-        unread.put(copy(batch.slice()), copy(unpacked));
     }
 
     private static ByteBuffer copy(ByteBuffer bytes) {

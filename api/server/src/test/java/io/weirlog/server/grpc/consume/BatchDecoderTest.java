@@ -21,6 +21,7 @@ import io.weirlog.v1.Header;
 import io.weirlog.v1.Record;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,6 +46,7 @@ class BatchDecoderTest {
     private ByteBuffer log = ByteBuffer.allocateDirect(1 << 20);
     private final List<ConsumedRecord> written = new ArrayList<>();
     private final Map<Long, Integer> epochs = new HashMap<>();
+    private final HeapAccount account = new HeapAccount(256 << 20, 1_000, Runnable::run);
     private long end;
 
     @ParameterizedTest
@@ -67,6 +69,14 @@ class BatchDecoderTest {
         append(Compression.NONE, 0, false, 0);
         append(Compression.ZSTD, 0, false, 2 << 20);
         assertEquals(written, read(columns, Integer.MAX_VALUE));
+    }
+
+    @Test
+    void aBatchOfAFewMegabytesDoesNotWaitForTheMemoryOfTheLargest() throws Exception {
+        append(Compression.ZSTD, 0, false, 1 << 20);
+        try (var _ = account.work().take(100 << 20, Duration.ZERO).orElseThrow()) {
+            assertEquals(written, read(false, Integer.MAX_VALUE));
+        }
     }
 
     @Test
@@ -148,7 +158,7 @@ class BatchDecoderTest {
             var room = new BatchDecoder.Room(1 + random.nextInt(recordsMax), 1 << 20, true);
             try (RecordSink sink = columns ? new ColumnWriter(1) : new RecordMessages()) {
                 var source = new BatchDecoder.Source(log, ABORTED, position, end);
-                var progress = new BatchUnpacker(HeapAccount.unlimited(), 16 << 20)
+                var progress = new BatchUnpacker(account, 64 << 20)
                         .decode(source, room, sink)
                         .orElseThrow();
                 var batch = Batch.newBuilder().setBaseOffset(position);
