@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
+import io.weirlog.memory.FixedPool;
 import io.weirlog.server.config.LoggingFormat;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -47,14 +48,12 @@ final class HeapExhaustion extends TurboFilter {
                 .getBytes(StandardCharsets.UTF_8);
         var farewell = Thread.ofPlatform().daemon().unstarted(() -> System.err.write(line, 0, line.length));
         var isSuspected = new AtomicBoolean();
-        long pauseMillis = pause.toMillis();
+        long pauseNanos = pause.toNanos();
         // This loads the JDK's classes for a halt, which would need memory later.
         Runtime.getRuntime().removeShutdownHook(farewell);
         var examiner = Thread.ofPlatform().daemon().name("weirlog-heap").start(() -> {
             try {
-                while (!isSuspected.getAndSet(false) || !staysFull(pauseMillis)) {
-                    LockSupport.park();
-                }
+                awaitExhaustion(isSuspected, pauseNanos);
                 // The output may be blocked.
                 farewell.start();
                 farewell.join(WRITE_MILLIS_MAX);
@@ -86,12 +85,26 @@ final class HeapExhaustion extends TurboFilter {
         return examiner;
     }
 
-    private static boolean staysFull(long pauseMillis) throws InterruptedException {
-        for (int look = 0; look < LOOKS; look++) {
-            Thread.sleep(look == 0 ? 1 : pauseMillis);
-            if (isFull()) {
-                System.gc();
+    private static void awaitExhaustion(AtomicBoolean isSuspected, long pauseNanos) {
+        while (true) {
+            if (!isSuspected.getAndSet(false)) {
+                LockSupport.park();
+            } else if (staysFull(pauseNanos)) {
+                return;
             }
+        }
+    }
+
+    private static boolean staysFull(long pauseNanos) {
+        if (!isFull()) {
+            return false;
+        }
+        for (int look = 0; look < LOOKS; look++) {
+            long endNanos = System.nanoTime() + (look == 0 ? 0 : pauseNanos);
+            while (isFull() && endNanos - System.nanoTime() > 0) {
+                LockSupport.parkNanos(pauseNanos / 10);
+            }
+            System.gc();
             if (!isFull()) {
                 return false;
             }
@@ -101,7 +114,7 @@ final class HeapExhaustion extends TurboFilter {
 
     private static boolean isFull() {
         var runtime = Runtime.getRuntime();
-        return runtime.totalMemory() - runtime.freeMemory() > runtime.maxMemory() / 100 * FULL_PERCENT;
+        return runtime.totalMemory() - runtime.freeMemory() > FixedPool.HEAP_BYTES / 100 * FULL_PERCENT;
     }
 
     @Override

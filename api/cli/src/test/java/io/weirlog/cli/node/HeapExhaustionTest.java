@@ -72,7 +72,7 @@ class HeapExhaustionTest {
             var log = context.getLogger("any");
             log.setLevel(Level.OFF);
             var examiner = HeapExhaustion.endProcess(context, LoggingFormat.TEXT, Duration.ofMillis(50));
-            long waits = awaitVerdict(examiner, 1);
+            long waits = awaitVerdict(examiner, 0);
             var error = fill();
             held = NOTHING;
             log.error("a request failed", error);
