@@ -19,7 +19,7 @@ final class BugPatches {
     private static final String FOLLOWER_ROLE = "io.weirlog.replication.partition.FollowerRole";
 
     /// Roles in which one of many bugs may be put back.
-    private static final List<Replacement> ROLES = List.of(
+    static final List<Replacement> ROLES = List.of(
             new Replacement(
                     LEADER_ROLE,
                     "io.weirlog.replication.core.LeaderPartition",

@@ -1,7 +1,6 @@
 package io.weirlog.simulation;
 
 import io.weirlog.replication.core.Bug;
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +56,7 @@ final class ChaosBugs {
         }
         try (var out = new JarOutputStream(Files.newOutputStream(jar))) {
             for (var one : classes.entrySet()) {
-                out.putNextEntry(new JarEntry(fileOf(one.getKey())));
+                out.putNextEntry(new JarEntry(Patch.fileOf(one.getKey())));
                 out.write(one.getValue());
             }
         }
@@ -67,18 +66,9 @@ final class ChaosBugs {
     private static byte[] add(Map<String, byte[]> classes, String name) throws IOException {
         var bytes = classes.get(name);
         if (bytes == null) {
-            try (var file = ClassLoader.getSystemResourceAsStream(fileOf(name))) {
-                if (file == null) {
-                    throw new FileNotFoundException("a patch names the missing class " + name);
-                }
-                bytes = file.readAllBytes();
-            }
+            bytes = Patch.bytesOf(name);
             classes.put(name, bytes);
         }
         return bytes;
-    }
-
-    private static String fileOf(String name) {
-        return name.replace('.', '/') + ".class";
     }
 }

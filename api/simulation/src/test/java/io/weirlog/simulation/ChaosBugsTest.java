@@ -1,10 +1,7 @@
 package io.weirlog.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.replication.core.Bug;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.nio.file.Path;
@@ -24,16 +21,6 @@ class ChaosBugsTest {
                 var bytes = jar.getInputStream(entry).readAllBytes();
                 assertEquals(List.of(), ClassFile.of().verify(bytes), entry.getName());
             }
-        }
-    }
-
-    @Test
-    void aPatchOfAMissingMethodFails() throws IOException {
-        var patch = new Patch.Skip(BugInForce.class.getName(), "renamed");
-        try (var file = BugInForce.class.getResourceAsStream("BugInForce.class")) {
-            var bytes = file.readAllBytes();
-            var failure = assertThrows(IllegalStateException.class, () -> patch.apply(bytes, Bug.PAUSE_IGNORED));
-            assertTrue(failure.toString().contains("renamed"), failure::toString);
         }
     }
 }

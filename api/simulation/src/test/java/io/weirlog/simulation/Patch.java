@@ -1,6 +1,8 @@
 package io.weirlog.simulation;
 
 import io.weirlog.replication.core.Bug;
+import java.io.FileNotFoundException;
+import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeBuilder;
@@ -45,6 +47,20 @@ sealed interface Patch {
             throw new IllegalStateException("there is nothing to change for " + this);
         }
         return changed;
+    }
+
+    /// Returns a class as it was compiled.
+    static byte[] bytesOf(String name) throws IOException {
+        try (var file = ClassLoader.getSystemResourceAsStream(fileOf(name))) {
+            if (file == null) {
+                throw new FileNotFoundException("a patch names the missing class " + name);
+            }
+            return file.readAllBytes();
+        }
+    }
+
+    static String fileOf(String name) {
+        return name.replace('.', '/') + ".class";
     }
 
     static byte[] transformed(byte[] bytes, ClassTransform transform) {
