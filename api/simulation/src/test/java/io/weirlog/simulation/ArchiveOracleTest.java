@@ -160,7 +160,8 @@ class ArchiveOracleTest {
                     /* throttlesMoves= */ false,
                     Optional.empty(),
                     Optional.of(ArchivePlan.of(new Random(0), ingredients).later(ArchivePlan.KEEP_MILLIS)),
-                    Optional.empty());
+                    Optional.empty(),
+                    /* tellsEveryEvent= */ false);
         }
     }
 }

@@ -123,14 +123,17 @@ final class BugSeeds {
                 commitsInAbsence(plan) && plan.compacted();
             case GRANTED_SET_COUNTS_AT_ONCE -> plan.has(RISING_MINIMUM) && !needsAll(plan);
             case LET_GO_WITHIN_EPOCH, SNAPSHOT_TAKES_NOTHING_AWAY ->
-                plan.has(UNNOTICED_MOVE) && plan.replicas() < plan.nodes();
+                plan.has(UNNOTICED_MOVE) && plan.replicas() < plan.nodes() && !plan.tellsEveryEvent();
             case UNLIMITED_MOVES_STAND_STILL ->
                 plan.has(Operation.BROKER_MOVES) && plan.replicas() < plan.nodes() && !plan.throttlesMoves();
             case CRASHED_REPLICAS_LEAVE -> syncs(plan) && plan.has(Fault.LAST_CRASH);
             case CRASHED_LOGS_NOT_COMPARED -> syncs(plan) && plan.has(Fault.LAST_KILL);
             case ELECTED_BY_POSITION, POWER_FAILURE_NEEDS_OPERATOR -> !syncs(plan) && plan.has(Fault.LAST_CRASH);
             case LEADERSHIP_NOT_PROVED -> plan.has(DEPOSED_LEADER);
-            case TOPICS_OF_OLD_INDEX -> plan.groups();
+            // A broker takes over from one that read the topics later than it did. A snapshot, a restart or a change of
+            // topics makes it read them again.
+            case TOPICS_OF_OLD_INDEX ->
+                plan.groups() && plan.tellsEveryEvent() && deposesOften(plan) && !plan.has(Operation.TOPIC_DELETIONS);
             case DAMAGE_NOT_REPAIRED, DECODED_UNCHECKED, BASE_OFFSET_BELIEVED -> plan.has(Fault.BATCH_BITS);
             // Retention reads only the oldest segment, once. Frequent writes would close it before the ambushes begin.
             case DAMAGE_FAILS_DIRECTORY ->
@@ -237,6 +240,14 @@ final class BugSeeds {
     /// Whether the watermark stands still as soon as one replica is missing. That replica then stays eligible.
     private static boolean needsAll(SimPlan plan) {
         return plan.inSyncMin() == plan.replicas();
+    }
+
+    /// Whether leaders are replaced several times while some brokers keep running.
+    private static boolean deposesOften(SimPlan plan) {
+        return plan.isLong()
+                && (plan.has(DEPOSED_LEADER) || plan.has(Fault.PAUSE) || plan.has(Fault.CONTROLLER_UNREACHABLE))
+                && !plan.has(Fault.LOSSY_CRASH_OF_ALL)
+                && !plan.hasAny(Fault.LAST);
     }
 
     private static boolean commitsInAbsence(SimPlan plan) {

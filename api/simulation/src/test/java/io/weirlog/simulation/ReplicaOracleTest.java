@@ -126,7 +126,8 @@ class ReplicaOracleTest {
                     /* throttlesMoves= */ false,
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    /* tellsEveryEvent= */ false);
         }
     }
 }

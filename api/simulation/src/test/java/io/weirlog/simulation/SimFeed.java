@@ -108,7 +108,7 @@ final class SimFeed implements MetadataFeed {
         // Who is far behind is hardly told each event.
         if (told.upTo == NOTHING_YET
                 || metadata.wentBack(told.upTo, upTo)
-                || (missed > 1 && random.nextInt(missed > 5 ? 2 : 4) == 0)) {
+                || (missed > 1 && !host.cluster.plan.tellsEveryEvent() && random.nextInt(missed > 5 ? 2 : 4) == 0)) {
             host.cluster.world.count(told.upTo == NOTHING_YET ? "first snapshot" : "snapshot in place of events");
             told.upTo = upTo;
             told.listener.onSnapshot(MetadataImage.of(metadata.at(upTo)));

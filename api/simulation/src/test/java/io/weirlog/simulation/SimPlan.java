@@ -18,6 +18,8 @@ import java.util.SplittableRandom;
 /// @param partitions of the main topic, at the start
 /// @param isLong whether faults go on for 10 to 20 s instead of about 4 s, and each lasts three times as long
 /// @param calmMicros the time at which faults and operations end
+/// @param tellsEveryEvent whether even a late listener of the metadata gets each event. Otherwise it often gets a
+///     snapshot, which replaces any wrong state that it has derived from events.
 record SimPlan(
         Set<Ingredient> ingredients,
         int nodes,
@@ -36,7 +38,8 @@ record SimPlan(
         boolean throttlesMoves,
         Optional<Ambush> ambush,
         Optional<ArchivePlan> archive,
-        Optional<MistakePlan> mistake) {
+        Optional<MistakePlan> mistake,
+        boolean tellsEveryEvent) {
     static final int PARTITIONS_MAX = 3;
     /// A queue needs six partitions at once. Most faults begin this much later in its runs, so that they meet a
     /// backlog. A mistake needs as long to fill its topic.
@@ -111,7 +114,8 @@ record SimPlan(
                 ingredients.contains(Workload.ARCHIVE)
                         ? Optional.of(ArchivePlan.of(random, ingredients))
                         : Optional.empty(),
-                undoes ? mistake.or(() -> Optional.of(MistakePlan.draw(random, ingredients))) : Optional.empty());
+                undoes ? mistake.or(() -> Optional.of(MistakePlan.draw(random, ingredients))) : Optional.empty(),
+                random.nextInt(4) == 0);
     }
 
     /// Returns the plan of a later cluster of this run. It has no clients, and only faults that lose no record.
@@ -139,7 +143,8 @@ record SimPlan(
                 false,
                 Optional.empty(),
                 archive.map(first -> first.later(keepMillis)),
-                Optional.empty());
+                Optional.empty(),
+                tellsEveryEvent);
     }
 
     boolean has(Ingredient ingredient) {

@@ -90,7 +90,8 @@ public final class VirtualCluster implements AutoCloseable {
                 false,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                false);
     }
 
     /// Three running nodes that all vote, and a topic that all of them replicate.
