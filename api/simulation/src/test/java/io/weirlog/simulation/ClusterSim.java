@@ -327,6 +327,8 @@ public final class ClusterSim {
         // Stillness takes a third of a run, so most runs leave it to the others.
         if (world.random("stillness").nextInt(5) == 0) {
             rest.checkThatNothingGoesOn();
+        } else if (plan.has(Fault.DAMAGED_INDEX) || plan.has(Fault.OTHER_BITS)) {
+            rest.awaitScrub();
         }
         atRest = true;
         partitionIds.stream().filter(id -> !isLeftWithoutReplicas(id)).forEach(oracle.end::checkEnd);

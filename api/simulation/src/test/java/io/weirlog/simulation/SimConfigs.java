@@ -13,6 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /// The configuration of simulated brokers: the defaults, with intervals that fit into a run of seconds, and with fixed
 /// values where a default depends on the machine.
 final class SimConfigs {
+    static final long SCRUB_INTERVAL_MILLIS = 1_000;
+
     private static final Map<String, String> COMMON = Map.of(
             "request.memory.bytes",
             "64MiB",
@@ -21,7 +23,7 @@ final class SimConfigs {
             "scrub.bytes.per.second",
             "16MiB",
             "scrub.interval",
-            "1s",
+            SCRUB_INTERVAL_MILLIS + "ms",
             "metrics.group.lag.interval",
             "3s");
     /// [SimDevices] opens the simulated store, whatever the address says.

@@ -13,6 +13,7 @@ final class SimRest {
     /// A lower limit of the lag counts as this one.
     private static final long LAG_MILLIS_LEAST = 750;
 
+    private static final long SCRUB_PASS_MICROS = 500_000;
     private static final long STILL_MICROS = 5_000_000;
     /// Generations and uploads follow the last writes, also those of the cleaner and of a coordinator whose
     /// transaction times out. Then they end too.
@@ -110,6 +111,13 @@ final class SimRest {
     /// in which the last one arrives.
     static long stillRoundsMax(SimWorld world, long roundMicros) {
         return STILL_ROUNDS_MAX + Math.max(0, world.lastCopyMicros() - world.nowMicros()) / roundMicros;
+    }
+
+    /// Only the scrubber finds a damaged index that nobody reads, and its last pass may have missed a replica that was
+    /// still out of service.
+    void awaitScrub() {
+        cluster.runFor(SimConfigs.SCRUB_INTERVAL_MILLIS * 1000 + SCRUB_PASS_MICROS);
+        awaitRest();
     }
 
     void awaitRest() {
