@@ -189,6 +189,7 @@ final class TrashPlan {
                 .ifPresent(target -> positions = ClusterCalls.concurrently(
                         numbers().toList(), partition -> new PartitionCopy(calls, target, partition).logEnd()));
         if (leaveOutServed()) {
+            requireRecords();
             notes.accept("the copy leaves out records that only followers have deleted, because topic %s still has them"
                     .formatted(source.topic().name()));
         }
@@ -225,6 +226,18 @@ final class TrashPlan {
                         deleted.set(number, whole.get(number).before(Math.max(start, position(number)))));
         source = new TrashedTopic(source.image(), source.topic(), source.holdings(), deleted);
         return !deleted.equals(whole);
+    }
+
+    /// A restore without records is still worth its while if it ends the deletions, or opens a copy that has begun.
+    private void requireRecords() {
+        if (!wantsReset()
+                && source.target().isEmpty()
+                && numbers()
+                        .allMatch(one ->
+                                partition(one).offsets() == 0 && !partition(one).losesFrom(0))) {
+            throw RestoreProblems.refused("only followers have deleted the entry's records: topic %s still has them all"
+                    .formatted(source.topic().name()));
+        }
     }
 
     /// Chooses the brokers of the copy.

@@ -148,7 +148,8 @@ public record CopyLayout(
             var partition = source.partitions().get(number);
             long position = positions.applyAsLong(number);
             long at = position;
-            take(at == 0 && partition.offsets() > 0 ? LOG_BYTES : 0);
+            // A partition without records still gets a batch, which moves its offsets.
+            take(at == 0 && partition.end() > 0 ? LOG_BYTES : 0);
             for (var segment : segments) {
                 long start = segment.getStartOffset();
                 long end = segment.getEndOffset();
