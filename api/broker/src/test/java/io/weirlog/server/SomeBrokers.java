@@ -3,6 +3,8 @@ package io.weirlog.server;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.Storage;
@@ -14,6 +16,7 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.ReplicaManagerConfig;
+import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
@@ -21,9 +24,15 @@ import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.partition.IsrController;
 import io.weirlog.replication.sync.SyncConfig;
+import io.weirlog.server.config.AuthMode;
+import io.weirlog.server.config.CertificateRule;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.partition.BatchAppend;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.relay.Relay;
+import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.tls.NodeTls;
+import io.weirlog.wire.ReceivedPayload;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -87,7 +97,19 @@ public final class SomeBrokers {
     }
 
     public static ReplicaManager partitionsOn(Storage storage, Path... folders) throws IOException {
-        var config = new ReplicaManagerConfig(
+
+        return new ReplicaManager(
+                new BrokerId(1),
+                storage,
+                replicasIn(folders),
+                ReplicationClock.SYSTEM,
+                ReplicaTransport.NONE,
+                IsrController.NONE);
+    }
+
+    /// The settings of a replica manager with these data directories.
+    public static ReplicaManagerConfig replicasIn(Path... folders) {
+        return new ReplicaManagerConfig(
                 Stream.of(folders).map(DataDirectory::of).toList(),
                 AbsentDirectories.NONE,
                 1,
@@ -102,7 +124,22 @@ public final class SomeBrokers {
                 OptionalLong.empty(),
                 DiskSpace.UNKNOWN,
                 HeapAccount.unlimited());
-        return new ReplicaManager(
-                new BrokerId(1), storage, config, ReplicationClock.SYSTEM, ReplicaTransport.NONE, IsrController.NONE);
+    }
+
+    /// Has no administrators and no provider of tokens.
+    public static NodeConfig.Auth auth(AuthMode mode, List<CertificateRule> certificateRules) {
+        return new NodeConfig.Auth(
+                mode, Set.of(), Optional.empty(), certificateRules, Map.of(), List.of(), Optional.empty(), false);
+    }
+
+    /// An append with `acks=all` outside a transaction.
+    public static BatchAppend append(
+            TopicPartition id,
+            ReceivedPayload batch,
+            Optional<Offset> expected,
+            long deadlineNanos,
+            Optional<ClientIdentity> peer) {
+        return new BatchAppend(
+                id, batch, Acks.ALL, expected, false, deadlineNanos, peer, Optional.empty(), false, false);
     }
 }

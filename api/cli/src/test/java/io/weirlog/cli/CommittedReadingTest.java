@@ -1,5 +1,7 @@
 package io.weirlog.cli;
 
+import static io.weirlog.server.fixture.SomeRequests.initRequest;
+import static io.weirlog.server.fixture.SomeRequests.transactionalAppend;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,19 +10,13 @@ import com.google.gson.JsonParser;
 import io.weirlog.client.GroupPosition;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.fixture.HttpCalls;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
 import io.weirlog.testing.ImportedBatches;
-import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.DescribeGroupRequest;
 import io.weirlog.v1.GroupOffset;
-import io.weirlog.v1.InitTransactionsRequest;
-import io.weirlog.v1.ProducerSequence;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -42,9 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class CommittedReadingTest {
     private static final String COMMITTED = " --isolation read_committed";
-
-    @AutoClose
-    private final HttpClient http = HttpClient.newHttpClient();
 
     @AutoClose
     private TestNode node;
@@ -77,20 +70,8 @@ class CommittedReadingTest {
     }
 
     private void begin(String topic, String... values) {
-        var producer = node.transactions()
-                .initTransactions(InitTransactionsRequest.newBuilder()
-                        .setTransactionalId(topic)
-                        .build());
-        node.producer()
-                .append(AppendRequest.newBuilder()
-                        .setTopic(topic)
-                        .setPartition(0)
-                        .setTransactionalId(topic)
-                        .setProducer(ProducerSequence.newBuilder()
-                                .setProducerId(producer.getProducerId())
-                                .setProducerEpoch(producer.getProducerEpoch()))
-                        .setRecords(TestNode.records(values))
-                        .build());
+        var producer = node.transactions().initTransactions(initRequest(topic));
+        node.producer().append(transactionalAppend(topic, TestNode.records(values), topic, producer));
     }
 
     private void abort(String topic, long end) {
@@ -128,10 +109,8 @@ class CommittedReadingTest {
     }
 
     private JsonObject get(String path) throws Exception {
-        var address = "http://127.0.0.1:" + node.node.httpPort().orElseThrow() + "/v1/topics/" + path;
-        var answer = http.send(HttpRequest.newBuilder(URI.create(address)).build(), BodyHandlers.ofString());
-        assertEquals(200, answer.statusCode(), answer::body);
-        return JsonParser.parseString(answer.body()).getAsJsonObject();
+        var body = HttpCalls.body(200, HttpCalls.request(node.node, "/v1/topics/" + path), "");
+        return JsonParser.parseString(body).getAsJsonObject();
     }
 
     private static List<String> values(JsonObject answer) {

@@ -1,5 +1,6 @@
 package io.weirlog.cli;
 
+import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,8 +12,6 @@ import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.v1.CreateTopicRequest;
-import io.weirlog.v1.Replicas;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,12 +104,7 @@ class HealingClusterTest extends CommandsBase {
     }
 
     private void create(String topic, Integer... brokers) {
-        var _ = cluster.node(1)
-                .admin()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName(topic)
-                        .addReplicas(Replicas.newBuilder().addAllBrokerIds(List.of(brokers)))
-                        .build());
+        var _ = cluster.node(1).admin().createTopic(topicRequestOn(topic, brokers));
         append(topic);
     }
 

@@ -1,5 +1,6 @@
 package io.weirlog.cli;
 
+import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,9 +23,7 @@ import io.weirlog.server.node.Node;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.ConsumerServiceGrpc;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ProducerServiceGrpc;
-import io.weirlog.v1.Replicas;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -104,11 +103,7 @@ class NamesakeClusterTest {
 
     private static void writeAndRead(TestNode home, String topic, boolean bootstrapOnly) {
         var builder = WeirlogClient.builder().bootstrap(home.clientAddress()).bootstrapOnly(bootstrapOnly);
-        var _ = home.admin()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName(topic)
-                        .addReplicas(Replicas.newBuilder().addBrokerIds(2))
-                        .build());
+        var _ = home.admin().createTopic(topicRequestOn(topic, 2));
         try (var client = builder.build();
                 var producer = client.producer()) {
             producer.send(ProducerRecord.of(topic, "a")).join();

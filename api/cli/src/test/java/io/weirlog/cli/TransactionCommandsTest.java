@@ -1,28 +1,19 @@
 package io.weirlog.cli;
 
+import static io.weirlog.server.fixture.SomeRequests.initRequest;
+import static io.weirlog.server.fixture.SomeRequests.transactionalAppend;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
-import com.google.protobuf.ByteString;
 import com.google.protobuf.util.JsonFormat;
-import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.v1.AppendRequest;
-import io.weirlog.v1.InitTransactionsRequest;
 import io.weirlog.v1.InitTransactionsResponse;
-import io.weirlog.v1.ProducerSequence;
-import io.weirlog.v1.ProducerServiceGrpc;
-import io.weirlog.v1.Record;
-import io.weirlog.v1.RecordList;
-import io.weirlog.v1.TransactionServiceGrpc;
 import io.weirlog.v1.WriteRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -38,22 +29,13 @@ class TransactionCommandsTest extends CommandsBase {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private TestNode node;
-    private ManagedChannel channel;
 
     @BeforeAll
     void start() throws Exception {
         node = TestNode.start(folder);
-        channel = ManagedChannelBuilder.forTarget("127.0.0.1:" + node.clientPort())
-                .usePlaintext()
-                .build();
         done("topic create orders --partitions 2");
-    }
-
-    @AfterAll
-    void stop() {
-        channel.shutdownNow();
-        node.close();
     }
 
     @Override
@@ -62,28 +44,14 @@ class TransactionCommandsTest extends CommandsBase {
     }
 
     private InitTransactionsResponse init(String id) {
-        return TransactionServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(30, TimeUnit.SECONDS)
-                .initTransactions(InitTransactionsRequest.newBuilder()
-                        .setTransactionalId(id)
-                        .build());
+        return node.transactions().initTransactions(initRequest(id));
     }
 
     /// Writes one record and ends nothing.
     private void open(String id) {
-        var producer = init(id);
-        var appended = ProducerServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(30, TimeUnit.SECONDS)
-                .append(AppendRequest.newBuilder()
-                        .setTopic("orders")
-                        .setPartition(1)
-                        .setTransactionalId(id)
-                        .setProducer(ProducerSequence.newBuilder()
-                                .setProducerId(producer.getProducerId())
-                                .setProducerEpoch(producer.getProducerEpoch()))
-                        .setRecords(RecordList.newBuilder()
-                                .addRecords(Record.newBuilder().setValue(ByteString.copyFromUtf8("undecided"))))
-                        .build());
+        var request = transactionalAppend("orders", TestNode.records("undecided"), id, init(id));
+        var appended =
+                node.producer().append(request.toBuilder().setPartition(1).build());
         assertTrue(appended.getResults(0).hasAppended(), appended.toString());
     }
 
@@ -159,9 +127,7 @@ class TransactionCommandsTest extends CommandsBase {
         var request = WriteRequest.newBuilder();
         JsonFormat.parser().merge(command.substring(command.indexOf('{'), command.lastIndexOf('\'')), request);
         for (var repeated : List.of(false, true)) {
-            var response = TransactionServiceGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(30, TimeUnit.SECONDS)
-                    .write(request.build());
+            var response = node.transactions().write(request.build());
             assertEquals(repeated, response.getRepeated());
             assertEquals(2, response.getRecordsCount());
         }

@@ -1,5 +1,6 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.server.fixture.NodeCalls.values;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -204,12 +205,6 @@ class ArchivedReadsTest {
 
     private static FetchedPartition fetch(int node, FetchRequest.Builder request) {
         return cluster.node(node).consumer().fetch(request.build()).getPartitions(0);
-    }
-
-    private static List<String> values(FetchedPartition fetched) {
-        return fetched.getRecords().getRecordsList().stream()
-                .map(one -> one.getValue().toStringUtf8())
-                .toList();
     }
 
     private static int leader(String topic) {

@@ -15,12 +15,10 @@ import io.weirlog.client.ResourceType;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.fixture.HttpCalls;
 import io.weirlog.server.fixture.MockProvider;
 import io.weirlog.server.fixture.SigningKey;
 import io.weirlog.server.fixture.TestNode;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -113,11 +111,8 @@ class ClaimedRolesTest {
     }
 
     private HttpResponse<String> describeOverHttp(Object groups) throws Exception {
-        var topic = URI.create("http://127.0.0.1:" + node.node.httpPort().orElseThrow() + "/v1/topics/orders");
-        var request = HttpRequest.newBuilder(topic).header("Authorization", "Bearer " + token(groups));
-        try (var client = HttpClient.newHttpClient()) {
-            return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
-        }
+        var request = HttpCalls.request(node.node, "/v1/topics/orders");
+        return HttpCalls.send(request.header("Authorization", "Bearer " + token(groups)), "");
     }
 
     @Test

@@ -48,16 +48,10 @@ class SafeClusterTest {
 
             stoppedGroupsReadAnAddedPartition(node);
 
-            await(() -> admin.describeTopic("t").partitions().stream()
-                    .allMatch(one -> one.inSyncReplicas().size() == 3));
+            node.awaitInSync("t", 3);
             cluster.stop(3);
             cluster.stop(2);
-            await(() -> admin.describeTopic("t")
-                            .partitions()
-                            .getFirst()
-                            .inSyncReplicas()
-                            .size()
-                    == 1);
+            node.awaitInSync("t", 1);
             await(() -> assertThrows(StatusRuntimeException.class, () -> node.appendToLeader("t", 0, "alone"))
                     .toString()
                     .contains("min.insync.replicas is 2"));

@@ -12,6 +12,7 @@ import io.weirlog.client.ResourceType;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.SecurityKeys;
+import io.weirlog.server.fixture.HttpCalls;
 import io.weirlog.server.fixture.LogLines;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.CommitOffsetsRequest;
@@ -20,10 +21,6 @@ import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.TransactionServiceGrpc;
 import io.weirlog.v1.WriteRequest;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
@@ -195,16 +192,7 @@ class TrailOfAllPortsTest {
     }
 
     private void get(String path, String userAndPassword) throws Exception {
-        var request = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + node.node.httpPort().orElseThrow() + path))
-                .header(
-                        "Authorization",
-                        "Basic " + Base64.getEncoder().encodeToString(userAndPassword.getBytes(UTF_8)));
-        try (var http = HttpClient.newHttpClient()) {
-            assertEquals(
-                    200,
-                    http.send(request.build(), HttpResponse.BodyHandlers.discarding())
-                            .statusCode());
-        }
+        var login = "Basic " + Base64.getEncoder().encodeToString(userAndPassword.getBytes(UTF_8));
+        HttpCalls.body(200, HttpCalls.request(node.node, path).header("Authorization", login), "");
     }
 }

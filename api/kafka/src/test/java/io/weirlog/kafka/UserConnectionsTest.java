@@ -19,6 +19,7 @@ import io.weirlog.client.QuotaSubject;
 import io.weirlog.client.ResourceType;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.fixture.HttpCalls;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
@@ -27,9 +28,7 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.wire.Problems;
 import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -105,12 +104,8 @@ class UserConnectionsTest {
     }
 
     private static HttpResponse<String> get(String path, String token) throws IOException, InterruptedException {
-        var address = URI.create("http://127.0.0.1:" + node.node.httpPort().orElseThrow() + path);
-        return http.send(
-                HttpRequest.newBuilder(address)
-                        .header("Authorization", "Bearer " + token)
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+        var request = HttpCalls.request(node.node, path).header("Authorization", "Bearer " + token);
+        return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
     private static double metric(String name, String user) throws IOException, InterruptedException {

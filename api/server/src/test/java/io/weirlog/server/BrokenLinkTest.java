@@ -15,7 +15,6 @@ import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
-import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
@@ -112,7 +111,7 @@ class BrokenLinkTest {
     private void awaitFenced(int cut) throws Exception {
         await(() -> {
             // A busy machine may elect another controller meanwhile.
-            int active = activeController(cluster.node(cut % 3 + 1));
+            int active = cluster.node(cut % 3 + 1).activeController();
             if (active != 0 && active != cut) {
                 links.cutFromController(cut, active);
             }
@@ -201,14 +200,8 @@ class BrokenLinkTest {
 
     private int activeController() {
         var found = new int[1];
-        await(() -> (found[0] = activeController(cluster.node(1))) != 0);
+        await(() -> (found[0] = cluster.node(1).activeController()) != 0);
         return found[0];
-    }
-
-    private static int activeController(TestNode node) {
-        return node.cluster()
-                .describeCluster(DescribeClusterRequest.getDefaultInstance())
-                .getActiveControllerId();
     }
 
     private static int leader(TestNode node) {

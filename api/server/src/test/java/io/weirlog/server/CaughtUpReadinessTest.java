@@ -4,12 +4,9 @@ import static io.weirlog.server.fixture.SomeRequests.topicRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.fixture.HttpCalls;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.Await;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -30,8 +27,7 @@ class CaughtUpReadinessTest {
     @Test
     @Tag("slow")
     void aBrokerIsReadyOnceItsReplicasAreInSyncAgain() throws Exception {
-        try (var cluster = new TestCluster(folder, 2, 1).with(NodeKeys.HTTP_PORT, "0");
-                var client = HttpClient.newHttpClient()) {
+        try (var cluster = new TestCluster(folder, 2, 1).with(NodeKeys.HTTP_PORT, "0")) {
             cluster.start(1, 2);
             var _ = cluster.node(1).admin().createTopic(topicRequest(TOPIC, PARTITIONS, 2));
             cluster.stop(2);
@@ -42,14 +38,8 @@ class CaughtUpReadinessTest {
                 }
             }
             cluster.start(2);
-            var readiness = HttpRequest.newBuilder(URI.create("http://127.0.0.1:"
-                            + cluster.node(2).node.httpPort().orElseThrow() + "/readyz"))
-                    .build();
-            Await.await(
-                    "node 2 is ready",
-                    () -> client.send(readiness, HttpResponse.BodyHandlers.ofString())
-                                    .statusCode()
-                            == 200);
+            var readiness = HttpCalls.request(cluster.node(2).node, "/readyz");
+            Await.await("node 2 is ready", () -> HttpCalls.send(readiness, "").statusCode() == 200);
             var topic = cluster.node(2).describe(TOPIC);
             for (var partition : topic.getPartitionsList()) {
                 assertEquals(

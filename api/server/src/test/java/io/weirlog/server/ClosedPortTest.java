@@ -1,5 +1,6 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -11,14 +12,12 @@ import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestLinks;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.LossyProxy;
-import io.weirlog.v1.CreateTopicRequest;
-import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.DescribeQuorumRequest;
-import io.weirlog.v1.Replicas;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -87,7 +86,7 @@ class ClosedPortTest {
                 cluster) {
             cluster.startAll();
             var found = new AtomicInteger();
-            await(() -> found.updateAndGet(_ -> activeController(cluster.node(1))) != 0);
+            await(() -> found.updateAndGet(_ -> cluster.node(1).activeController()) != 0);
             int closed = found.get();
             int next = closed % 3 + 1;
             var node = cluster.node(next);
@@ -144,19 +143,8 @@ class ClosedPortTest {
                 .getActiveNodeId();
     }
 
-    private static int activeController(TestNode node) {
-        return node.cluster()
-                .describeCluster(DescribeClusterRequest.getDefaultInstance())
-                .getActiveControllerId();
-    }
-
     private static void create(TestNode node, String topic, Integer... replicas) {
-        var _ = node.admin()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName(topic)
-                        .putConfigs("min.insync.replicas", "2")
-                        .addReplicas(Replicas.newBuilder().addAllBrokerIds(List.of(replicas)))
-                        .build());
+        var _ = node.admin().createTopic(topicRequestOn(topic, Map.of("min.insync.replicas", "2"), replicas));
     }
 
     private static String roles(TestNode node, String topic) {

@@ -20,7 +20,6 @@ import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ExplainRequest;
 import io.weirlog.v1.ExplainResponse;
-import io.weirlog.v1.ExplainServiceGrpc;
 import io.weirlog.v1.Finding;
 import io.weirlog.v1.FindingKind;
 import io.weirlog.v1.HeartbeatRequest;
@@ -34,7 +33,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -53,12 +51,6 @@ class ExplainServiceTest {
     @BeforeAll
     void start(@TempDir Path folder) throws NodeStartException {
         node = TestNode.start(folder);
-    }
-
-    private ExplainResponse explain(ExplainRequest.Builder request) {
-        return ExplainServiceGrpc.newBlockingStub(node.channel)
-                .withDeadlineAfter(20, TimeUnit.SECONDS)
-                .explain(request.build());
     }
 
     private static Finding first(ExplainResponse explained, FindingKind kind) {
@@ -83,7 +75,7 @@ class ExplainServiceTest {
         assertTrue(appended.getResults(0).hasAppended(), appended::toString);
 
         var open = first(
-                explain(ExplainRequest.newBuilder().setTransactionalId("billing")),
+                node.explain(ExplainRequest.newBuilder().setTransactionalId("billing")),
                 FindingKind.FINDING_KIND_TRANSACTION_OPEN);
         assertTrue(open.hasSince(), open::toString);
         assertTrue(open.getWhat().contains("bills-0"), open::toString);
@@ -94,7 +86,7 @@ class ExplainServiceTest {
                 Set.of("weirlog transaction abort billing"),
                 open.getCommandWarningsMap().keySet());
         var held = first(
-                explain(ExplainRequest.newBuilder().setPartition(partition("bills"))),
+                node.explain(ExplainRequest.newBuilder().setPartition(partition("bills"))),
                 FindingKind.FINDING_KIND_READERS_HELD_BACK);
         assertEquals("billing", held.getAboutOrThrow("transactional_id"));
     }
@@ -122,7 +114,7 @@ class ExplainServiceTest {
         assertEquals(0, waiting.getAssignedCount(), waiting::toString);
 
         var finding = first(
-                explain(ExplainRequest.newBuilder().setGroupId("workers")),
+                node.explain(ExplainRequest.newBuilder().setGroupId("workers")),
                 FindingKind.FINDING_KIND_REVOCATION_PENDING);
         assertEquals(slow.get().getMemberId(), finding.getAboutOrThrow("member_id"));
         assertTrue(finding.getWhat().contains(waiting.getMemberId() + " is waiting"), finding::toString);
@@ -135,7 +127,7 @@ class ExplainServiceTest {
         node.append("mails", 0, "a", "b", "c");
         node.groups().commitOffsets(commitRequest("postmen", "mails", 1));
         var finding = first(
-                explain(ExplainRequest.newBuilder().setGroupId("postmen")),
+                node.explain(ExplainRequest.newBuilder().setGroupId("postmen")),
                 FindingKind.FINDING_KIND_GROUP_WITHOUT_MEMBERS);
         assertTrue(finding.getWhat().contains("a lag of 2 records"), finding::toString);
     }
@@ -148,7 +140,7 @@ class ExplainServiceTest {
         var problem = problemOf(() -> node.producer().append(request));
         node.append("small", 0, "a");
 
-        var explained = explain(ExplainRequest.newBuilder().setAppend(partition("small")));
+        var explained = node.explain(ExplainRequest.newBuilder().setAppend(partition("small")));
         var finding = first(explained, FindingKind.FINDING_KIND_APPENDS_REFUSED);
         assertEquals(problem.getMessage(), finding.getCause());
         assertEquals(problem.getReason().name(), "ERROR_REASON_" + finding.getAboutOrThrow("reason"));
@@ -159,7 +151,7 @@ class ExplainServiceTest {
 
     @Test
     void aUserHasNoRight() {
-        var explained = explain(ExplainRequest.newBuilder()
+        var explained = node.explain(ExplainRequest.newBuilder()
                 .setUser(UserSubject.newBuilder()
                         .setPrincipal("ann o'neill")
                         .setOperation(AclOperation.ACL_OPERATION_WRITE)
@@ -177,9 +169,9 @@ class ExplainServiceTest {
         var broker = node.cluster()
                 .describeCluster(DescribeClusterRequest.getDefaultInstance())
                 .getNodeId();
-        var explained = explain(ExplainRequest.newBuilder().setBrokerId(broker));
+        var explained = node.explain(ExplainRequest.newBuilder().setBrokerId(broker));
         assertTrue(explained.getSummary().startsWith("Broker " + broker + " is online"), explained::toString);
-        var cluster = explain(ExplainRequest.newBuilder().setCluster(ClusterSubject.getDefaultInstance()));
+        var cluster = node.explain(ExplainRequest.newBuilder().setCluster(ClusterSubject.getDefaultInstance()));
         // The machine that runs the test may be short of something.
         var ofTheMachine = EnumSet.of(
                 FindingKind.FINDING_KIND_DIRECTORY_FILLS,
@@ -223,6 +215,6 @@ class ExplainServiceTest {
     }
 
     private ErrorReason reason(ExplainRequest.Builder request) {
-        return refusal(() -> explain(request));
+        return refusal(() -> node.explain(request));
     }
 }

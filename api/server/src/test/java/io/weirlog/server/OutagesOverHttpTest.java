@@ -1,5 +1,7 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.replicas;
+import static io.weirlog.server.fixture.SomeRequests.topicRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,17 +9,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.fixture.HttpCalls;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.Replicas;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -44,11 +46,7 @@ class OutagesOverHttpTest {
         cluster.start(CONTROLLER, BROKER);
         var _ = cluster.node(CONTROLLER)
                 .admin()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName("orders")
-                        .addReplicas(Replicas.newBuilder().addBrokerIds(CONTROLLER))
-                        .addReplicas(Replicas.newBuilder().addBrokerIds(BROKER))
-                        .build());
+                .createTopic(topicRequest("orders", Map.of(), replicas(CONTROLLER), replicas(BROKER)));
     }
 
     @AfterEach
@@ -58,9 +56,7 @@ class OutagesOverHttpTest {
     }
 
     private HttpRequest.Builder request(int node, String path) {
-        var port = cluster.node(node).node.httpPort().orElseThrow();
-        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .timeout(Duration.ofSeconds(30));
+        return HttpCalls.request(cluster.node(node).node, path);
     }
 
     private JsonObject get(int node, String path) throws Exception {

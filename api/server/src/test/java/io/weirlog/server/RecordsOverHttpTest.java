@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.util.Durations;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.fixture.HttpCalls;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.Await;
 import io.weirlog.v1.FetchPartition;
@@ -27,7 +28,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,9 +67,7 @@ class RecordsOverHttpTest {
     }
 
     private HttpRequest.Builder request(int node, String path) {
-        var port = cluster.node(node).node.httpPort().orElseThrow();
-        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .timeout(Duration.ofSeconds(30));
+        return HttpCalls.request(cluster.node(node).node, path);
     }
 
     private HttpResponse<String> get(int node, String path) throws Exception {

@@ -5,6 +5,8 @@ import static io.weirlog.server.fixture.SomeRequests.batchAppend;
 import static io.weirlog.server.fixture.SomeRequests.creditOf;
 import static io.weirlog.server.fixture.SomeRequests.openConsume;
 import static io.weirlog.server.fixture.SomeRequests.readerOf;
+import static io.weirlog.server.fixture.SomeRequests.replicas;
+import static io.weirlog.server.fixture.SomeRequests.topicRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -25,6 +27,7 @@ import io.grpc.stub.MetadataUtils;
 import io.weirlog.internal.v1.Caller;
 import io.weirlog.record.Compression;
 import io.weirlog.server.fixture.Loopback;
+import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
@@ -32,7 +35,6 @@ import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchPartition;
@@ -49,6 +51,7 @@ import io.weirlog.wire.Problems;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -79,11 +82,10 @@ class RelayTest {
 
     @BeforeEach
     void create() {
-        var topic = CreateTopicRequest.newBuilder().setName(orders);
-        for (var brokers : List.of(List.of(1, 2, 3), List.of(2, 3, 1), List.of(3, 2, 1))) {
-            topic.addReplicasBuilder().addAllBrokerIds(brokers);
-        }
-        cluster.node(1).admin().createTopic(topic.build());
+        cluster.node(1)
+                .admin()
+                .createTopic(topicRequest(orders, Map.of(), replicas(1, 2, 3), replicas(2, 3, 1), replicas(3, 2, 1)));
+        cluster.awaitServing();
     }
 
     private FetchRequest.Builder fetchAll(long... offsets) {
@@ -110,8 +112,7 @@ class RelayTest {
 
     private static List<String> values(FetchResponse response) {
         return response.getPartitionsList().stream()
-                .flatMap(partition -> partition.getRecords().getRecordsList().stream())
-                .map(record -> record.getValue().toStringUtf8())
+                .flatMap(partition -> NodeCalls.values(partition).stream())
                 .toList();
     }
 

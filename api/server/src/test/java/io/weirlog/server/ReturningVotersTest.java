@@ -1,5 +1,6 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -18,9 +19,7 @@ import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.node.Node;
 import io.weirlog.testing.Folders;
 import io.weirlog.testing.FreePorts;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DescribeQuorumRequest;
-import io.weirlog.v1.Replicas;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -196,12 +195,7 @@ class ReturningVotersTest {
     }
 
     private void writeOnFirst() {
-        var _ = cluster.node(1)
-                .admin()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName("late")
-                        .addReplicas(Replicas.newBuilder().addBrokerIds(1))
-                        .build());
+        var _ = cluster.node(1).admin().createTopic(topicRequestOn("late", 1));
         cluster.node(1).write("late", 0, 0, 2);
     }
 

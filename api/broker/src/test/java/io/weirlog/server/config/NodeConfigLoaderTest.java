@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.replication.sync.SyncConfig;
+import io.weirlog.server.SomeBrokers;
 import io.weirlog.server.config.ConfigResult.Setting;
 import io.weirlog.server.config.ConfigSources.Flag;
 import io.weirlog.tls.TlsFiles;
@@ -494,15 +495,7 @@ class NodeConfigLoaderTest {
     /// Without TLS, logins and Kafka's clients.
     private static NodeConfig.Network plainNetwork(
             String host, int port, int internalPort, int raftPort, OptionalInt httpPort) {
-        var open = new NodeConfig.Auth(
-                AuthMode.OFF,
-                Set.of(),
-                Optional.empty(),
-                CertificateRule.parseAll("DEFAULT"),
-                Map.of(),
-                List.of(),
-                Optional.empty(),
-                false);
+        var open = SomeBrokers.auth(AuthMode.OFF, CertificateRule.parseAll("DEFAULT"));
         return new NodeConfig.Network(
                 host,
                 port,

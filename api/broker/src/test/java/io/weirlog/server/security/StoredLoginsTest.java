@@ -12,9 +12,9 @@ import io.weirlog.metadata.access.AccessToken;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
 import io.weirlog.metadata.access.UserCredentials;
+import io.weirlog.server.SomeBrokers;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.config.CertificateRule;
-import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.ClientIdentity;
 import java.time.Clock;
 import java.time.Instant;
@@ -33,15 +33,7 @@ class StoredLoginsTest {
     private AccessImage image = AccessImage.EMPTY;
 
     private BrokerAuthenticator authenticator() {
-        var config = new NodeConfig.Auth(
-                AuthMode.ON,
-                Set.of(),
-                Optional.empty(),
-                CertificateRule.parseAll("DEFAULT"),
-                Map.of(),
-                List.of(),
-                Optional.empty(),
-                false);
+        var config = SomeBrokers.auth(AuthMode.ON, CertificateRule.parseAll("DEFAULT"));
         return new BrokerAuthenticator(
                 config,
                 () -> image,

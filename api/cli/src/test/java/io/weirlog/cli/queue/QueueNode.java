@@ -15,13 +15,10 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.TopicKeys;
+import io.weirlog.server.fixture.HttpCalls;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.ErrorReason;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -99,16 +96,7 @@ abstract class QueueNode {
 
     /// @param body empty for a GET
     String http(int status, String path, String body) throws Exception {
-        var request = HttpRequest.newBuilder(
-                URI.create("http://127.0.0.1:" + node.node.httpPort().orElseThrow() + path));
-        if (!body.isEmpty()) {
-            request.header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString(body));
-        }
-        try (var http = HttpClient.newHttpClient()) {
-            var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            assertEquals(status, response.statusCode(), response::body);
-            return response.body();
-        }
+        return HttpCalls.body(status, HttpCalls.request(node.node, path), body);
     }
 
     static void assertContains(String part, String text) {

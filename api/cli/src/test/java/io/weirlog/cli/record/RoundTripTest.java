@@ -11,6 +11,7 @@ import io.weirlog.cli.Main;
 import io.weirlog.cli.support.Streams;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.fixture.HttpCalls;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
@@ -21,10 +22,6 @@ import io.weirlog.v1.Record;
 import io.weirlog.v1.RecordList;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -172,15 +169,7 @@ class RoundTripTest {
     }
 
     private static String http(String path, String body) throws Exception {
-        int port = SHARED.get().node.httpPort().orElseThrow();
-        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v1/topics/" + path))
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(body));
-        try (var client = HttpClient.newHttpClient()) {
-            var answer = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            assertEquals(200, answer.statusCode(), answer::body);
-            return answer.body();
-        }
+        return HttpCalls.body(200, HttpCalls.request(SHARED.get().node, "/v1/topics/" + path), body);
     }
 
     /// The console saves the records of a search, each as a line.

@@ -33,14 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /// What can go wrong with brokers, disks and partitions: the first finding names the cause, and since when.
 class FaultsTest {
-    private static final ReplicaReport WELL = new ReplicaReport(
-            Optional.empty(),
-            Optional.of("/data/a"),
-            Map.of(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            ReplicaDamage.NONE);
+    private static final ReplicaReport WELL = withDirectory("/data/a");
 
     private final Scene scene = new Scene(Map.of("min.insync.replicas", "2"));
 
@@ -96,15 +89,7 @@ class FaultsTest {
 
     @Test
     void aReplicaIsMissingSinceItsDiskIsLost() {
-        var lost = new ReplicaReport(
-                Optional.of(new ReplicaReport.Outage(
-                        ReplicaReport.End.REPAIR, "its data directory /data/b is offline: Input/output error")),
-                Optional.empty(),
-                Map.of(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                ReplicaDamage.NONE);
+        var lost = Scene.out(ReplicaReport.End.REPAIR, "its data directory /data/b is offline: Input/output error");
         scene.becomes(Optional.of(ONE), ONE, TWO)
                 .says(ONE, WELL)
                 .says(TWO, WELL)

@@ -52,18 +52,7 @@ class ProductionChecksTest {
 
     private final TopicArchiveStatus.Builder archive =
             TopicArchiveStatus.newBuilder().setTopic("orders").setVerifiedPartitions(1);
-    private NodeReport node = new NodeReport(
-            "0.4.0",
-            Optional.of(TlsMode.ON),
-            Map.of(),
-            "",
-            "on",
-            false,
-            false,
-            List.of(),
-            List.of(),
-            OptionalLong.empty(),
-            Optional.empty());
+    private NodeReport node = nodeReport("0.4.0", TlsMode.ON, "on", false, false, List.of());
     private List<String> racks = List.of("a", "b", "c");
     private List<Integer> voters = List.of(1, 2, 3);
     private List<Integer> offsetsReplicas = List.of(1, 2, 3);
@@ -80,52 +69,19 @@ class ProductionChecksTest {
 
     @Test
     void olderNodesAreUnknown() {
-        node = new NodeReport(
-                "0.3.0",
-                Optional.of(TlsMode.ON),
-                Map.of(),
-                "",
-                "",
-                false,
-                false,
-                List.of(),
-                List.of(),
-                OptionalLong.empty(),
-                Optional.empty());
+        node = nodeReport("0.3.0", TlsMode.ON, "", false, false, List.of());
         assertEquals(Map.of(UNKNOWN, "logins tls heap open-files backup settings secrets"), unmet());
     }
 
     @Test
     void transitionalModesFail() {
-        node = new NodeReport(
-                "0.4.0",
-                Optional.of(TlsMode.PREFER),
-                Map.of(),
-                "",
-                "observe",
-                false,
-                false,
-                List.of(),
-                List.of(),
-                OptionalLong.empty(),
-                Optional.empty());
+        node = nodeReport("0.4.0", TlsMode.PREFER, "observe", false, false, List.of());
         assertEquals(Map.of(FAIL, "logins tls"), unmet());
     }
 
     @Test
     void aListenerWithoutTlsFails() {
-        node = new NodeReport(
-                "0.4.0",
-                Optional.of(TlsMode.ON),
-                Map.of(),
-                "",
-                "on",
-                false,
-                true,
-                List.of(),
-                List.of(),
-                OptionalLong.empty(),
-                Optional.empty());
+        node = nodeReport("0.4.0", TlsMode.ON, "on", false, /* plainListener= */ true, List.of());
         assertEquals(Map.of(FAIL, "tls"), unmet());
     }
 
@@ -133,36 +89,14 @@ class ProductionChecksTest {
     void aListenerWithoutLoginsFailsOnlyForASuperUser() {
         for (boolean isSuperUser : List.of(false, true)) {
             var open = List.of(new OpenListener("kafka", "inside", isSuperUser));
-            node = new NodeReport(
-                    "0.4.0",
-                    Optional.of(TlsMode.ON),
-                    Map.of(),
-                    "",
-                    "on",
-                    false,
-                    false,
-                    open,
-                    List.of(),
-                    OptionalLong.empty(),
-                    Optional.empty());
+            node = nodeReport("0.4.0", TlsMode.ON, "on", false, false, open);
             assertEquals(isSuperUser ? Map.of(FAIL, "logins") : Map.of(), unmet());
         }
     }
 
     @Test
     void plainHttpFails() {
-        node = new NodeReport(
-                "0.4.0",
-                Optional.of(TlsMode.ON),
-                Map.of(),
-                "",
-                "on",
-                true,
-                false,
-                List.of(),
-                List.of(),
-                OptionalLong.empty(),
-                Optional.empty());
+        node = nodeReport("0.4.0", TlsMode.ON, "on", /* plainHttp= */ true, false, List.of());
         assertEquals(Map.of(FAIL, "tls"), unmet());
     }
 
@@ -288,6 +222,27 @@ class ProductionChecksTest {
 
     private SetupReport.Builder setup(int id) {
         return setups.computeIfAbsent(id, _ -> SetupReport.newBuilder());
+    }
+
+    private static NodeReport nodeReport(
+            String version,
+            TlsMode tls,
+            String auth,
+            boolean plainHttp,
+            boolean plainListener,
+            List<OpenListener> open) {
+        return new NodeReport(
+                version,
+                Optional.of(tls),
+                Map.of(),
+                "",
+                auth,
+                plainHttp,
+                plainListener,
+                open,
+                List.of(),
+                OptionalLong.empty(),
+                Optional.empty());
     }
 
     private NodeReport node(BrokerId id) {

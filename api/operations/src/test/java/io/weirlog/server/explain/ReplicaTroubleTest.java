@@ -5,6 +5,7 @@ import static io.weirlog.server.explain.Scene.ONE;
 import static io.weirlog.server.explain.Scene.ORDERS;
 import static io.weirlog.server.explain.Scene.THREE;
 import static io.weirlog.server.explain.Scene.TWO;
+import static io.weirlog.server.explain.Scene.out;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -28,17 +29,6 @@ import org.junit.jupiter.api.Test;
 /// Why a replica serves nothing, and that what to do fits it.
 class ReplicaTroubleTest {
     private final Scene scene = new Scene(Map.of());
-
-    private static ReplicaReport out(End end, String message) {
-        return new ReplicaReport(
-                Optional.of(new ReplicaReport.Outage(end, message)),
-                Optional.empty(),
-                Map.of(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                ReplicaDamage.NONE);
-    }
 
     private List<FindingText> found() {
         return Explanations.partition(scene.snapshot(), ORDERS).findings().stream()

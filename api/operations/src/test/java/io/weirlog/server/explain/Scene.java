@@ -16,9 +16,11 @@ import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.Reassignment;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.replication.partition.ReplicaDamage;
 import io.weirlog.server.status.BrokerReport;
 import io.weirlog.server.status.BrokerReports;
 import io.weirlog.server.status.ReplicaReport;
+import io.weirlog.server.status.ReplicaReport.End;
 import io.weirlog.server.status.ReportedWords;
 import io.weirlog.server.status.Vitals;
 import java.time.Duration;
@@ -201,5 +203,16 @@ final class Scene {
                 List.of(),
                 Map.of(),
                 Map.of());
+    }
+
+    static ReplicaReport out(End end, String message) {
+        return new ReplicaReport(
+                Optional.of(new ReplicaReport.Outage(end, message)),
+                Optional.empty(),
+                Map.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                ReplicaDamage.NONE);
     }
 }

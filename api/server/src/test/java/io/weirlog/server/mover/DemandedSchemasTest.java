@@ -15,6 +15,7 @@ import io.weirlog.record.Compression;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.fixture.HttpCalls;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestCluster;
@@ -27,10 +28,6 @@ import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.SchemaDefinition;
 import io.weirlog.v1.WriteRequest;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -133,16 +130,9 @@ class DemandedSchemasTest {
 
     @Test
     void httpGetsTheSameRefusal() throws Exception {
-        var uri = URI.create("http://127.0.0.1:%d/v1/topics/%s/records"
-                .formatted(node.node.httpPort().orElseThrow(), topic("http")));
-        var request = HttpRequest.newBuilder(uri)
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString("{\"records\":[{\"value\":\"text\"}]}"));
-        try (var http = HttpClient.newHttpClient()) {
-            var answer = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            assertEquals(400, answer.statusCode(), answer::body);
-            assertTrue(answer.body().contains(REQUIRED), answer::body);
-        }
+        var request = HttpCalls.request(node.node, "/v1/topics/" + topic("http") + "/records");
+        var answer = HttpCalls.body(400, request, "{\"records\":[{\"value\":\"text\"}]}");
+        assertTrue(answer.contains(REQUIRED), answer);
     }
 
     @Test

@@ -10,9 +10,9 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.BatchCheckResult;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
-import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
+import io.weirlog.server.SomeBrokers;
 import io.weirlog.server.fixture.LedPartition;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestMemory;
@@ -65,17 +65,12 @@ class BatchAppendsTest {
 
     private BatchAppend append(TopicPartition id, ByteBuffer batch, Optional<Offset> expected) {
         given.incrementAndGet();
-        return new BatchAppend(
+        return SomeBrokers.append(
                 id,
                 ReceivedPayload.of(batch, givenBack::incrementAndGet),
-                Acks.ALL,
                 expected,
-                false,
                 System.nanoTime() + TimeUnit.SECONDS.toNanos(20),
-                PEER,
-                Optional.empty(),
-                false,
-                false);
+                PEER);
     }
 
     private static AppendResult outcome(BatchAppends appends, BatchAppend append) throws Exception {

@@ -13,7 +13,7 @@ import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.Codec;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
-import io.weirlog.replication.append.Acks;
+import io.weirlog.server.SomeBrokers;
 import io.weirlog.server.fixture.LedPartition;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.partition.Recompression.Target;
@@ -59,17 +59,12 @@ class RecompressionTest {
         var bytes = TestNode.batch(compression, "x".repeat(valueBytes));
         memory.take(Optional.empty(), bytes.remaining());
         openPayloads++;
-        var append = new BatchAppend(
+        var append = SomeBrokers.append(
                 id,
                 ReceivedPayload.of(bytes, () -> openPayloads--),
-                Acks.ALL,
                 Optional.empty(),
-                false,
                 nowNanos + TimeUnit.SECONDS.toNanos(30),
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                false);
+                Optional.empty());
         return new CheckedBatch(
                 append, "orders", 1, new MemoryShare(memory, Optional.empty(), bytes.remaining(), 1), Optional.empty());
     }

@@ -247,16 +247,7 @@ class DelayRestoreTest {
                         throw new CancellationException();
                     },
                     real.delays().census());
-            var first = new BackupContext(
-                    real.config(),
-                    real.store(),
-                    real.ownership(),
-                    real.topics(),
-                    real.metadata(),
-                    real.openings(),
-                    real.services(),
-                    real.schemas(),
-                    delays);
+            var first = RestoreFaultsTest.changed(real, real.store(), delays);
             var run = new RestoreRun(first, new ClusterCalls(first, rest::isDone), Optional.empty(), _ -> {});
             assertThrows(
                     RuntimeException.class,

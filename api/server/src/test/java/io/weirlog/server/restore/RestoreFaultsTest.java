@@ -148,16 +148,7 @@ class RestoreFaultsTest {
             readOnly.inject(
                     (call, _) -> call == FaultyStore.Call.PUT ? FaultyStore.Fault.REFUSED : FaultyStore.Fault.NONE);
             var real = contextOf(node);
-            var context = new BackupContext(
-                    real.config(),
-                    readOnly,
-                    real.ownership(),
-                    real.topics(),
-                    real.metadata(),
-                    real.openings(),
-                    real.services(),
-                    real.schemas(),
-                    real.delays());
+            var context = changed(real, readOnly, real.delays());
             var run = new RestoreRun(context, new ClusterCalls(context, () -> false), Optional.empty(), _ -> {});
             var request = RestoreRequest.newBuilder().setBackup(backup.name()).build();
 
@@ -280,5 +271,18 @@ class RestoreFaultsTest {
         return Stream.of(part.getClass().getDeclaredFields())
                 .flatMap(field -> ReflectionSupport.tryToReadFieldValue(field, part).toOptional().stream())
                 .flatMap(value -> partsOf(value, type, seen));
+    }
+
+    static BackupContext changed(BackupContext real, ObjectStore store, BackupContext.Delays delays) {
+        return new BackupContext(
+                real.config(),
+                store,
+                real.ownership(),
+                real.topics(),
+                real.metadata(),
+                real.openings(),
+                real.services(),
+                real.schemas(),
+                delays);
     }
 }

@@ -17,7 +17,6 @@ import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.RestoreSettings;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.server.ProtoTimes;
-import io.weirlog.server.backup.BackupContext;
 import io.weirlog.server.backup.BackupFolder;
 import io.weirlog.server.backup.BackupTopics;
 import io.weirlog.server.backup.ClusterCalls;
@@ -86,16 +85,8 @@ class RestoreRacesTest {
             Optional<Deadline> deadline,
             Consumer<RestoreResponse> responses) {
         var real = RestoreFaultsTest.contextOf(node);
-        var context = new BackupContext(
-                real.config(),
-                new WatchedStore(real.store(), beforeReadingRecords),
-                real.ownership(),
-                real.topics(),
-                real.metadata(),
-                real.openings(),
-                real.services(),
-                real.schemas(),
-                real.delays());
+        var context =
+                RestoreFaultsTest.changed(real, new WatchedStore(real.store(), beforeReadingRecords), real.delays());
         var calls = new ClusterCalls(
                 context, () -> deadline.filter(Deadline::isExpired).isPresent());
         return new RestoreRun(context, calls, deadline, responses);

@@ -13,9 +13,9 @@ import io.weirlog.metadata.access.AccessToken;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
 import io.weirlog.metadata.access.UserCredentials;
+import io.weirlog.server.SomeBrokers;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.config.CertificateRule;
-import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.grpc.auth.LoginCall;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ClientIdentity.Principal;
@@ -34,7 +34,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,15 +50,7 @@ class AuthenticatorTest {
     private BrokerAuthenticator authenticator = authenticator("DEFAULT");
 
     private BrokerAuthenticator authenticator(String certificateRules) {
-        var config = new NodeConfig.Auth(
-                AuthMode.ON,
-                Set.of(),
-                Optional.empty(),
-                CertificateRule.parseAll(certificateRules),
-                Map.of(),
-                List.of(),
-                Optional.empty(),
-                false);
+        var config = SomeBrokers.auth(AuthMode.ON, CertificateRule.parseAll(certificateRules));
         return new BrokerAuthenticator(
                 config, () -> image, clock, Optional.of(() -> SecretBytes.of(BrokerAuthenticator.hash("root"))));
     }

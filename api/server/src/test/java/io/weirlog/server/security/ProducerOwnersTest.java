@@ -17,11 +17,10 @@ import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
-import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendResult;
+import io.weirlog.server.SomeBrokers;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.fixture.LedPartition;
-import io.weirlog.server.partition.BatchAppend;
 import io.weirlog.server.partition.BatchAppends;
 import io.weirlog.server.partition.OpenTransactions;
 import io.weirlog.server.request.ClientIdentity;
@@ -82,17 +81,12 @@ class ProducerOwnersTest {
         batch.append(1, null, new byte[1], List.of());
         var outcome = new CompletableFuture<AppendResult>();
         appends.admitAndAppend(
-                new BatchAppend(
+                SomeBrokers.append(
                         LedPartition.ID,
                         ReceivedPayload.of(batch.build(), () -> {}),
-                        Acks.ALL,
                         Optional.empty(),
-                        false,
                         System.nanoTime() + TimeUnit.SECONDS.toNanos(20),
-                        Optional.of(client),
-                        Optional.empty(),
-                        false,
-                        false),
+                        Optional.of(client)),
                 outcome::complete);
         return outcome.get(20, TimeUnit.SECONDS);
     }

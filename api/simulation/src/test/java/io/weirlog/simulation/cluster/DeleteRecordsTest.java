@@ -1,5 +1,6 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,18 +11,15 @@ import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualTime;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DeleteRecordsPartition;
 import io.weirlog.v1.DeleteRecordsRequest;
 import io.weirlog.v1.DeletedRecords;
-import io.weirlog.v1.DescribeReplicasRequest;
 import io.weirlog.v1.ListOffsetsPartition;
 import io.weirlog.v1.ListOffsetsRequest;
 import io.weirlog.v1.LocalReplica;
-import io.weirlog.v1.PartitionRef;
-import io.weirlog.v1.Replicas;
 import io.weirlog.v1.StartPosition;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -70,14 +68,9 @@ class DeleteRecordsTest {
                     .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "1000")
                     .startAll();
             var node = cluster.node(1);
-            node.admin()
-                    .createTopic(CreateTopicRequest.newBuilder()
-                            .setName(TOPIC)
-                            .addReplicas(Replicas.newBuilder().addAllBrokerIds(List.of(2, 1, 3)))
-                            .putConfigs("remote.storage.enable", "true")
-                            .putConfigs("local.retention.bytes", "1")
-                            .putConfigs("retention.queue", TOPIC)
-                            .build());
+            var configs =
+                    Map.of("remote.storage.enable", "true", "local.retention.bytes", "1", "retention.queue", TOPIC);
+            node.admin().createTopic(topicRequestOn(TOPIC, configs, 2, 1, 3));
             node.write(TOPIC, 0, 0, 10);
             awaitLocalStarts(cluster, 10);
             assertEquals(0, earliest(cluster));
@@ -141,12 +134,7 @@ class DeleteRecordsTest {
     }
 
     private static LocalReplica replica(VirtualCluster cluster, int node) {
-        return cluster.node(node)
-                .admin()
-                .describeReplicas(DescribeReplicasRequest.newBuilder()
-                        .addPartitions(PartitionRef.newBuilder().setTopic(TOPIC))
-                        .build())
-                .getReplicas(0);
+        return cluster.node(node).replicas(TOPIC).getFirst();
     }
 
     private static long earliest(VirtualCluster cluster) {

@@ -1,5 +1,7 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.server.fixture.SomeRequests.replicas;
+import static io.weirlog.server.fixture.SomeRequests.topicRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,20 +11,16 @@ import io.grpc.StatusRuntimeException;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.ClusterSubject;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ExplainRequest;
 import io.weirlog.v1.ExplainResponse;
-import io.weirlog.v1.ExplainServiceGrpc;
 import io.weirlog.v1.Finding;
 import io.weirlog.v1.FindingKind;
 import io.weirlog.v1.PartitionSubject;
 import io.weirlog.v1.Replicas;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -63,24 +61,12 @@ class ExplainClusterTest {
         cluster.start(LOST_A_DISK, FULL);
     }
 
-    private static Replicas replicas(Integer... brokers) {
-        return Replicas.newBuilder().addAllBrokerIds(Arrays.asList(brokers)).build();
-    }
-
     private void create(String topic, Map<String, String> configs, Replicas... partitions) {
-        var _ = cluster.node(WELL)
-                .admin()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName(topic)
-                        .putAllConfigs(configs)
-                        .addAllReplicas(List.of(partitions))
-                        .build());
+        var _ = cluster.node(WELL).admin().createTopic(topicRequest(topic, configs, partitions));
     }
 
     private ExplainResponse explain(ExplainRequest.Builder request) {
-        return ExplainServiceGrpc.newBlockingStub(cluster.node(WELL).channel)
-                .withDeadlineAfter(20, TimeUnit.SECONDS)
-                .explain(request.build());
+        return cluster.node(WELL).explain(request);
     }
 
     private static PartitionSubject partition(String topic) {

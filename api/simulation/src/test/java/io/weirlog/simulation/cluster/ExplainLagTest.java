@@ -1,5 +1,6 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,15 +10,12 @@ import io.weirlog.server.config.StorageKeys;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ExplainRequest;
-import io.weirlog.v1.ExplainServiceGrpc;
 import io.weirlog.v1.Finding;
 import io.weirlog.v1.FindingKind;
 import io.weirlog.v1.PartitionSubject;
-import io.weirlog.v1.Replicas;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -39,11 +37,7 @@ class ExplainLagTest {
         cluster.start(FOLLOWER, LEADER);
         var leader = cluster.node(LEADER);
         var _ = leader.admin()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName("orders")
-                        .putConfigs("min.insync.replicas", "1")
-                        .addReplicas(Replicas.newBuilder().addAllBrokerIds(List.of(LEADER, FOLLOWER)))
-                        .build());
+                .createTopic(topicRequestOn("orders", Map.of("min.insync.replicas", "1"), LEADER, FOLLOWER));
         assertTrue(leader.append("orders", 0, "a").getFirst().hasAppended());
         await("the follower has the first record", () -> findings(leader).isEmpty());
 
@@ -64,11 +58,7 @@ class ExplainLagTest {
     }
 
     private static List<Finding> findings(VirtualNode node) {
-        return ExplainServiceGrpc.newBlockingStub(node.channel)
-                .withDeadlineAfter(20, TimeUnit.SECONDS)
-                .explain(ExplainRequest.newBuilder()
-                        .setPartition(PartitionSubject.newBuilder().setTopic("orders"))
-                        .build())
-                .getFindingsList();
+        var partition = PartitionSubject.newBuilder().setTopic("orders");
+        return node.explain(ExplainRequest.newBuilder().setPartition(partition)).getFindingsList();
     }
 }

@@ -1,5 +1,6 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.server.fixture.SomeRequests.replicas;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,7 +18,6 @@ import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.FetchedPartition;
 import io.weirlog.v1.PartitionMove;
-import io.weirlog.v1.Replicas;
 import io.weirlog.v1.Routing;
 import java.time.Duration;
 import java.util.List;
@@ -126,10 +126,6 @@ class FollowerReadsTest {
         assertEquals(ErrorReason.ERROR_REASON_NOT_LEADER, fetched.getProblem().getReason(), fetched::toString);
         assertFalse(
                 fetched.getProblem().getMetadataOrDefault("leader_address", "").isEmpty());
-    }
-
-    private static Replicas replicas(Integer... brokers) {
-        return Replicas.newBuilder().addAllBrokerIds(List.of(brokers)).build();
     }
 
     private void append(String value) {

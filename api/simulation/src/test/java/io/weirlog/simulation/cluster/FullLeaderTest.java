@@ -1,5 +1,6 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -12,9 +13,7 @@ import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.Acks;
 import io.weirlog.v1.AppendRequest;
-import io.weirlog.v1.CreateTopicRequest;
-import io.weirlog.v1.Replicas;
-import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,8 +27,8 @@ class FullLeaderTest {
                 .with(2, StorageKeys.DISK_RESERVE, Long.toString(1L << 40))
                 .startAll()) {
             var node = cluster.node(1);
-            create(node, "needed", 2);
-            create(node, "spare", 1);
+            node.admin().createTopic(topicRequestOn("needed", Map.of("min.insync.replicas", "2"), 2, 1));
+            node.admin().createTopic(topicRequestOn("spare", Map.of("min.insync.replicas", "1"), 2, 1));
 
             await(() -> append(node, "spare") == Status.Code.OK);
 
@@ -39,15 +38,6 @@ class FullLeaderTest {
             assertEquals(Status.Code.RESOURCE_EXHAUSTED, append(node, "needed"));
             assertEquals(2, node.describe("needed").getPartitions(0).getLeader().getBrokerId());
         }
-    }
-
-    private static void create(VirtualNode node, String topic, int minInSync) {
-        var _ = node.admin()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName(topic)
-                        .putConfigs("min.insync.replicas", Integer.toString(minInSync))
-                        .addReplicas(Replicas.newBuilder().addAllBrokerIds(List.of(2, 1)))
-                        .build());
     }
 
     /// Returns the status of the call.

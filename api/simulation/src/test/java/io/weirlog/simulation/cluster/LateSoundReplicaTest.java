@@ -1,5 +1,6 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,14 +16,13 @@ import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.Acks;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.CheckHealthRequest;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.HealthProblem;
 import io.weirlog.v1.HealthProblemKind;
-import io.weirlog.v1.Replicas;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,7 +47,8 @@ class LateSoundReplicaTest {
                 .with(ControllerKeys.DISK_TIMEOUT_MS, "30000")
                 .startAll()) {
             var node = cluster.node(1);
-            TOPICS.forEach(topic -> create(node, topic));
+            var configs = Map.of("durability", "fsync", "min.insync.replicas", "2");
+            TOPICS.forEach(topic -> node.admin().createTopic(topicRequestOn(topic, configs, SHORT, SOUND)));
             TOPICS.forEach(topic -> append(node, topic, Acks.ACKS_ALL, numbers(0, 30)));
             var older = cluster.disk(SHORT).recoverAs(LossMode.ALL_KEPT, 0);
             TOPICS.forEach(topic -> append(node, topic, Acks.ACKS_ALL, numbers(30, 60)));
@@ -62,8 +63,7 @@ class LateSoundReplicaTest {
             cluster.awaitServing();
             append(node, WRITTEN, Acks.ACKS_LEADER, "alone");
             cluster.start(SOUND);
-            await(() -> TOPICS.stream()
-                    .allMatch(topic -> node.describe(topic).getPartitions(0).getInSyncReplicasCount() == 2));
+            TOPICS.forEach(topic -> node.awaitInSync(topic, 2));
 
             for (var topic : List.of(FLIPPED, OLDER)) {
                 append(node, topic, Acks.ACKS_ALL, "60");
@@ -74,16 +74,6 @@ class LateSoundReplicaTest {
             assertEquals(1, problem.getCount(), problem::getMessage);
             assertTrue(problem.getMessage().matches("(?s).*broker 3 keeps offsets 30 to 59 in \\S+/written-0\n.*"));
         }
-    }
-
-    private static void create(VirtualNode node, String topic) {
-        var _ = node.admin()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName(topic)
-                        .putConfigs("durability", "fsync")
-                        .putConfigs("min.insync.replicas", "2")
-                        .addReplicas(Replicas.newBuilder().addBrokerIds(SHORT).addBrokerIds(SOUND))
-                        .build());
     }
 
     private static void loseTheLastBatches(FaultyStorage disk, FaultyStorage older, Path folder) throws IOException {

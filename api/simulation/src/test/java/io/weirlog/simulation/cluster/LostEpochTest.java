@@ -1,5 +1,6 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -10,7 +11,6 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ExplicitPartition;
 import io.weirlog.v1.ExplicitPartitions;
@@ -19,6 +19,7 @@ import io.weirlog.v1.Seek;
 import io.weirlog.v1.StartPosition;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,14 +30,8 @@ class LostEpochTest extends StreamRelay {
     @Tag("slow")
     void streamsGoBackToWhereTheLostEpochBegan() throws InterruptedException {
         orders = "unclean";
-        cluster.node(1)
-                .admin()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName(orders)
-                        .addReplicas(replicas(2, 3))
-                        .putConfigs("min.insync.replicas", "1")
-                        .putConfigs("unclean.leader.election.enable", "true")
-                        .build());
+        var configs = Map.of("min.insync.replicas", "1", "unclean.leader.election.enable", "true");
+        cluster.node(1).admin().createTopic(topicRequestOn(orders, configs, 2, 3));
         write(0, "shared", 1);
         assertEquals(0, readOneInGroup());
         cluster.stop(3);

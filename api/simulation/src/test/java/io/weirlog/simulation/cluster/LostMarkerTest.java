@@ -1,7 +1,9 @@
 package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.fixture.Refusals.problemOf;
+import static io.weirlog.server.fixture.SomeRequests.commitTransaction;
 import static io.weirlog.server.fixture.SomeRequests.initRequest;
+import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static io.weirlog.server.fixture.SomeRequests.writeRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -22,19 +24,13 @@ import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResult;
-import io.weirlog.v1.CreateTopicRequest;
-import io.weirlog.v1.EndTransactionRequest;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.FetchPartition;
-import io.weirlog.v1.FetchRequest;
-import io.weirlog.v1.Isolation;
 import io.weirlog.v1.ListTransactionsRequest;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.ProducerSequence;
-import io.weirlog.v1.Replicas;
-import io.weirlog.v1.TransactionOutcome;
 import io.weirlog.v1.TransactionSummary;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,13 +54,8 @@ class LostMarkerTest {
         cluster.start(COORDINATOR);
         init("billing"); // Creates `__transactions` while there is no other broker.
         cluster.start(LEADER, FOLLOWER);
-        var _ = node().admin()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName(TOPIC)
-                        .addReplicas(Replicas.newBuilder().addBrokerIds(LEADER).addBrokerIds(FOLLOWER))
-                        .putConfigs("min.insync.replicas", "1")
-                        .putConfigs("unclean.leader.election.enable", "true")
-                        .build());
+        var configs = Map.of("min.insync.replicas", "1", "unclean.leader.election.enable", "true");
+        var _ = node().admin().createTopic(topicRequestOn(TOPIC, configs, LEADER, FOLLOWER));
         assertTrue(node().append(TOPIC, 0, "before").getFirst().hasAppended());
     }
 
@@ -117,12 +108,7 @@ class LostMarkerTest {
 
     private void commit(TransactionSummary id) {
         var _ = node().transactions()
-                .endTransaction(EndTransactionRequest.newBuilder()
-                        .setTransactionalId(id.getTransactionalId())
-                        .setProducerId(id.getProducerId())
-                        .setProducerEpoch(id.getProducerEpoch())
-                        .setOutcome(TransactionOutcome.TRANSACTION_OUTCOME_COMMIT)
-                        .build());
+                .endTransaction(commitTransaction(id.getTransactionalId(), id.getProducerId(), id.getProducerEpoch()));
         awaitMarkers();
     }
 
@@ -135,18 +121,6 @@ class LostMarkerTest {
 
     private static void abortAt(VirtualNode node, AbortTransactionRequest.Builder request) {
         var _ = node.transactions().abortTransaction(request.build());
-    }
-
-    private List<String> committed() {
-        var fetched = node().consumer()
-                .fetch(FetchRequest.newBuilder()
-                        .addPartitions(FetchPartition.newBuilder().setTopic(TOPIC))
-                        .setIsolation(Isolation.ISOLATION_READ_COMMITTED)
-                        .build())
-                .getPartitions(0);
-        return fetched.getRecords().getRecordsList().stream()
-                .map(record -> record.getValue().toStringUtf8())
-                .toList();
     }
 
     private static Problem assertRefused(ErrorReason reason, Executable call) {
@@ -162,7 +136,7 @@ class LostMarkerTest {
         awaitMarkers();
         cluster.stop(LEADER);
         cluster.start(FOLLOWER);
-        await(() -> committed().contains("before"));
+        await(() -> node().committedValues(TOPIC, 0).contains("before"));
         assertTrue(node().append(TOPIC, 0, "after").getFirst().hasAppended());
     }
 
@@ -176,9 +150,9 @@ class LostMarkerTest {
         loseMarkers(() -> lost.forEach(this::abort));
 
         abortAt(node(), inPartition(lost.getFirst()));
-        assertEquals(List.of("before", "written"), committed());
+        assertEquals(List.of("before", "written"), node().committedValues(TOPIC, 0));
         abortAt(cluster.node(FOLLOWER), inPartition(lost.getLast()));
-        assertEquals(List.of("before", "written", "after"), committed());
+        assertEquals(List.of("before", "written", "after"), node().committedValues(TOPIC, 0));
         assertRefused(
                 ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN, () -> abortAt(node(), inPartition(lost.getLast())));
 
@@ -190,7 +164,7 @@ class LostMarkerTest {
                 () -> abortAt(cluster.node(FOLLOWER), inPartition(next)));
         assertTrue(live.getMessage().contains("'billing'"), live.getMessage());
         commit(next);
-        assertEquals(List.of("before", "written", "after", "next"), committed());
+        assertEquals(List.of("before", "written", "after", "next"), node().committedValues(TOPIC, 0));
 
         assertRefused(
                 ErrorReason.ERROR_REASON_INVALID_REQUEST,
@@ -221,10 +195,10 @@ class LostMarkerTest {
                 .isEmpty());
         init("billing");
         assertNotEquals(lost.getProducerId(), billing().getProducerId());
-        assertEquals(List.of("before"), committed());
+        assertEquals(List.of("before"), node().committedValues(TOPIC, 0));
 
         abortAt(node(), inPartition(lost));
-        assertEquals(List.of("before", "after"), committed());
+        assertEquals(List.of("before", "after"), node().committedValues(TOPIC, 0));
     }
 
     @Test
@@ -244,6 +218,6 @@ class LostMarkerTest {
         init("billing");
         assertTrue(append(billing(), "next").hasAppended());
         commit(billing());
-        assertEquals(List.of("before", "after", "next"), committed());
+        assertEquals(List.of("before", "after", "next"), node().committedValues(TOPIC, 0));
     }
 }

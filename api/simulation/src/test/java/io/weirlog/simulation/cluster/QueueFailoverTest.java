@@ -1,5 +1,7 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.server.fixture.SomeRequests.replicas;
+import static io.weirlog.server.fixture.SomeRequests.topicRequest;
 import static io.weirlog.server.fixture.TestQueue.settings;
 import static io.weirlog.server.fixture.TestQueue.texts;
 import static io.weirlog.server.fixture.TestQueue.value;
@@ -21,7 +23,6 @@ import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.ControlQueueRequest;
 import io.weirlog.v1.CreateQueueRequest;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ElectLeadersRequest;
 import io.weirlog.v1.ElectionKind;
 import io.weirlog.v1.ErrorReason;
@@ -31,7 +32,6 @@ import io.weirlog.v1.ListQueuesRequest;
 import io.weirlog.v1.PartitionRef;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.QueueTopic;
-import io.weirlog.v1.Replicas;
 import io.weirlog.v1.WorkResponse;
 import io.weirlog.v1.WorkUpdate;
 import java.util.Collection;
@@ -276,12 +276,7 @@ class QueueFailoverTest {
         cluster.start(1, 2, 3);
         var node = cluster.node(1);
         node.admin()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName(NAME)
-                        .putConfigs("min.insync.replicas", "1")
-                        .addReplicas(Replicas.newBuilder().addBrokerIds(2).addBrokerIds(3))
-                        .addReplicas(Replicas.newBuilder().addBrokerIds(1).addBrokerIds(3))
-                        .build());
+                .createTopic(topicRequest(NAME, Map.of("min.insync.replicas", "1"), replicas(2, 3), replicas(1, 3)));
         node.append(NAME, 0, "kept");
         cluster.stop(3);
         var queue = at(cluster, 1).create(settings());

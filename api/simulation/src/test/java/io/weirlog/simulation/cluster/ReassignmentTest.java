@@ -14,14 +14,11 @@ import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.AlterReassignmentsRequest;
 import io.weirlog.v1.CheckHealthRequest;
-import io.weirlog.v1.DescribeReplicasRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListReassignmentsRequest;
-import io.weirlog.v1.LocalReplica;
 import io.weirlog.v1.MoveResult;
 import io.weirlog.v1.Partition;
 import io.weirlog.v1.PartitionMove;
-import io.weirlog.v1.PartitionRef;
 import io.weirlog.v1.Replicas;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -59,8 +56,8 @@ class ReassignmentTest {
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
             long leastMillis = (VALUES * VALUE_BYTES - 2 * BYTES_PER_SECOND) * 1_000L / BYTES_PER_SECOND;
             assertTrue(millis >= leastMillis, millis + " ms, at least " + leastMillis);
-            await(() -> replicas(cluster, 2, "large").getFirst().getLeading());
-            assertEquals(VALUES, replicas(cluster, 2, "large").getFirst().getLogEndOffset());
+            await(() -> cluster.node(2).replicas("large").getFirst().getLeading());
+            assertEquals(VALUES, cluster.node(2).replicas("large").getFirst().getLogEndOffset());
         }
     }
 
@@ -73,7 +70,7 @@ class ReassignmentTest {
                 append(cluster, "large", "x".repeat(VALUE_BYTES));
             }
             assertFalse(move(cluster, "large", true, 2).hasProblem());
-            await(() -> replicas(cluster, 2, "large").stream().anyMatch(replica -> replica.getLogEndOffset() > 0));
+            await(() -> cluster.node(2).replicas("large").stream().anyMatch(replica -> replica.getLogEndOffset() > 0));
             // One stream carries both topics. Each of these records would take a minute at the rate of the move.
             cluster.node(3).createOn("busy", 1, 2);
             await(() -> describe(cluster, "busy").getInSyncReplicasCount() == 2);
@@ -93,12 +90,12 @@ class ReassignmentTest {
             // A broker that comes back goes on.
             cluster.stop(2);
             cluster.start(2);
-            await(() -> !replicas(cluster, 2, "large").isEmpty());
+            await(() -> !cluster.node(2).replicas("large").isEmpty());
             assertEquals(List.of(1, 2), describe(cluster, "large").getReplicasList());
-            assertTrue(replicas(cluster, 1, "large").getFirst().getLeading());
+            assertTrue(cluster.node(1).replicas("large").getFirst().getLeading());
             assertFalse(move(cluster, "large", true).hasProblem(), "called off");
             assertEquals(List.of(1), describe(cluster, "large").getReplicasList());
-            await(() -> replicas(cluster, 2, "large").isEmpty());
+            await(() -> cluster.node(2).replicas("large").isEmpty());
             assertEquals(
                     ErrorReason.ERROR_REASON_NO_REASSIGNMENT,
                     move(cluster, "large", true).getProblem().getReason());
@@ -119,7 +116,7 @@ class ReassignmentTest {
             cluster.start(1, 2, 3);
             cluster.node(1).createOn("orders", 1, 2);
             append(cluster, "orders", "first");
-            await(() -> replicas(cluster, 2, "orders").stream().anyMatch(replica -> replica.getLogEndOffset() > 0));
+            await(() -> cluster.node(2).replicas("orders").stream().anyMatch(replica -> replica.getLogEndOffset() > 0));
             cluster.stop(2);
             for (var id = 1; id <= damaged; id++) {
                 var segment = segment(cluster, id);
@@ -153,7 +150,7 @@ class ReassignmentTest {
             }
             var rebalances = cluster.node(1).client().rebalances();
             rebalances.start(List.of(new BrokerId(1)));
-            await(() -> replicas(cluster, 2, "orders").stream().anyMatch(replica -> replica.getLogEndOffset() > 0));
+            await(() -> cluster.node(2).replicas("orders").stream().anyMatch(replica -> replica.getLogEndOffset() > 0));
             rebalances.pause();
             cluster.stop(2);
             cluster.disk(1).flipBit(segment(cluster, 1), 8L * VALUE_BYTES / 2);
@@ -203,14 +200,5 @@ class ReassignmentTest {
 
     private static Partition describe(VirtualCluster cluster, String topic) {
         return cluster.node(3).describe(topic).getPartitions(0);
-    }
-
-    private static List<LocalReplica> replicas(VirtualCluster cluster, int node, String topic) {
-        return cluster.node(node)
-                .admin()
-                .describeReplicas(DescribeReplicasRequest.newBuilder()
-                        .addPartitions(PartitionRef.newBuilder().setTopic(topic))
-                        .build())
-                .getReplicasList();
     }
 }

@@ -1,5 +1,6 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,9 +8,7 @@ import io.weirlog.server.config.TopicKeys;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.testing.Await;
-import io.weirlog.v1.CreateTopicRequest;
-import io.weirlog.v1.Replicas;
-import java.util.List;
+import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.function.DoublePredicate;
 import org.junit.jupiter.api.Tag;
@@ -23,13 +22,7 @@ class ReplicationMetersTest {
     void metricsTellOfFollowersThatComeAndGo() throws Exception {
         try (var cluster = new VirtualCluster(3, 1).with(TopicKeys.METRICS_PER_PARTITION, "true")) {
             cluster.start(1, 2, 3);
-            cluster.node(1)
-                    .admin()
-                    .createTopic(CreateTopicRequest.newBuilder()
-                            .setName("events")
-                            .addReplicas(Replicas.newBuilder().addAllBrokerIds(List.of(1, 2, 3)))
-                            .putConfigs("min.insync.replicas", "2")
-                            .build());
+            cluster.node(1).admin().createTopic(topicRequestOn("events", Map.of("min.insync.replicas", "2"), 1, 2, 3));
             for (int i = 0; i < 5; i++) {
                 assertTrue(cluster.node(1)
                         .append("events", 0, "value " + i)

@@ -12,9 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.RestoreReport;
 import io.weirlog.client.TrashRestore;
-import io.weirlog.client.WeirlogClient;
 import io.weirlog.simulation.VirtualCluster;
-import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.MissingCause;
@@ -32,22 +30,18 @@ import org.junit.jupiter.api.Test;
 /// Restores from the trash of three nodes whose disks are nearly full.
 @Tag("slow")
 @VirtualTime
-class RestoreRoomTest {
+class RestoreRoomTest extends TrashCalls {
     private static final int RECORD_BYTES = 200_000;
     /// Takes five records.
     private static final int SEGMENT_BYTES = 1_100_000;
 
-    private VirtualCluster cluster;
     private SmallDisks disks;
-    private VirtualNode node;
-    private WeirlogClient client;
 
     @BeforeEach
     void start() {
-        cluster = new VirtualCluster(3, 1);
-        disks = new SmallDisks(cluster, 1, 2, 3);
-        node = cluster.startAll().node(1);
-        client = node.client();
+        var stopped = new VirtualCluster(3, 1);
+        disks = new SmallDisks(stopped, 1, 2, 3);
+        start(stopped);
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.restore.RestoreScene.records;
 import static io.weirlog.server.restore.RestoreScene.restore;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.RestoreOptions;
@@ -50,12 +49,7 @@ class RestoredReplicasTest {
 
             cluster.start(3);
             for (var topic : TOPICS.keySet()) {
-                await(() -> admin.describeTopic(topic)
-                                .partitions()
-                                .getFirst()
-                                .inSyncReplicas()
-                                .size()
-                        == 3);
+                node.awaitInSync(topic, 3);
                 assertEquals(10, records(node.client(), topic).size());
             }
         }

@@ -1,5 +1,8 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.server.fixture.SomeRequests.commitTransaction;
+import static io.weirlog.server.fixture.SomeRequests.initRequest;
+import static io.weirlog.server.fixture.SomeRequests.transactionalAppend;
 import static io.weirlog.server.restore.RestoreScene.TIMEOUT;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -18,7 +21,6 @@ import io.weirlog.client.RestoreReport;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.Transaction;
 import io.weirlog.client.TrashRestore;
-import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.TrashRequest;
@@ -28,20 +30,13 @@ import io.weirlog.server.Uuids;
 import io.weirlog.server.fixture.HistoryProposal;
 import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.simulation.VirtualCluster;
-import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
-import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.CommitOffsetsRequest;
-import io.weirlog.v1.EndTransactionRequest;
-import io.weirlog.v1.InitTransactionsRequest;
 import io.weirlog.v1.InitTransactionsResponse;
 import io.weirlog.v1.OffsetCommit;
-import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.Record;
 import io.weirlog.v1.TopicRecords;
-import io.weirlog.v1.TransactionOutcome;
 import io.weirlog.v1.TransactionRef;
-import io.weirlog.v1.TrashEntry;
 import io.weirlog.v1.WriteRequest;
 import java.io.IOException;
 import java.time.Duration;
@@ -63,16 +58,10 @@ import org.junit.jupiter.api.Test;
 /// A transaction comes back from the trash whole or not at all, although its topic was deleted before its marker came.
 @Tag("slow")
 @VirtualTime
-class RestoredTransactionsTest {
-    private VirtualCluster cluster;
-    private VirtualNode node;
-    private WeirlogClient client;
-
+class RestoredTransactionsTest extends TrashCalls {
     @BeforeEach
     void start() {
-        cluster = new VirtualCluster(3, 3).startAll();
-        node = cluster.node(1);
-        client = node.client();
+        start(new VirtualCluster(3, 3));
     }
 
     @Test
@@ -255,23 +244,13 @@ class RestoredTransactionsTest {
     }
 
     private InitTransactionsResponse init(String id) {
-        return node.transactions()
-                .initTransactions(InitTransactionsRequest.newBuilder()
-                        .setTransactionalId(id)
-                        .build());
+        return node.transactions().initTransactions(initRequest(id));
     }
 
     private TransactionRef begin(String id, String topic, String value) {
         var producer = init(id);
-        var append = AppendRequest.newBuilder()
-                .setTopic(topic)
-                .setPartition(0)
-                .setTransactionalId(id)
-                .setProducer(ProducerSequence.newBuilder()
-                        .setProducerId(producer.getProducerId())
-                        .setProducerEpoch(producer.getProducerEpoch()))
-                .setRecords(NodeCalls.records(value));
-        assertTrue(node.producer().append(append.build()).getResults(0).hasAppended());
+        var append = transactionalAppend(topic, NodeCalls.records(value), id, producer);
+        assertTrue(node.producer().append(append).getResults(0).hasAppended());
         return TransactionRef.newBuilder()
                 .setTransactionalId(id)
                 .setProducerId(producer.getProducerId())
@@ -281,12 +260,8 @@ class RestoredTransactionsTest {
 
     private void commit(TransactionRef transaction) {
         node.transactions()
-                .endTransaction(EndTransactionRequest.newBuilder()
-                        .setTransactionalId(transaction.getTransactionalId())
-                        .setProducerId(transaction.getProducerId())
-                        .setProducerEpoch(transaction.getProducerEpoch())
-                        .setOutcome(TransactionOutcome.TRANSACTION_OUTCOME_COMMIT)
-                        .build());
+                .endTransaction(commitTransaction(
+                        transaction.getTransactionalId(), transaction.getProducerId(), transaction.getProducerEpoch()));
     }
 
     private void create(String topic, int partitions) {
@@ -297,10 +272,6 @@ class RestoredTransactionsTest {
     private void send(Transaction transaction, String topic, String value, long end) {
         transaction.send(topic, value);
         await(() -> node.fetch(topic, 0, 0).getHighWatermark() == end);
-    }
-
-    private List<TrashEntry> entries(String topic) {
-        return client.trash().list(topic).getEntriesList();
     }
 
     private RestoreReport restore(String topic) {

@@ -3,7 +3,6 @@ package io.weirlog.simulation.cluster;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualTime;
-import io.weirlog.testing.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,9 +23,7 @@ class SmallRequestsTest {
                 cluster.node(1).append(TOPIC, 0, "x".repeat(50_000));
             }
             cluster.start(2);
-            Await.await(
-                    "both replicas are in sync",
-                    () -> cluster.node(1).describe(TOPIC).getPartitions(0).getInSyncReplicasCount() == 2);
+            cluster.node(1).awaitInSync(TOPIC, 2);
         }
     }
 
@@ -38,9 +35,7 @@ class SmallRequestsTest {
             cluster.stop(2);
             cluster.node(1).append(TOPIC, 0, "x".repeat(900_000));
             cluster.start(2);
-            Await.await(
-                    "both replicas are in sync",
-                    () -> cluster.node(1).describe(TOPIC).getPartitions(0).getInSyncReplicasCount() == 2);
+            cluster.node(1).awaitInSync(TOPIC, 2);
         }
     }
 }

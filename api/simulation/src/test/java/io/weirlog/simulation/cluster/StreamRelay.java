@@ -4,6 +4,8 @@ import static io.weirlog.server.fixture.SomeRequests.creditOf;
 import static io.weirlog.server.fixture.SomeRequests.openProduce;
 import static io.weirlog.server.fixture.SomeRequests.produceRequest;
 import static io.weirlog.server.fixture.SomeRequests.readerOf;
+import static io.weirlog.server.fixture.SomeRequests.replicas;
+import static io.weirlog.server.fixture.SomeRequests.topicRequest;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Timestamp;
@@ -18,13 +20,11 @@ import io.weirlog.v1.ConsumeInitial;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.Credit;
 import io.weirlog.v1.ExplicitPartition;
 import io.weirlog.v1.ProduceRequest;
 import io.weirlog.v1.ProduceResponse;
 import io.weirlog.v1.ProducerServiceGrpc;
-import io.weirlog.v1.Replicas;
 import io.weirlog.v1.Seek;
 import io.weirlog.v1.StartPosition;
 import java.util.ArrayList;
@@ -56,17 +56,8 @@ abstract class StreamRelay {
     void create(String topic) {
         cluster.node(1)
                 .admin()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName(topic)
-                        .addReplicas(replicas(1, 2, 3))
-                        .addReplicas(replicas(2, 3, 1))
-                        .addReplicas(replicas(3, 2, 1))
-                        .build());
+                .createTopic(topicRequest(topic, Map.of(), replicas(1, 2, 3), replicas(2, 3, 1), replicas(3, 2, 1)));
         cluster.awaitServing();
-    }
-
-    static Replicas replicas(Integer... brokers) {
-        return Replicas.newBuilder().addAllBrokerIds(List.of(brokers)).build();
     }
 
     final class Producing {

@@ -1,6 +1,7 @@
 package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.fixture.Refusals.refusal;
+import static io.weirlog.server.fixture.SomeRequests.commitTransaction;
 import static io.weirlog.server.fixture.SomeRequests.initRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,7 +18,6 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.InitTransactionsRequest;
 import io.weirlog.v1.InitTransactionsResponse;
 import io.weirlog.v1.ListTransactionsRequest;
-import io.weirlog.v1.TransactionOutcome;
 import io.weirlog.v1.TransactionState;
 import io.weirlog.v1.TransactionSummary;
 import java.util.ArrayList;
@@ -42,12 +42,7 @@ class TransactionServiceTest {
     private EndTransactionResponse commit(int node, String id, InitTransactionsResponse producer) {
         return cluster.node(node)
                 .transactions()
-                .endTransaction(EndTransactionRequest.newBuilder()
-                        .setTransactionalId(id)
-                        .setProducerId(producer.getProducerId())
-                        .setProducerEpoch(producer.getProducerEpoch())
-                        .setOutcome(TransactionOutcome.TRANSACTION_OUTCOME_COMMIT)
-                        .build());
+                .endTransaction(commitTransaction(id, producer.getProducerId(), producer.getProducerEpoch()));
     }
 
     @Test

@@ -9,17 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.client.GroupPosition;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
-import io.weirlog.client.StartAt;
-import io.weirlog.client.TopicConfig;
 import io.weirlog.client.TrashRestore;
-import io.weirlog.client.WeirlogClient;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.server.restore.RestoreScene;
 import io.weirlog.server.restore.StoreScene;
 import io.weirlog.simulation.VirtualCluster;
-import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.FetchRequest;
@@ -34,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,17 +37,12 @@ import org.junit.jupiter.api.Test;
 /// What a restore from the trash changes besides the records, and what its plan reports.
 @Tag("slow")
 @VirtualTime
-class TrashPlanTest {
+class TrashPlanTest extends TrashCalls {
     private final FaultyStore store = new FaultyStore();
-    private VirtualCluster cluster;
-    private VirtualNode node;
-    private WeirlogClient client;
 
     @BeforeEach
     void start() {
-        cluster = new VirtualCluster(3, 3).withArchive(store).startAll();
-        node = cluster.node(1);
-        client = node.client();
+        start(new VirtualCluster(3, 3).withArchive(store));
     }
 
     @Test
@@ -191,12 +181,12 @@ class TrashPlanTest {
                     IOException.class,
                     () -> producer.run(transaction -> {
                         transaction.send(ProducerRecord.of("pay", "k", "aborted"));
-                        await(() -> end("pay") == 3);
+                        await(() -> highWatermark("pay") == 3);
                         throw new IOException("abort");
                     }));
             producer.run(transaction -> transaction.send(ProducerRecord.of("pay", "k", "second")));
         }
-        await(() -> end("pay") == 6);
+        await(() -> highWatermark("pay") == 6);
         client.admin().deleteTopic("pay");
 
         restore(TrashRestore.of("pay"));
@@ -238,23 +228,6 @@ class TrashPlanTest {
 
     private void deleteBefore(String topic, long offset) {
         client.admin().deleteRecords(Map.of(new PartitionRef(topic, 0), offset));
-    }
-
-    private long end(String topic) {
-        return client.admin()
-                .listOffsets(topic, StartAt.latest())
-                .getFirst()
-                .offset()
-                .orElseThrow();
-    }
-
-    private Map<String, String> configs(String topic) {
-        return client.admin().describeTopic(topic).configs().stream()
-                .collect(Collectors.toMap(TopicConfig::key, TopicConfig::value));
-    }
-
-    private List<TrashEntry> entries(String topic) {
-        return client.trash().list(topic).getEntriesList();
     }
 
     private List<String> plan(TrashRestore restore) {

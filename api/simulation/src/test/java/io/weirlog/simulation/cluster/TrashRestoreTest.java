@@ -20,8 +20,6 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.RestoreReport;
-import io.weirlog.client.StartAt;
-import io.weirlog.client.TopicConfig;
 import io.weirlog.client.TrashRestore;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
@@ -34,7 +32,6 @@ import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.simulation.VirtualCluster;
-import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ListTopicsRequest;
@@ -59,16 +56,10 @@ import org.junit.jupiter.api.Test;
 /// Restores from the trash of three nodes without an archive.
 @Tag("slow")
 @VirtualTime
-class TrashRestoreTest {
-    private VirtualCluster cluster;
-    private VirtualNode node;
-    private WeirlogClient client;
-
+class TrashRestoreTest extends TrashCalls {
     @BeforeEach
     void start() {
-        cluster = new VirtualCluster(3, 3).startAll();
-        node = cluster.node(1);
-        client = node.client();
+        start(new VirtualCluster(3, 3));
     }
 
     @Test
@@ -400,23 +391,6 @@ class TrashRestoreTest {
                     return offset >= from && offset < end;
                 })
                 .collect(Collectors.toSet());
-    }
-
-    private long highWatermark(String topic) {
-        return client.admin()
-                .listOffsets(topic, StartAt.latest())
-                .getFirst()
-                .offset()
-                .orElseThrow();
-    }
-
-    private Map<String, String> configs(String topic) {
-        return client.admin().describeTopic(topic).configs().stream()
-                .collect(Collectors.toMap(TopicConfig::key, TopicConfig::value));
-    }
-
-    private List<TrashEntry> entries(String topic) {
-        return client.trash().list(topic).getEntriesList();
     }
 
     private RestoreReport restore(TrashRestore restore) {

@@ -1,5 +1,6 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.server.fixture.SomeRequests.topicRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,7 +10,6 @@ import io.grpc.StatusRuntimeException;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
@@ -36,12 +36,7 @@ class UnknownTopicTest {
             for (var i = 0; i < TIMES; i++) {
                 var topic = "new-" + i;
                 // The fixture's methods would wait until all nodes know the topic.
-                cluster.node(i % NODES + 1)
-                        .admin()
-                        .createTopic(CreateTopicRequest.newBuilder()
-                                .setName(topic)
-                                .setPartitions(1)
-                                .build());
+                cluster.node(i % NODES + 1).admin().createTopic(topicRequest(topic, 1));
                 var other = cluster.node((i + 1) % NODES + 1);
                 var fetched = other.fetch(topic, 0, 0);
                 assertFalse(fetched.hasProblem(), fetched::toString);

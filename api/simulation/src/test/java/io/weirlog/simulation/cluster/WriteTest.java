@@ -10,10 +10,7 @@ import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchOffsetsRequest;
-import io.weirlog.v1.FetchPartition;
-import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.GroupOffsets;
-import io.weirlog.v1.Isolation;
 import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.Record;
 import io.weirlog.v1.TopicRecords;
@@ -57,20 +54,7 @@ class WriteTest {
     }
 
     private List<String> committed(int node, int partition) {
-        return cluster
-                .node(node)
-                .consumer()
-                .fetch(FetchRequest.newBuilder()
-                        .setIsolation(Isolation.ISOLATION_READ_COMMITTED)
-                        .addPartitions(
-                                FetchPartition.newBuilder().setTopic(TOPIC).setPartition(partition))
-                        .build())
-                .getPartitions(0)
-                .getRecords()
-                .getRecordsList()
-                .stream()
-                .map(record -> record.getValue().toStringUtf8())
-                .toList();
+        return cluster.node(node).committedValues(TOPIC, partition);
     }
 
     @Test

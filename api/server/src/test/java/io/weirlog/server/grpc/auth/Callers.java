@@ -9,6 +9,7 @@ import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.fixture.HttpCalls;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.node.Node;
@@ -25,9 +26,6 @@ import io.weirlog.v1.PasswordMechanism;
 import io.weirlog.v1.PasswordVerifier;
 import io.weirlog.wire.ScramKeys;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -112,15 +110,7 @@ final class Callers implements AutoCloseable {
 
     /// Calls the HTTP port: by GET if the body is empty, and else by POST.
     HttpResponse<String> http(String path, String authorization, String body) throws IOException, InterruptedException {
-        var request = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + node.httpPort().orElseThrow() + path))
-                .header("Authorization", authorization);
-        if (!body.isEmpty()) {
-            request.header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString(body));
-        }
-        try (var client = HttpClient.newHttpClient()) {
-            return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
-        }
+        return HttpCalls.send(HttpCalls.request(node, path).header("Authorization", authorization), body);
     }
 
     static AclRule rule(String user, AclOperation operation, AclResourceType type, String name) {

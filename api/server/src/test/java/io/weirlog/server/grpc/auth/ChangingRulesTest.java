@@ -20,9 +20,9 @@ import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.access.SecretBytes;
+import io.weirlog.server.SomeBrokers;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.config.CertificateRule;
-import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.grpc.AbortableCall;
 import io.weirlog.server.grpc.RpcTable;
 import io.weirlog.server.request.ClientIdentity;
@@ -53,7 +53,6 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -84,15 +83,7 @@ class ChangingRulesTest {
     }
 
     private static BrokerAuthenticator authenticator(Supplier<AccessImage> access) {
-        var config = new NodeConfig.Auth(
-                AuthMode.ON,
-                Set.of(),
-                Optional.empty(),
-                CertificateRule.parseAll("DEFAULT"),
-                Map.of(),
-                List.of(),
-                Optional.empty(),
-                false);
+        var config = SomeBrokers.auth(AuthMode.ON, CertificateRule.parseAll("DEFAULT"));
         return new BrokerAuthenticator(config, access, CLOCK, Optional.empty());
     }
 

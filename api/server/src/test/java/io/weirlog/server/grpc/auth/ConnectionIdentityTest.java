@@ -11,8 +11,8 @@ import io.weirlog.metadata.access.AccessToken;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
 import io.weirlog.metadata.access.UserCredentials;
+import io.weirlog.server.SomeBrokers;
 import io.weirlog.server.config.AuthMode;
-import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.LoginMethod;
 import io.weirlog.server.security.Authenticator.Login;
@@ -26,7 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ConnectionIdentityTest {
@@ -35,8 +34,7 @@ class ConnectionIdentityTest {
     private String adminToken = "root";
 
     private final BrokerAuthenticator authenticator = new BrokerAuthenticator(
-            new NodeConfig.Auth(
-                    AuthMode.ON, Set.of(), Optional.empty(), List.of(), Map.of(), List.of(), Optional.empty(), false),
+            SomeBrokers.auth(AuthMode.ON, List.of()),
             () -> access,
             ((InstantSource) () -> now).withZone(ZoneOffset.UTC),
             Optional.of(() -> hash(adminToken)));

@@ -13,8 +13,8 @@ import io.weirlog.metadata.access.AccessEvent;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.UserCredentials;
+import io.weirlog.server.SomeBrokers;
 import io.weirlog.server.config.AuthMode;
-import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.security.BrokerAuthenticator;
@@ -30,7 +30,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class IdentifyingInterceptorTest {
@@ -39,18 +38,7 @@ class IdentifyingInterceptorTest {
 
     private final IdentifyingInterceptor interceptor = new IdentifyingInterceptor(
             new BrokerAuthenticator(
-                    new NodeConfig.Auth(
-                            AuthMode.OFF,
-                            Set.of(),
-                            Optional.empty(),
-                            List.of(),
-                            Map.of(),
-                            List.of(),
-                            Optional.empty(),
-                            false),
-                    () -> users,
-                    Clock.systemUTC(),
-                    Optional.empty()),
+                    SomeBrokers.auth(AuthMode.OFF, List.of()), () -> users, Clock.systemUTC(), Optional.empty()),
             check -> {
                 slowChecks++;
                 check.run();

@@ -14,6 +14,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.server.StreamProbe;
+import io.weirlog.server.fixture.HttpCalls;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.security.BrokerAuthenticator;
 import io.weirlog.server.security.ScramClient;
@@ -50,9 +51,6 @@ import io.weirlog.v1.TopicRecords;
 import io.weirlog.v1.TopicSummary;
 import io.weirlog.v1.TransactionServiceGrpc;
 import io.weirlog.v1.WriteRequest;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -335,12 +333,9 @@ class SecuredCallsTest {
     }
 
     private HttpResponse<String> get(String path, Optional<String> authorization) throws Exception {
-        var request = HttpRequest.newBuilder(
-                URI.create("http://127.0.0.1:" + node.node.httpPort().orElseThrow() + path));
+        var request = HttpCalls.request(node.node, path);
         authorization.ifPresent(shown -> request.header("Authorization", shown));
-        try (var client = HttpClient.newHttpClient()) {
-            return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
-        }
+        return HttpCalls.send(request, "");
     }
 
     @Test
@@ -379,21 +374,14 @@ class SecuredCallsTest {
             assertEquals(
                     ErrorReason.ERROR_REASON_LOGIN_EXPIRED,
                     refusal(() -> topics(observing.showing("Bearer wls_AAAA"))));
-            try (var client = HttpClient.newHttpClient()) {
-                var metrics = client.send(
-                                HttpRequest.newBuilder(URI.create("http://127.0.0.1:"
-                                                + observing.node.httpPort().orElseThrow() + "/metrics"))
-                                        .build(),
-                                HttpResponse.BodyHandlers.ofString())
-                        .body();
-                for (var kind : List.of("login", "right", "identity")) {
-                    assertTrue(
-                            metrics.lines()
-                                    .anyMatch(line -> line.startsWith("weirlog_access_refusals_total{")
-                                            && line.contains("kind=\"" + kind + "\"")
-                                            && line.contains("outcome=\"observed\"")),
-                            kind + " in " + metrics);
-                }
+            var metrics = HttpCalls.body(200, HttpCalls.request(observing.node, "/metrics"), "");
+            for (var kind : List.of("login", "right", "identity")) {
+                assertTrue(
+                        metrics.lines()
+                                .anyMatch(line -> line.startsWith("weirlog_access_refusals_total{")
+                                        && line.contains("kind=\"" + kind + "\"")
+                                        && line.contains("outcome=\"observed\"")),
+                        kind + " in " + metrics);
             }
         }
     }

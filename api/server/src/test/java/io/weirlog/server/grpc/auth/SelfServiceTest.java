@@ -25,8 +25,8 @@ import io.weirlog.metadata.access.AccessToken;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.UserCredentials;
 import io.weirlog.metadata.core.MetadataLimits;
+import io.weirlog.server.SomeBrokers;
 import io.weirlog.server.config.AuthMode;
-import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.fixture.SigningKey;
 import io.weirlog.server.security.AccessTranslation;
 import io.weirlog.server.security.BrokerAuthenticator;
@@ -48,9 +48,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -199,8 +197,7 @@ class SelfServiceTest {
         var verifier = Callers.verifier("secret");
         var users = AccessImage.EMPTY.evolve(new AccessEvent.UserChanged(
                 new UserCredentials("old", AccessTranslation.credentials(List.of(verifier), InstantSource.system()))));
-        var config = new NodeConfig.Auth(
-                AuthMode.ON, Set.of(), Optional.empty(), List.of(), Map.of(), List.of(), Optional.empty(), false);
+        var config = SomeBrokers.auth(AuthMode.ON, List.of());
         var earlier = new BrokerAuthenticator(
                 config, () -> users, Clock.offset(Clock.systemUTC(), Duration.ofMinutes(-2)), Optional.empty());
         var client = new ScramClient(ScramMechanism.SCRAM_SHA_256, "old", "secret", "abc");

@@ -10,6 +10,7 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
+import io.weirlog.server.fixture.HttpCalls;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AclOperation;
@@ -20,10 +21,6 @@ import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ListRulesRequest;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.QuotaSubject;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -73,16 +70,9 @@ class UsersWithoutRightsTest {
     }
 
     private int post(String authorization) throws Exception {
-        var records = "http://127.0.0.1:" + node.node.httpPort().orElseThrow() + "/v1/topics/orders/records";
-        var request = HttpRequest.newBuilder(URI.create(records))
-                .header("Authorization", authorization)
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(
-                        "{\"records\": [{\"value\": \"" + "x".repeat(100_000) + "\"}]}"));
-        try (var client = HttpClient.newHttpClient()) {
-            return client.send(request.build(), HttpResponse.BodyHandlers.discarding())
-                    .statusCode();
-        }
+        var request = HttpCalls.request(node.node, "/v1/topics/orders/records").header("Authorization", authorization);
+        var records = "{\"records\": [{\"value\": \"" + "x".repeat(100_000) + "\"}]}";
+        return HttpCalls.send(request, records).statusCode();
     }
 
     @Test

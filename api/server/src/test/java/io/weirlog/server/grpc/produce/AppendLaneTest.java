@@ -9,10 +9,9 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.server.partition.BatchAppend;
+import io.weirlog.server.SomeBrokers;
 import io.weirlog.server.partition.CheckedBatch;
 import io.weirlog.server.partition.MemoryShare;
 import io.weirlog.server.request.RequestMemory;
@@ -89,17 +88,12 @@ class AppendLaneTest {
     }
 
     private void append(int number, long timeoutNanos) {
-        var append = new BatchAppend(
+        var append = SomeBrokers.append(
                 ID,
                 Payload.of(ByteBuffer.allocate(10)),
-                Acks.ALL,
                 Optional.empty(),
-                false,
                 ways.nowNanos + timeoutNanos,
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                false);
+                Optional.empty());
         var memory = new MemoryShare(new RequestMemory(1, 1), Optional.empty(), 0, 1);
         lane.append(new CheckedBatch(append, "t", number, memory, Optional.empty()), false, answer -> {
             answered.add(answer);

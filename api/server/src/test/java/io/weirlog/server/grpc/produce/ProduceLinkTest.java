@@ -18,11 +18,10 @@ import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
-import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.SomeBrokers;
 import io.weirlog.server.fixture.Loopback;
-import io.weirlog.server.partition.BatchAppend;
 import io.weirlog.server.partition.CheckedBatch;
 import io.weirlog.server.partition.MemoryShare;
 import io.weirlog.server.partition.TopicLookup;
@@ -116,17 +115,8 @@ class ProduceLinkTest {
         var builder = new RecordBatchBuilder(Compression.NONE, 100);
         builder.append(1, null, new byte[10], List.of());
         var result = new CompletableFuture<AppendResult>();
-        var append = new BatchAppend(
-                ID,
-                Payload.of(builder.build()),
-                Acks.ALL,
-                Optional.empty(),
-                false,
-                nowNanos.get() + timeoutNanos,
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                false);
+        var append = SomeBrokers.append(
+                ID, Payload.of(builder.build()), Optional.empty(), nowNanos.get() + timeoutNanos, Optional.empty());
         var memory = new MemoryShare(new RequestMemory(1, 1), Optional.empty(), 0, 1);
         link.append(new CheckedBatch(append, "t", 1, memory, Optional.empty()), answer -> {
             var relayed = assertInstanceOf(LeaderAnswer.Relayed.class, answer);

@@ -60,9 +60,7 @@ class BacklogTest {
     }
 
     private TestQueue queue(String name, QueueSettings.Builder settings) {
-        var topic = SHARED.name(name);
-        node.create(topic, 1);
-        return new TestQueue(node.channel, topic).create(settings);
+        return TestQueue.withJobs(node, SHARED.name(name)).create(settings);
     }
 
     private void append(TestQueue queue, int partition, String key, int from, int to) {

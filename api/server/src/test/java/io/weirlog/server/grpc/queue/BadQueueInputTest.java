@@ -46,12 +46,8 @@ class BadQueueInputTest {
     private final TestNode node = SHARED.get();
 
     private TestQueue queue(String name, String... values) {
-        var topic = SHARED.name(name);
-        node.create(topic, 1);
-        if (values.length > 0) {
-            node.append(topic, 0, values);
-        }
-        return new TestQueue(node.channel, topic).create(settings().setMaxAttempts(3));
+        return TestQueue.withJobs(node, SHARED.name(name), values)
+                .create(settings().setMaxAttempts(3));
     }
 
     @Test

@@ -37,10 +37,8 @@ class CrashingWorkersTest {
     private final TestNode node = SHARED.get();
 
     private TestQueue queue(String name, String... values) {
-        var topic = SHARED.name(name);
-        node.create(topic, 1);
-        node.append(topic, 0, values);
-        return new TestQueue(node.channel, topic).create(TestQueue.settings().setMaxAttempts(2));
+        return TestQueue.withJobs(node, SHARED.name(name), values)
+                .create(TestQueue.settings().setMaxAttempts(2));
     }
 
     /// Lets the leases of the jobs expire, as their worker's death does.

@@ -44,10 +44,7 @@ class QueueControlsTest {
     private final TestNode node = SHARED.get();
 
     private TestQueue withFourJobs(String name) {
-        var topic = SHARED.name(name);
-        node.create(topic, 1);
-        node.append(topic, 0, "a", "b", "c", "d");
-        return new TestQueue(node.channel, topic);
+        return TestQueue.withJobs(node, SHARED.name(name), "a", "b", "c", "d");
     }
 
     private TestQueue withThreeWaiting(String name) {

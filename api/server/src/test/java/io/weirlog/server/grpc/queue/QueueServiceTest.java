@@ -52,12 +52,7 @@ class QueueServiceTest {
     private final TestNode node = SHARED.get();
 
     private TestQueue queue(String name, QueueSettings.Builder settings, String... values) {
-        var topic = SHARED.name(name);
-        node.create(topic, 1);
-        if (values.length > 0) {
-            node.append(topic, 0, values);
-        }
-        return new TestQueue(node.channel, topic).create(settings);
+        return TestQueue.withJobs(node, SHARED.name(name), values).create(settings);
     }
 
     @Test

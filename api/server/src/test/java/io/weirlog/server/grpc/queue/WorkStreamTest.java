@@ -48,10 +48,7 @@ class WorkStreamTest {
     private final TestNode node = SHARED.get();
 
     private TestQueue queue(String name, String... values) {
-        var topic = SHARED.name(name);
-        node.create(topic, 1);
-        node.append(topic, 0, values);
-        return new TestQueue(node.channel, topic).create(TestQueue.settings());
+        return TestQueue.withJobs(node, SHARED.name(name), values).create(TestQueue.settings());
     }
 
     @Test

@@ -1,0 +1,41 @@
+package io.weirlog.simulation.cluster;
+
+import io.weirlog.client.StartAt;
+import io.weirlog.client.TopicConfig;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.simulation.VirtualCluster;
+/// What the tests of the trash ask of a cluster, through node 1.
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.v1.TrashEntry;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+abstract class TrashCalls {
+    VirtualCluster cluster;
+    VirtualNode node;
+    WeirlogClient client;
+
+    void start(VirtualCluster stopped) {
+        cluster = stopped.startAll();
+        node = cluster.node(1);
+        client = node.client();
+    }
+
+    long highWatermark(String topic) {
+        return client.admin()
+                .listOffsets(topic, StartAt.latest())
+                .getFirst()
+                .offset()
+                .orElseThrow();
+    }
+
+    Map<String, String> configs(String topic) {
+        return client.admin().describeTopic(topic).configs().stream()
+                .collect(Collectors.toMap(TopicConfig::key, TopicConfig::value));
+    }
+
+    List<TrashEntry> entries(String topic) {
+        return client.trash().list(topic).getEntriesList();
+    }
+}
