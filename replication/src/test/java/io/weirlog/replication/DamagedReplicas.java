@@ -58,10 +58,4 @@ abstract class DamagedReplicas extends ThreeBrokers {
         await(() -> broker(broker).replicationStats().repairedSegments() == segments
                 && broker(broker).repairs().damage(ID).isEmpty());
     }
-
-    void stop(BrokerId broker) {
-        reachable.remove(broker);
-        broker(broker).close();
-        ALL.forEach(other -> transport(other).cut(broker));
-    }
 }

@@ -16,10 +16,7 @@ import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.directory.HighWatermarkCheckpoint;
 import io.weirlog.replication.partition.PartitionAssignment;
 import io.weirlog.replication.partition.PartitionView;
-import java.io.File;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Comparator;
+import io.weirlog.testing.Folders;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -108,9 +105,7 @@ class StuckFollowersTest extends ThreeBrokers {
         var bytesBefore = segment(THREE).length;
         disk.fill(notes);
         broker(TWO).close();
-        try (var files = Files.walk(folder.resolve(TWO.toString()))) {
-            files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
-        }
+        Folders.delete(folder.resolve(TWO.toString()));
         start(TWO);
         controller().restartWith(List.of(TWO));
         await(() -> broker(THREE).view(ID).orElseThrow() instanceof PartitionView.Failed);

@@ -210,4 +210,10 @@ abstract class ThreeBrokers {
     byte[] segment(BrokerId broker) throws IOException {
         return Files.readAllBytes(folder.resolve(broker.toString()).resolve("orders-0/00000000000000000000.log"));
     }
+
+    void stop(BrokerId broker) {
+        reachable.remove(broker);
+        broker(broker).close();
+        ALL.forEach(other -> transport(other).cut(broker));
+    }
 }

@@ -39,12 +39,6 @@ abstract class TieredBrokers extends ThreeBrokers {
         awaitSameLogs(ALL, END);
     }
 
-    void stop(BrokerId broker) {
-        reachable.remove(broker);
-        broker(broker).close();
-        ALL.forEach(other -> transport(other).cut(broker));
-    }
-
     PartitionView view(BrokerId broker) {
         return broker(broker).view(ID).orElseThrow();
     }

@@ -1,7 +1,6 @@
 package io.weirlog.cli;
 
 import static io.weirlog.testing.Await.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -50,10 +49,9 @@ class ClientTroublesTest {
     }
 
     private String done(int broker, String input, String line) {
-        var console = Console.runWithInput(
-                input, (line + " -b " + cluster.node(broker).clientAddress()).split(" "));
-        assertEquals(0, console.code(), console.err());
-        return console.out();
+        return Console.runWithInput(input, (line + " -b " + cluster.node(broker).clientAddress()).split(" "))
+                .succeeded()
+                .out();
     }
 
     private String done(String line) {

@@ -103,9 +103,9 @@ class CommandLineTest {
     @Test
     void theConfigurationIsShownWithItsOrigins() throws IOException {
         var file = Files.writeString(folder.resolve("my.yaml"), "client:\n  port: 7000\n");
-        var result = Console.run(
-                split("server --print-config --config " + file + " -c shards=2 -c topic.defaults.retention.ms=1000"));
-        assertEquals(0, result.code(), result.err());
+        var result = Console.run(split(
+                        "server --print-config --config " + file + " -c shards=2 -c topic.defaults.retention.ms=1000"))
+                .succeeded();
         assertEquals(List.of("KEY", "VALUE", "FROM"), words(result.lines().getFirst()));
         assertLine(result, "client.port", "7000", file + ":2");
         assertLine(result, "shards", "2", "flag", "-c");

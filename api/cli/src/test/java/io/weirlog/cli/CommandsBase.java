@@ -1,7 +1,5 @@
 package io.weirlog.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -21,17 +19,11 @@ public abstract class CommandsBase {
 
     /// Returns the stripped output of a command that must succeed.
     protected final String done(String line) {
-        return succeeded(line).out().strip();
+        return run(line).succeeded().out().strip();
     }
 
     /// Returns the output lines of a command that must succeed.
     protected final List<String> lines(String line) {
-        return succeeded(line).lines();
-    }
-
-    private Console succeeded(String line) {
-        var console = run(line);
-        assertEquals(0, console.code(), line + ": " + console.err());
-        return console;
+        return run(line).succeeded().lines();
     }
 }

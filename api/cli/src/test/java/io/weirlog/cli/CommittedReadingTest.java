@@ -84,9 +84,9 @@ class CommittedReadingTest {
     }
 
     private List<String> run(String line) {
-        var console = Console.run((line + " -b " + node.clientAddress()).split(" "));
-        assertEquals(0, console.code(), console.err());
-        return console.lines();
+        return Console.run((line + " -b " + node.clientAddress()).split(" "))
+                .succeeded()
+                .lines();
     }
 
     private List<String> consume(String line) {

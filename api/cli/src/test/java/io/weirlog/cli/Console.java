@@ -1,5 +1,7 @@
 package io.weirlog.cli;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.cli.support.Streams;
@@ -54,6 +56,12 @@ public record Console(int code, String out, String err) {
     /// Returns the model of all commands and their options.
     public static CommandSpec commands() {
         return Main.commandLine(Streams.ofProcess()).getCommandSpec();
+    }
+
+    /// Fails unless the exit code is 0.
+    public Console succeeded() {
+        assertEquals(0, code, this::toString);
+        return this;
     }
 
     public List<String> lines() {

@@ -44,8 +44,7 @@ class GroupCommandsTest extends CommandsBase {
             var lines = String.join(
                             "\n",
                             IntStream.range(0, 50).mapToObj(i -> "line " + i).toList()) + "\n";
-            var produced = withInput(lines, "produce orders --partition " + partition);
-            assertEquals(0, produced.code(), produced.err());
+            withInput(lines, "produce orders --partition " + partition).succeeded();
         }
     }
 
@@ -112,8 +111,7 @@ class GroupCommandsTest extends CommandsBase {
     @Test
     void whatIsRefusedIsToldAlsoAfterAYes() {
         done("topic create uneven --partitions 2");
-        var lines = withInput("one\ntwo\n", "produce uneven --partition 0");
-        assertEquals(0, lines.code(), lines.err());
+        withInput("one\ntwo\n", "produce uneven --partition 0").succeeded();
         for (var answer : List.of("--yes", "--dry-run")) {
             var direct = run("group seek partly --topic uneven --to 2 " + answer);
             assertEquals(1, direct.code());
@@ -126,8 +124,8 @@ class GroupCommandsTest extends CommandsBase {
         var none = withInput("y\n", "group seek partly --topic uneven --to 7");
         assertEquals(1, none.code());
         assertTrue(none.err().endsWith("weirlog: nothing was set: no partition's offset can be changed\n"), none.err());
-        var json = withInput("y\n", "group seek partly --topic uneven --partition 0 --to latest -o json");
-        assertEquals(0, json.code(), json.err());
+        var json = withInput("y\n", "group seek partly --topic uneven --partition 0 --to latest -o json")
+                .succeeded();
         assertEquals(1, JsonParser.parseString(json.out()).getAsJsonArray().size(), "nothing but JSON is printed");
     }
 

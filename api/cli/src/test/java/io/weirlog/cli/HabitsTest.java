@@ -53,9 +53,7 @@ class HabitsTest {
     }
 
     private String done(String line) {
-        var console = run(line);
-        assertEquals(0, console.code(), console.err());
-        return console.out().strip().replaceAll("\\s+", " ");
+        return run(line).succeeded().out().strip().replaceAll("\\s+", " ");
     }
 
     @ParameterizedTest

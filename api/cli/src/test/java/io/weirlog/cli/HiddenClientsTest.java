@@ -25,9 +25,7 @@ class HiddenClientsTest {
         }
 
         String done(String line) {
-            var console = run("record\n".repeat(300), line);
-            assertEquals(0, console.code(), console.err());
-            return console.out();
+            return run("record\n".repeat(300), line).succeeded().out();
         }
 
         Caller writer(String name) {

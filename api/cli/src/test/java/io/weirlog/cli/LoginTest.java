@@ -76,9 +76,7 @@ class LoginTest {
     }
 
     private List<String> done(String line, String... login) {
-        var console = run(line, login);
-        assertEquals(0, console.code(), line + ": " + console.err());
-        return console.lines();
+        return run(line, login).succeeded().lines();
     }
 
     private void fails(String message, String line, String... login) {
@@ -161,8 +159,7 @@ class LoginTest {
             }
         }
         assertEquals("", run("acl add olga --group harmless", login).err());
-        var confirmed = answering("y\n", remove, login);
-        assertEquals(0, confirmed.code(), confirmed.err());
+        var confirmed = answering("y\n", remove, login).succeeded();
         assertEquals(question, confirmed.err());
         fails("'olga' has no right to ALTER", "acl add olga --operation alter:cluster", login);
     }
@@ -181,8 +178,8 @@ class LoginTest {
     @Test
     void theOptionYesSkipsTheQuestion() {
         var login = operator("otto");
-        var forced = run("acl add otto --deny --operation alter:cluster --yes", login);
-        assertEquals(0, forced.code(), forced.err());
+        var forced = run("acl add otto --deny --operation alter:cluster --yes", login)
+                .succeeded();
         assertEquals("", forced.err());
         fails("'otto' has no right to ALTER", "acl add otto --group shop", login);
     }

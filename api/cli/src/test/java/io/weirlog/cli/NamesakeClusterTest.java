@@ -78,9 +78,8 @@ class NamesakeClusterTest {
                     .start();
             try {
                 writeAndRead(home, "given", true);
-                var described =
-                        Console.run("topic", "describe", "given", "--bootstrap-only", "-b", home.clientAddress());
-                assertEquals(0, described.code(), described::err);
+                Console.run("topic", "describe", "given", "--bootstrap-only", "-b", home.clientAddress())
+                        .succeeded();
                 assertEquals(0, calls.get());
                 writeAndRead(home, "older", false);
                 assertTrue(calls.get() > 0);

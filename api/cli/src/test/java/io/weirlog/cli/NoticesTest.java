@@ -86,8 +86,7 @@ class NoticesTest {
 
     @Test
     void aRuleIsAddedAlthoughTopicsCannotBeListed() throws IOException {
-        var said = runAgainst(new RulesOnly(), "acl add ann --read orders");
-        assertEquals(0, said.code(), said.err());
+        var said = runAgainst(new RulesOnly(), "acl add ann --read orders").succeeded();
         assertEquals(List.of("ann may read topic orders"), said.lines());
         assertTrue(said.err().startsWith("notice: the rules were added, but not compared"), said.err());
     }

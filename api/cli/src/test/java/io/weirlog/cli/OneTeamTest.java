@@ -47,8 +47,7 @@ class OneTeamTest {
         for (var line : recipe.group(1).lines().toList()) {
             var answer = line.startsWith("weirlog user add") ? " --password-file " + password : "";
             for (var call : ShellLine.calls(line + answer)) {
-                var result = run(call, "--token", NodeSetup.ADMIN_TOKEN);
-                assertEquals(0, result.code(), line + ": " + result.err());
+                var result = run(call, "--token", NodeSetup.ADMIN_TOKEN).succeeded();
                 token = line.startsWith("weirlog token create") ? result.out().strip() : token;
             }
         }
@@ -66,9 +65,7 @@ class OneTeamTest {
     }
 
     private Console done(String line) {
-        var result = asAnn(line);
-        assertEquals(0, result.code(), line + ": " + result.err());
-        return result;
+        return asAnn(line).succeeded();
     }
 
     @Test

@@ -59,8 +59,7 @@ class ReassignCommandsTest extends CommandsBase {
         assertTrue(planned.lines().anyMatch(line -> line.matches("moved-0 +[12],[12] +[34],[34] .*B")), planned);
         assertTrue(planned.contains("2 partitions, "), planned);
         assertEquals(List.of(List.of(1, 2), List.of(1, 2)), replicas("moved"));
-        var moved = run("topic reassign moved --brokers 3,4 --yes");
-        assertEquals(0, moved.code(), moved.err());
+        var moved = run("topic reassign moved --brokers 3,4 --yes").succeeded();
         assertTrue(moved.out().strip().endsWith("2 partitions moved"), moved.out());
         assertEquals(List.of(List.of(3, 4), List.of(3, 4)), replicas("moved"));
         assertEquals(
@@ -76,8 +75,7 @@ class ReassignCommandsTest extends CommandsBase {
     @Test
     void onePartitionGoesWhereItIsTold() {
         create("told", 1, 1);
-        var moved = run("topic reassign told --target 0=4:2 -y -o json");
-        assertEquals(0, moved.code(), moved.err());
+        var moved = run("topic reassign told --target 0=4:2 -y -o json").succeeded();
         assertEquals("{\"state\":\"moved\"}", moved.out().strip());
         assertEquals(List.of(List.of(2, 4)), replicas("told"));
         assertEquals(LINES, run("consume told --max-records 200").lines());

@@ -163,9 +163,8 @@ class SetupMistakesTest {
 
     private Path initBundles() {
         var folder = data.resolve("bundles");
-        var init =
-                Console.run("cluster", "init", "--out", folder.toString(), "127.0.0.1=a", "127.0.0.2=b", "127.0.0.3=c");
-        assertEquals(0, init.code(), init.err());
+        Console.run("cluster", "init", "--out", folder.toString(), "127.0.0.1=a", "127.0.0.2=b", "127.0.0.3=c")
+                .succeeded();
         return folder;
     }
 

@@ -56,8 +56,8 @@ final class SoundCluster implements AutoCloseable {
     void start() {
         nodes.startAll();
         await("the store is claimed", () -> run("archive list").code() == 0);
-        var created = run("topic create orders -r 3 -c min.insync.replicas=2 -c remote.storage.enable=true");
-        assertEquals(0, created.code(), created.err());
+        run("topic create orders -r 3 -c min.insync.replicas=2 -c remote.storage.enable=true")
+                .succeeded();
     }
 
     Path secret(String name, String text, String mode) throws IOException {

@@ -428,17 +428,16 @@ class TlsMatrixTest {
     @Test
     void anAuthorityForDevelopmentIsMadeOnceAndSignsAgain() throws Exception {
         var made = folder.resolve("made");
-        var first = Console.run("tls", "init", made.toString(), "--node", "node-1,127.0.0.1", "--client", "alice");
-        assertEquals(0, first.code(), first.err());
+        var first = Console.run("tls", "init", made.toString(), "--node", "node-1,127.0.0.1", "--client", "alice")
+                .succeeded();
         assertTrue(first.out().contains("tls.certificate: " + made.resolve("node-1.crt")), first.out());
         assertEquals(
                 Console.failure(1, made.resolve("node-1.crt") + " already exists: use --renew to replace it"),
                 Console.run("tls", "init", made.toString(), "--node", "node-1", "--client", "bob"));
-        var second = Console.run("tls", "init", made.toString(), "--node", "node-2", "--client", "bob");
-        assertEquals(0, second.code(), second.err());
+        Console.run("tls", "init", made.toString(), "--node", "node-2", "--client", "bob")
+                .succeeded();
         for (var node : List.of("node-3", "node-4")) {
-            var usual = Console.run("tls", "init", made.toString(), "--node", node);
-            assertEquals(0, usual.code(), usual.err());
+            Console.run("tls", "init", made.toString(), "--node", node).succeeded();
         }
         var ca = DevelopmentCa.load(made.resolve("ca.crt"), made.resolve("ca.key"));
         for (var name : List.of("node-1", "node-2", "node-3", "node-4", "alice", "bob", "client")) {

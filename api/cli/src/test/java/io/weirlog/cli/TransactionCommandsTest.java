@@ -116,8 +116,7 @@ class TransactionCommandsTest extends CommandsBase {
 
     @Test
     void theRequestOfTheDocsWritesOnce() throws Exception {
-        var lines = withInput("one\n", "produce orders --partition 0");
-        assertEquals(0, lines.code(), lines.err());
+        withInput("one\n", "produce orders --partition 0").succeeded();
         done("topic create bills --partitions 1");
         done("topic create mails --partitions 1");
         var command = Files.readAllLines(DOCS).stream()

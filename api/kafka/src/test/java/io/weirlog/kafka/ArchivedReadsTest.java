@@ -1,6 +1,5 @@
 package io.weirlog.kafka;
 
-import static io.weirlog.server.fixture.NodeCalls.values;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,6 +13,7 @@ import io.weirlog.client.JobResult;
 import io.weirlog.client.StartAt;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
@@ -237,7 +237,7 @@ class ArchivedReadsTest {
                 var fetched = fetch(asked, request);
                 if (!fetched.hasProblem()) {
                     assertEquals(0, fetched.getLogStartOffset());
-                    found.addAll(values(fetched));
+                    found.addAll(NodeCalls.values(fetched));
                     request.getPartitionsBuilder(0).setOffset(fetched.getNextOffset());
                 }
                 return fetched.getNextOffset() == 99;
@@ -331,7 +331,7 @@ class ArchivedReadsTest {
 
     @Test
     void readersThatDoNotWaitGetArchivedRecords() throws Exception {
-        assertEquals(cold("fetched", 1), values(fetch(leader("fetched"), request("fetched", 0))));
+        assertEquals(cold("fetched", 1), NodeCalls.values(fetch(leader("fetched"), request("fetched", 0))));
         cold("paged", 1);
         assertTrue(get("paged/records?partition=0").contains("\"value\":\"0\""));
         cold("searched", 20);
@@ -426,7 +426,7 @@ class ArchivedReadsTest {
                 var answer = cluster.node(node).consumer().fetch(both);
                 assertFalse(answer.getPartitions(0).hasProblem(), answer.toString());
                 assertEquals(0, answer.getPartitions(0).getNextOffset());
-                assertEquals(List.of("0"), values(answer.getPartitions(1)));
+                assertEquals(List.of("0"), NodeCalls.values(answer.getPartitions(1)));
             }
             try (var _ = new RandomAccessFile(object.toFile(), "rw")) {
                 Files.move(away, object, StandardCopyOption.ATOMIC_MOVE);

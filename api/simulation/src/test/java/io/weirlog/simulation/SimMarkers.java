@@ -1,7 +1,5 @@
 package io.weirlog.simulation;
 
-import static io.weirlog.server.transaction.LocalMarkers.isFinal;
-
 import io.weirlog.common.TopicPartition;
 import io.weirlog.record.TransactionMarker;
 import io.weirlog.record.TransactionMarker.Outcome;
@@ -117,6 +115,17 @@ final class SimMarkers {
         if (isFinal(outcome) && !isForGroups(sent)) {
             cluster.oracle.writers.markerAcknowledged(life, sent.partition(), sent.marker());
         }
+    }
+
+    /// Not the product's own judgement, which a known bug replaces.
+    private static boolean isFinal(MarkerAppendResult outcome) {
+        return switch (outcome) {
+            case MarkerAppendResult.Written _,
+                    MarkerAppendResult.AlreadyWritten _,
+                    MarkerAppendResult.Late _,
+                    MarkerAppendResult.CoordinatorFenced _ -> true;
+            case MarkerAppendResult.NotLeader _, MarkerAppendResult.Unknown _, MarkerAppendResult.Failed _ -> false;
+        };
     }
 
     private boolean isForGroups(Sent sent) {

@@ -79,13 +79,6 @@ class EmptiedLogReviewTest extends RecoveryScenario {
         return new LogReview.Log(end, Map.of());
     }
 
-    private void assertNeedsChoice(LogReview.Log... logs) {
-        secondBrokerReturnsFromAnotherHistory();
-        report(3, false);
-        assertEquals("STOP 2 []", review(logs));
-        assertEquals("CONFLICT 1 []", review(logs));
-    }
-
     private void secondBrokerReturnsLateAfterForceSingle() {
         cluster.accepted(force(NOW));
         cluster.fence(2);

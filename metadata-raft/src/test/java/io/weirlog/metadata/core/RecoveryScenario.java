@@ -1,5 +1,7 @@
 package io.weirlog.metadata.core;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.Commands;
@@ -83,5 +85,12 @@ abstract class RecoveryScenario {
         report(2, true, id());
         cluster.unfence(2);
         report(1, false, id());
+    }
+
+    void assertNeedsChoice(LogReview.Log... logs) {
+        secondBrokerReturnsFromAnotherHistory();
+        report(3, false);
+        assertEquals("STOP 2 []", review(logs));
+        assertEquals("CONFLICT 1 []", review(logs));
     }
 }

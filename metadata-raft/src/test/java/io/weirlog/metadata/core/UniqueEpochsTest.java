@@ -169,20 +169,13 @@ class UniqueEpochsTest extends RecoveryScenario {
                 .toList();
     }
 
-    private void conflict(LogReview.Log... logs) {
-        secondBrokerReturnsFromAnotherHistory();
-        report(3, false);
-        assertEquals("STOP 2 []", review(logs));
-        assertEquals("CONFLICT 1 []", review(logs));
-    }
-
     private void choose(int broker) {
         cluster.accepted(command(new HistoryRequest.Choose(id(), new BrokerId(broker))));
     }
 
     @Test
     void theCurrentLogSendsAllReadersBack() {
-        conflict(log(1, 5, LOWER, 120, 0, 10), log(2, 5, HIGHER, 100, 0, 10));
+        assertNeedsChoice(log(1, 5, LOWER, 120, 0, 10), log(2, 5, HIGHER, 100, 0, 10));
         choose(1);
         assertEquals(List.of(new Fork(10, 0, Map.of())), forks());
         assertEquals(Map.of(), cluster.partition().lineage().choices());
@@ -190,14 +183,14 @@ class UniqueEpochsTest extends RecoveryScenario {
 
     @Test
     void theLostLogSparesItsOwnReaders() {
-        conflict(log(1, 5, LOWER, 120, 0, 10), log(2, 5, HIGHER, 100, 0, 30));
+        assertNeedsChoice(log(1, 5, LOWER, 120, 0, 10), log(2, 5, HIGHER, 100, 0, 30));
         choose(2);
         assertEquals(List.of(new Fork(10, 0, Map.of(0, 30L, HIGHER, 100L))), forks());
     }
 
     @Test
     void differentRecordsInOneEpochSendReadersToTheStart() {
-        conflict(log(1, 5, 2, 120, 0, 10), log(2, 6, 2, 100, 0, 10));
+        assertNeedsChoice(log(1, 5, 2, 120, 0, 10), log(2, 6, 2, 100, 0, 10));
         choose(2);
         assertEquals(List.of(new Fork(0, 0, Map.of())), forks());
     }
@@ -239,7 +232,7 @@ class UniqueEpochsTest extends RecoveryScenario {
         assertEquals(List.of(new Fork(10, 0, Map.of())), forks());
         var first = cluster.partition().lineage().forks();
 
-        conflict(log(1, 5, epoch(image()), 120, 0, 10), log(2, 5, 0, 100));
+        assertNeedsChoice(log(1, 5, epoch(image()), 120, 0, 10), log(2, 5, 0, 100));
         choose(1);
 
         assertEquals(first, cluster.partition().lineage().forks());

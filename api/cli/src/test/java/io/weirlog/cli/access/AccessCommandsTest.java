@@ -84,8 +84,8 @@ class AccessCommandsTest extends CommandsBase {
 
     @Test
     void aTokenIsShownOnce() {
-        var created = run("token create ci --expires-in 12h --description builds");
-        assertEquals(0, created.code(), created.err());
+        var created =
+                run("token create ci --expires-in 12h --description builds").succeeded();
         var text = created.out().strip();
         assertTrue(text.matches("wlt_[\\w-]{43}"), text);
         var listed = lines("token list");

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ArchiveCheckTest {
     @Test
     void aFolderPassesIfItExists(@TempDir Path folder) {
-        var check = Console.run("archive", "check", "--archive", folder.toString(), "-c", "roles=broker");
-        assertEquals(0, check.code(), check.err());
+        Console.run("archive", "check", "--archive", folder.toString(), "-c", "roles=broker")
+                .succeeded();
         var absent = Console.run("archive", "check", "--archive", folder + "/absent");
         assertEquals(1, absent.code());
         assertTrue(absent.err().contains("does not exist"), absent.err());
@@ -29,12 +29,12 @@ class ArchiveCheckTest {
     @Test
     void theArchiveMarkersAreNamedAndTheirAbsenceIsNoFailure(@TempDir Path folder) throws IOException {
         var ofCluster = Files.createDirectory(folder.resolve("shop.998f4a50a7"));
-        var without = Console.run("archive", "check", "--archive", folder.toString());
-        assertEquals(0, without.code(), without.err());
+        var without =
+                Console.run("archive", "check", "--archive", folder.toString()).succeeded();
         assertTrue(without.err().contains("has no archive marker"), without.err());
         Files.writeString(ofCluster.resolve("cluster"), "a marker");
-        var with = Console.run("archive", "check", "--archive", folder.toString());
-        assertEquals(0, with.code(), with.err());
+        var with =
+                Console.run("archive", "check", "--archive", folder.toString()).succeeded();
         assertTrue(with.err().contains("has an archive marker in shop.998f4a50a7"), with.err());
     }
 
@@ -46,8 +46,8 @@ class ArchiveCheckTest {
         }
         var ofCluster = Files.createDirectory(folder.resolve("shop.998f4a50a7"));
         Files.writeString(ofCluster.resolve("cluster"), "a marker");
-        var check = Console.run("archive", "check", "--archive", folder.toString());
-        assertEquals(0, check.code(), check.err());
+        var check =
+                Console.run("archive", "check", "--archive", folder.toString()).succeeded();
         assertTrue(check.err().contains("too many other objects to look for archive markers"), check.err());
     }
 

@@ -44,9 +44,7 @@ class ArchiveRepairTest {
     }
 
     private String ok(String command) {
-        var result = run(command, "");
-        assertEquals(0, result.code(), result::toString);
-        return result.out();
+        return run(command, "").succeeded().out();
     }
 
     private void assertFails(String command, String part) {

@@ -68,10 +68,9 @@ class ArchiveResumeTest {
                                 .build());
         var broker = Loopback.serve(backups.build(), recoveries.build());
         try {
-            var result =
-                    Console.run("archive", "resume", "--newer-heads", "--yes", "-b", "127.0.0.1:" + broker.getPort());
-            assertEquals(0, result.code(), result::toString);
-            return result.lines();
+            return Console.run("archive", "resume", "--newer-heads", "--yes", "-b", "127.0.0.1:" + broker.getPort())
+                    .succeeded()
+                    .lines();
         } finally {
             broker.shutdownNow();
         }

@@ -43,9 +43,9 @@ class CanaryClusterTest {
     }
 
     private static String succeed(TestCluster cluster, String line) {
-        var console = Console.run((line + " -b " + cluster.node(1).clientAddress()).split(" ", -1));
-        assertEquals(0, console.code(), console::toString);
-        return console.out();
+        return Console.run((line + " -b " + cluster.node(1).clientAddress()).split(" ", -1))
+                .succeeded()
+                .out();
     }
 
     @Test

@@ -206,8 +206,7 @@ class CanaryCommandTest {
                     .toList();
             for (var grant : grants) {
                 assertFails(1, "denied: ", run(node, canary));
-                var granted = run(node, grant.substring("weirlog ".length()) + asAdmin);
-                assertEquals(0, granted.code(), granted::toString);
+                run(node, grant.substring("weirlog ".length()) + asAdmin).succeeded();
             }
             assertPasses(run(node, canary));
             run(node, "acl add canary --deny --operation describe-configs:topic:weirlog-canary" + asAdmin);

@@ -432,8 +432,7 @@ class ClusterCommandsTest {
     }
 
     private String done(String command) {
-        var result = run(command);
-        assertEquals(0, result.code(), result.err());
+        var result = run(command).succeeded();
         assertEquals("", result.err());
         return result.out().strip();
     }

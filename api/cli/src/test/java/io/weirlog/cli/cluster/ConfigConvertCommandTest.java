@@ -72,12 +72,11 @@ class ConfigConvertCommandTest {
 
     @Test
     void aNodeAcceptsWhatTheCommandPrints() throws IOException {
-        var converted = convert("");
-        assertEquals(0, converted.code(), converted::err);
+        var converted = convert("").succeeded();
         assertFalse(converted.out().contains("no known key"), converted::out);
         var yaml = Files.writeString(folder.resolve("weirlog.yaml"), converted.out());
-        var loaded = Console.run("server", "--config", yaml.toString(), "--print-config");
-        assertEquals(0, loaded.code(), loaded::err);
+        var loaded = Console.run("server", "--config", yaml.toString(), "--print-config")
+                .succeeded();
         assertTrue(loaded.out().contains("168h"), loaded::out);
     }
 
@@ -132,8 +131,7 @@ class ConfigConvertCommandTest {
             +acls +tls +scram allow.everyone.if.no.acl.found=false | auth.topic.configs.strict: true
             """)
     void aResultThatAdmitsTheSameClientsSucceeds(String changes, String line) throws IOException {
-        var converted = convert(changes);
-        assertEquals(0, converted.code(), converted::err);
+        var converted = convert(changes).succeeded();
         assertTrue(converted.out().contains(line), converted::out);
     }
 
@@ -169,23 +167,22 @@ class ConfigConvertCommandTest {
     @Test
     void aListenersCertificateRulesAreConverted() throws IOException {
         var converted = convert("+acls +tls listeners=SSL://:9092 ssl.client.auth=required"
-                + " listener.name.ssl.ssl.principal.mapping.rules=RULE:CN=(.*)/p-$1/");
-        assertEquals(0, converted.code(), converted::err);
+                        + " listener.name.ssl.ssl.principal.mapping.rules=RULE:CN=(.*)/p-$1/")
+                .succeeded();
         assertTrue(converted.out().contains("default.certificate.rules: 'RULE:CN=(.*)/p-$1/'"), converted::out);
     }
 
     @Test
     void anExternalListenerAdvertisesItsBoundHost() throws IOException {
-        var converted = convert("listeners=PLAINTEXT://:9092,EXTERNAL://a.example.org:9094");
-        assertEquals(0, converted.code(), converted::err);
+        convert("listeners=PLAINTEXT://:9092,EXTERNAL://a.example.org:9094").succeeded();
     }
 
     @Test
     void aListenersOpenIdKeysAreConverted() throws IOException {
         var oauth = " listener.name.sasl_plaintext.oauthbearer.sasl.oauthbearer.";
         var converted = convert("+acls +tls +oauth +signed +issuer" + oauth + "expected.audience=logs" + oauth
-                + "jwks.endpoint.url=file:///etc/keys.json");
-        assertEquals(0, converted.code(), converted::err);
+                        + "jwks.endpoint.url=file:///etc/keys.json")
+                .succeeded();
         assertTrue(converted.lines().contains("auth.oidc.audience: logs"), converted::out);
         assertTrue(converted.lines().contains("auth.oidc.keys: '/etc/keys.json'"), converted::out);
     }

@@ -60,9 +60,7 @@ class DeletionWarningsTest {
     }
 
     private static Console done(String line) {
-        var console = Console.run(words(line));
-        assertEquals(0, console.code(), console::toString);
-        return console;
+        return Console.run(words(line)).succeeded();
     }
 
     private static void write(String topic, int partition, int count, Duration age) {
@@ -179,9 +177,9 @@ class DeletionWarningsTest {
             var token =
                     Console.run(("token create ann" + admin).split(" ")).out().strip();
             var said = Console.run(
-                    ("topic alter hidden -c retention.ms=30 -b " + node.clientAddress() + " --token=" + token)
-                            .split(" "));
-            assertEquals(0, said.code(), said::toString);
+                            ("topic alter hidden -c retention.ms=30 -b " + node.clientAddress() + " --token=" + token)
+                                    .split(" "))
+                    .succeeded();
             assertTrue(said.err().endsWith("counting them needs DESCRIBE on the topic\n"), said.err());
         }
     }

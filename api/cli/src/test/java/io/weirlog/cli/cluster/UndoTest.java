@@ -282,8 +282,7 @@ class UndoTest extends CommandsBase {
     }
 
     private void create(String topic) {
-        var created = run("topic create " + topic + " -p " + PARTITIONS + " -r 3");
-        assertEquals(0, created.code(), created::toString);
+        run("topic create " + topic + " -p " + PARTITIONS + " -r 3").succeeded();
     }
 
     /// Returns the records as `consume` prints them.

@@ -1,7 +1,5 @@
 package io.weirlog.cli.drill;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import io.weirlog.cli.Console;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
@@ -101,7 +99,6 @@ final class Bundles {
     }
 
     private static void succeed(String... arguments) {
-        var result = Console.run(arguments);
-        assertEquals(0, result.code(), result::toString);
+        Console.run(arguments).succeeded();
     }
 }

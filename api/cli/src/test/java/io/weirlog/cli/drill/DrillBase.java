@@ -1,7 +1,6 @@
 package io.weirlog.cli.drill;
 
 import static io.weirlog.testing.Await.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -118,8 +117,7 @@ public abstract class DrillBase {
 
     /// Runs a command that is not from the page.
     protected void succeed(String line) {
-        var result = operator.improvise(line);
-        assertEquals(0, result.code(), result::toString);
+        operator.improvise(line).succeeded();
     }
 
     /// Returns the files below the directory whose names match, in the order of their paths. There must be one.

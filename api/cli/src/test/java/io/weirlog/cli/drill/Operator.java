@@ -74,8 +74,7 @@ public final class Operator {
     ///
     /// @param replacements pairs of a word of the page's command and the value in its place
     public String run(String firstWords, Object... replacements) throws IOException {
-        var result = attempt(firstWords, replacements);
-        assertEquals(0, result.code(), result::toString);
+        var result = attempt(firstWords, replacements).succeeded();
         return result.out() + result.err();
     }
 
@@ -102,8 +101,7 @@ public final class Operator {
     /// Runs the next block of the sections [Drill#withOutput] once. It must succeed, and print what the page shows.
     public String step(String firstWords, Object... replacements) throws IOException {
         var block = nextBlock(firstWords);
-        var result = type(block.text(), replacements);
-        assertEquals(0, result.code(), result::toString);
+        var result = type(block.text(), replacements).succeeded();
         block.assertPrinted(asOnPages(result), varying.toArray(String[]::new));
         return result.out() + result.err();
     }
@@ -118,8 +116,7 @@ public final class Operator {
 
     /// As [#awaitStep], for a command that must also succeed.
     public void awaitSuccessfulStep(String firstWords, String sign) throws IOException {
-        var result = awaitBlock(firstWords, sign);
-        assertEquals(0, result.code(), result::toString);
+        awaitBlock(firstWords, sign).succeeded();
     }
 
     private Console awaitBlock(String firstWords, String sign, Object... replacements) throws IOException {

@@ -87,9 +87,7 @@ class SudoTest {
     }
 
     private Console done(String line) {
-        var result = run(line);
-        assertEquals(0, result.code(), line + ": " + result.err());
-        return result;
+        return run(line).succeeded();
     }
 
     private void assertRefused(String remedy, String line) throws IOException {

@@ -109,17 +109,15 @@ class MigrateAccessTest {
     @Test
     void aRequestPercentageIsStoredAndSaidToHaveNoEffect() {
         original.setRequestPercentage(ANN, OptionalDouble.of(50));
-        var done = migrate();
-        assertEquals(0, done.code(), done.err());
+        var done = migrate().succeeded();
         assertTrue(done.err().contains("request_percentage has no effect"), done.err());
         assertEquals(Map.of(ANN, 50.0), copy.listRequestPercentages());
         assertEquals(Map.of("already there", 1), states(0));
 
         var listed = Console.run("quota", "list", "-b", target.clientAddress()).out();
         assertTrue(listed.contains("request_percentage 50 (no effect)"), listed);
-        var deleted =
-                Console.run("quota", "delete", "--user", "ann", "--default-client-id", "-b", target.clientAddress());
-        assertEquals(0, deleted.code(), deleted.err());
+        Console.run("quota", "delete", "--user", "ann", "--default-client-id", "-b", target.clientAddress())
+                .succeeded();
         assertEquals(List.of(), copy.listQuotas());
     }
 

@@ -83,9 +83,8 @@ class MigrateBetweenRegistriesTest {
 
     private static void migrate(String url, TestNode target, String... options) {
         var line = Stream.of("migrate", "--from-registry", url, "-b", target.clientAddress());
-        var done =
-                Console.runWithInput("", Stream.concat(line, Stream.of(options)).toArray(String[]::new));
-        assertEquals(0, done.code(), done::toString);
+        Console.runWithInput("", Stream.concat(line, Stream.of(options)).toArray(String[]::new))
+                .succeeded();
     }
 
     private static void interrupt(String url, Schemas target, int versionsDone) throws Exception {

@@ -166,8 +166,7 @@ class MigrateCommandTest {
         // A trial with the copy, before the group was moved: its program has not processed these records.
         copy.groups().commit("late", Map.of(partition, GroupPosition.of(3)));
 
-        var finished = migrate("twice", "--finish");
-        assertEquals(0, finished.code(), finished.err());
+        migrate("twice", "--finish").succeeded();
         Map.of("ahead", 3, "rewound", 0, "both", 3, "resumed", 2, "late", 1)
                 .forEach((group, offset) -> assertEquals(
                         Map.of(partition, GroupPosition.of(offset)),

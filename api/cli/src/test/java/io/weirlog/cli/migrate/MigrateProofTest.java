@@ -294,8 +294,8 @@ class MigrateProofTest {
         assertSays("[100]", proof);
         copy.backups().flush(Optional.of("revived"), Duration.ofSeconds(60));
         copy.admin().deleteTopic("revived");
-        var restore = Console.run("archive", "restore", "revived", "--yes", "-b", clusters.target.clientAddress());
-        assertEquals(0, restore.code(), restore.err());
+        Console.run("archive", "restore", "revived", "--yes", "-b", clusters.target.clientAddress())
+                .succeeded();
         assertEquals(proof, config(clusters.target, "revived", "migration"));
         clusters.migrate(0, "revived", "--finish");
     }

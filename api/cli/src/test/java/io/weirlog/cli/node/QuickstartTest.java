@@ -19,8 +19,7 @@ class QuickstartTest {
 
     @Test
     void theOwnTextIsTheDefault() {
-        var result = Console.run("quickstart");
-        assertEquals(0, result.code(), result.err());
+        var result = Console.run("quickstart").succeeded();
         assertEquals("", result.err());
         assertTrue(
                 result.lines()
@@ -32,8 +31,8 @@ class QuickstartTest {
     @Test
     void linesFromStandardInputAllComeBack() {
         var lines = IntStream.rangeClosed(1, 20_000).mapToObj(Integer::toString).collect(Collectors.joining("\n"));
-        var result = Console.runWithInput(lines, "quickstart", "--file", "-", "--partitions", "7");
-        assertEquals(0, result.code(), result.err());
+        var result = Console.runWithInput(lines, "quickstart", "--file", "-", "--partitions", "7")
+                .succeeded();
         assertEquals(
                 "quickstart: 20000 records written, 20000 read back, 0 lost, 0 duplicated",
                 result.lines().getLast());
@@ -42,8 +41,7 @@ class QuickstartTest {
     @Test
     void anEmptyFileIsNoFailure() throws IOException {
         var file = Files.createFile(folder.resolve("empty"));
-        var result = Console.run("quickstart", "--file", file.toString());
-        assertEquals(0, result.code(), result.err());
+        var result = Console.run("quickstart", "--file", file.toString()).succeeded();
         assertEquals(
                 "quickstart: 0 records written, 0 read back, 0 lost, 0 duplicated",
                 result.lines().getLast());

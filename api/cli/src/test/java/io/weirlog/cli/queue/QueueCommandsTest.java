@@ -113,8 +113,7 @@ class QueueCommandsTest extends QueueNode {
         try (var proxy = new LossyProxy(front, broker)) {
             proxy.delay(Duration.ofMillis(100));
             var line = "queue work distant --idle-timeout 50ms --bootstrap-only -b 127.0.0.1:" + front.getPort();
-            var worked = Console.run((line + " -- cat").split(" "));
-            assertEquals(0, worked.code(), worked.err());
+            var worked = Console.run((line + " -- cat").split(" ")).succeeded();
             assertEquals("ab", worked.out());
         }
     }

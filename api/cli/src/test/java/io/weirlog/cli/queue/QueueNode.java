@@ -89,9 +89,7 @@ abstract class QueueNode {
     }
 
     String done(String line, String... rest) {
-        var console = run("", line, rest);
-        assertEquals(0, console.code(), line + ": " + console.err());
-        return console.out().strip();
+        return run("", line, rest).succeeded().out().strip();
     }
 
     /// @param body empty for a GET

@@ -42,9 +42,7 @@ class RecordCommandsTest {
     }
 
     private List<String> done(String input, String line) {
-        var console = run(input, line);
-        assertEquals(0, console.code(), line + ": " + console.err());
-        return console.lines();
+        return run(input, line).succeeded().lines();
     }
 
     @Test

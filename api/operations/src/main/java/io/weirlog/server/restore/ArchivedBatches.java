@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Reads committed batches straight from the store, one block at a time. It needs no cluster.
 public final class ArchivedBatches {
@@ -100,41 +101,11 @@ public final class ArchivedBatches {
         notes.accept("reading the checkpoint of " + checkpoint.key().time() + " in " + folder.name());
         for (int number : numbers) {
             var head = source.archiveHead(number);
-            if (head.isPresent()) {
-                read(
-                        store,
-                        number,
-                        objects(
-                                draft(
-                                        store,
-                                        source,
-                                        number,
-                                        head.get(),
-                                        checkpoint.key().millis()),
-                                number,
-                                notes,
-                                visitor),
-                        head.get().start(),
-                        visitor);
-            }
-            var newer = later.get(number);
-            if (newer != null) {
-                var rest = newer.from(head.map(ArchiveHead::end).orElse(Offset.ZERO));
-                read(
-                        store,
-                        number,
-                        objects(
-                                draft(
-                                        store,
-                                        source,
-                                        number,
-                                        rest,
-                                        checkpoint.key().millis()),
-                                number,
-                                notes,
-                                visitor),
-                        rest.start(),
-                        visitor);
+            var rest = Optional.ofNullable(later.get(number))
+                    .map(newer -> newer.from(head.map(ArchiveHead::end).orElse(Offset.ZERO)));
+            for (var part : Stream.concat(head.stream(), rest.stream()).toList()) {
+                var draft = draft(store, source, number, part, checkpoint.key().millis());
+                read(store, number, objects(draft, number, notes, visitor), part.start(), visitor);
             }
         }
     }

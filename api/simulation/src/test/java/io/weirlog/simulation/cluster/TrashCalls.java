@@ -4,13 +4,14 @@ import io.weirlog.client.StartAt;
 import io.weirlog.client.TopicConfig;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.simulation.VirtualCluster;
-/// What the tests of the trash ask of a cluster, through node 1.
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.v1.TrashEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
+/// What the tests of the trash ask of a cluster, through node 1.
+@SuppressWarnings("NullAway.Init") // Each test class calls start before each test.
 abstract class TrashCalls {
     VirtualCluster cluster;
     VirtualNode node;
