@@ -117,11 +117,7 @@ final class LogAppender {
                     producers.requireAccepted(header);
                 }
                 var maxTimestamp = logAppendTime ? nowMillis : header.maxTimestamp();
-                rollIfNeeded(
-                        batch.remaining(),
-                        pendingEndOffset + header.lastOffsetDelta(),
-                        maxTimestamp,
-                        Use.LEADER_SEGMENT);
+                rollIfNeeded(header, pendingEndOffset, maxTimestamp, Use.LEADER_SEGMENT);
                 openForMarker(header);
                 var baseOffset = pendingEndOffset;
                 var at = addPending(batch, baseOffset + header.lastOffsetDelta() + 1);
@@ -161,7 +157,7 @@ final class LogAppender {
                 var header = RecordBatch.of(bytes);
                 var sizeBytes = header.sizeBytes();
                 adoptEpoch(header);
-                rollIfNeeded(sizeBytes, header.lastOffset(), header.maxTimestamp(), Use.FOLLOWER_SEGMENT);
+                rollIfNeeded(header, header.baseOffset(), header.maxTimestamp(), Use.FOLLOWER_SEGMENT);
                 var batch = bytes.slice(bytes.position(), sizeBytes);
                 openForMarker(RecordBatch.of(batch));
                 takeProducer(addPending(batch, header.nextOffset()));
@@ -362,14 +358,22 @@ final class LogAppender {
         }
     }
 
-    private void rollIfNeeded(int sizeBytes, long lastOffset, long maxTimestampMillis, Use use) throws IOException {
+    private void rollIfNeeded(RecordBatch header, long baseOffset, long maxTimestampMillis, Use use)
+            throws IOException {
         var view = state.view();
         var filledBytes = view.activeBytes() + pending.bytes();
-        if (filledBytes > 0 && mustRoll(view.active(), filledBytes + sizeBytes, lastOffset, maxTimestampMillis)) {
-            writeGroup();
-            context.room().requireSegment(use.in(context.identity().topic()));
-            rollNow();
-            filledBytes = 0;
+        if (filledBytes > 0) {
+            var endBytes = filledBytes + header.sizeBytes();
+            var isFull = isFull(view.active(), endBytes, baseOffset + header.lastOffsetDelta());
+            if (isFull
+                    || endBytes > context.config().rollBytes(view.sizeBytes())
+                    || spansTooLong(view.active(), maxTimestampMillis)) {
+                writeGroup();
+                if (getsSegment(header, isFull, use)) {
+                    rollNow();
+                    filledBytes = 0;
+                }
+            }
         }
         var first = activeFirstTimestampMillis;
         if (filledBytes == 0 || (first != null && first.isEmpty())) {
@@ -378,14 +382,24 @@ final class LogAppender {
         }
     }
 
-    private boolean mustRoll(Segment active, long filledBytes, long lastOffset, long maxTimestampMillis)
-            throws IOException {
-        var config = context.config();
+    private static boolean isFull(Segment active, long endBytes, long lastOffset) throws IOException {
         return active.isCompleted() // An earlier roll failed to open the next segment's files.
-                || filledBytes > config.rollBytes(state.view().sizeBytes())
+                || endBytes > Integer.MAX_VALUE
                 || lastOffset - active.baseOffset() > Integer.MAX_VALUE
-                || spansTooLong(active, maxTimestampMillis)
                 || active.indexes().get().areFull();
+    }
+
+    /// A full node refuses no batch of a coordinator, because deleting a group or ending a transaction makes room. A
+    /// marker stays in the active segment if it can, or aborted transactions would add segments without end.
+    private boolean getsSegment(RecordBatch header, boolean isFull, Use use) throws NoRoomException {
+        if (context.room().fits(use, LogRoom.WRITTEN_SEGMENT_BYTES)
+                || LogRoom.isInternal(context.identity().topic())) {
+            return true;
+        }
+        if (!header.isControl()) {
+            throw context.room().lackOfSegments();
+        }
+        return isFull;
     }
 
     private boolean spansTooLong(Segment active, long maxTimestampMillis) throws IOException {

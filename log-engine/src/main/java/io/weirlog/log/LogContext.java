@@ -29,7 +29,7 @@ final class LogContext {
 
     /// @param later runs delayed work, such as the deletion of files
     LogContext(Storage storage, Path directory, PartitionIdentity identity, LogConfig config, DelayedTasks later) {
-        this(storage, directory, identity, config, later, LogRoom.unlimited());
+        this(storage, directory, identity, config, later, LogRoom.UNLIMITED);
     }
 
     LogContext(

@@ -13,11 +13,13 @@ import org.slf4j.LoggerFactory;
 /// says otherwise.
 public final class LogFootprint {
     private static final Logger LOG = LoggerFactory.getLogger(LogFootprint.class);
+    private static final int SYNC_BYTES_MAX = 1 << 20;
 
     private final LogContext context;
     private final LogState state;
     private final LogSyncer syncer;
     private final LogProducers producers;
+    private boolean hasKeptFile;
 
     LogFootprint(LogContext context, LogState state, LogSyncer syncer, LogProducers producers) {
         this.context = context;
@@ -78,11 +80,13 @@ public final class LogFootprint {
         }
     }
 
-    /// Closes the file that the log keeps open, if the log is synced. The next append opens it again.
+    /// Closes the file that the log keeps open, if the log is synced. The next append opens it again. A log that is
+    /// written all the time is never found synced, so a repeated call syncs a short rest itself.
     public void closeFile() throws IOException {
         state.checkWritable();
         try {
-            syncer.closeWriterIfSynced();
+            syncer.closeWriterIfSynced(hasKeptFile && holdsFile() ? SYNC_BYTES_MAX : 0);
+            hasKeptFile = holdsFile();
         } catch (IOException e) {
             throw state.failed(e);
         }

@@ -24,7 +24,7 @@ public record LogHints(
     public static final LogHints NONE = new LogHints(Optional.empty(), Offset.ZERO, Prefix.MAY_BE_TORN, false);
 
     public LogHints(Optional<LeaderEpoch> firstEpoch, Offset watermark, Prefix prefix, boolean keepsDamagedEnd) {
-        this(firstEpoch, watermark, prefix, keepsDamagedEnd, LogRoom.unlimited(), LogTrash.NONE);
+        this(firstEpoch, watermark, prefix, keepsDamagedEnd, LogRoom.UNLIMITED, LogTrash.NONE);
     }
 
     public LogHints withTrash(LogTrash used) {

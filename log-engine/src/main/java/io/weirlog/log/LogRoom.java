@@ -8,8 +8,8 @@ import java.util.Optional;
 
 /// Decides how much of a node's [HeapAccount] its logs may take (ADR 118). Thread-safe, and takes no lock.
 ///
-/// The thresholds are in steps of 1/128 of the account's room. Producers can be forgotten, so they do not count
-/// against logs and segments.
+/// The thresholds are in steps of 1/128 of the account's room. Producers can be forgotten, and connections end
+/// with the process, so neither counts against logs and segments.
 ///
 /// | Free steps | Event |
 /// |---|---|
@@ -27,6 +27,9 @@ public final class LogRoom {
     static final long WRITTEN_SEGMENT_BYTES = 1_300;
     /// Clients have given up their retries by then, unless their delivery timeout was raised.
     static final long IDLE_MILLIS = 15 * 60_000;
+
+    /// The room of all logs outside a node.
+    static final LogRoom UNLIMITED = new LogRoom(HeapAccount.unlimited());
 
     private static final int STEPS = 128;
     private static final int FILES_RESERVED_MAX = 1024;
@@ -63,11 +66,6 @@ public final class LogRoom {
         this.filesReserved = Math.min(files.room() / 8, FILES_RESERVED_MAX);
     }
 
-    /// Returns the room of a log outside a node.
-    static LogRoom unlimited() {
-        return new LogRoom(HeapAccount.unlimited());
-    }
-
     public static boolean isInternal(String topic) {
         return topic.startsWith("__");
     }
@@ -82,7 +80,7 @@ public final class LogRoom {
 
     /// Negative if the account is overdrawn.
     private long freeBytes() {
-        return heap.room() - heap.used() + heap.used(Holder.CACHES);
+        return heap.room() - heap.usedWithoutCaches();
     }
 
     /// Whether the heap has room for these bytes now.
@@ -92,23 +90,29 @@ public final class LogRoom {
 
     /// Whether the heap would have room for these bytes if all producers were forgotten.
     public boolean fitsWithoutProducers(Use use, long bytes) {
-        return freeBytes() + heap.used(Holder.PRODUCERS) - bytes >= use.stepsLeftFree * step;
+        long passingBytes = heap.used(Holder.PRODUCERS) + heap.used(Holder.CONNECTIONS);
+        return freeBytes() + passingBytes - bytes >= use.stepsLeftFree * step;
     }
 
-    /// Whether a log may keep another file open. A part of the files stays free for connections.
+    /// Logs leave a reserve to connections. If connections have more files than logs, they may take all that the
+    /// account has, so logs get a few beyond it.
+    private long spareFiles() {
+        var isLarger = files.used(Holder.REPLICAS) >= files.used(Holder.CONNECTIONS);
+        return files.room() - files.used() + (isLarger ? -filesReserved : filesReserved / 4);
+    }
+
+    /// Whether a log may keep another file open.
     public boolean hasFile(Use use) {
-        return use == Use.INTERNAL_TOPIC || files.free() > filesReserved;
+        return use == Use.INTERNAL_TOPIC || spareFiles() > 0;
     }
 
     /// Whether logs should close the files that they can. They do so a little before others are refused.
     public boolean lacksFiles() {
-        return files.free() <= filesReserved + filesReserved / 4;
+        return spareFiles() <= filesReserved / 8;
     }
 
-    void requireSegment(Use use) throws NoRoomException {
-        if (!fits(use, WRITTEN_SEGMENT_BYTES)) {
-            throw new NoRoomException("segments (" + heap.advice() + ")");
-        }
+    NoRoomException lackOfSegments() {
+        return new NoRoomException("segments (" + heap.advice() + ")");
     }
 
     void requireFile(Use use) throws NoRoomException {

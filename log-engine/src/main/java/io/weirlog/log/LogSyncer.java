@@ -103,17 +103,21 @@ final class LogSyncer {
 
     /// Closes the active segment's file if all its bytes are durable. Through a new descriptor, the kernel might not
     /// report that it has failed to write older bytes (L6). Owner thread only.
-    void closeWriterIfSynced() throws IOException {
-        // The owner does not wait for a sync in progress.
-        if (underWay.get() == 0 && !state.isPoisoned()) {
-            synchronized (this) {
-                var view = state.view();
-                if (syncedOffset >= view.logEndOffset()) {
-                    if (member != null) {
-                        checkpoint(member, member.journaledEnd(), false);
-                    }
-                    view.active().closeWriter();
+    ///
+    /// @param syncBytesMax the most unsynced bytes of that segment for which the owner waits
+    void closeWriterIfSynced(int syncBytesMax) throws IOException {
+        var view = state.view();
+        if (view.activeBytes() - syncedBytes(view).orElse(0) < syncBytesMax) {
+            sync();
+        } else if (isUnderWay()) {
+            return;
+        }
+        synchronized (this) {
+            if (syncedOffset >= view.logEndOffset() && !state.isPoisoned()) {
+                if (member != null) {
+                    checkpoint(member, member.journaledEnd(), false);
                 }
+                view.active().closeWriter();
             }
         }
     }

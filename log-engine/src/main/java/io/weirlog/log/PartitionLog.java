@@ -111,12 +111,13 @@ public final class PartitionLog implements AutoCloseable {
         }
     }
 
-    /// Completes an opening. Nobody closes a log whose opening has failed, so it returns its charge here.
+    /// Completes an opening. Nobody closes a log whose opening has failed, so it is released here.
     private void startAt(Offset start) throws IOException {
         try {
             cuts.truncateFullyAndStartAt(start);
         } catch (IOException e) {
-            producers.charge().release();
+            var _ = state.poison(e); // The shutdown then writes nothing.
+            close();
             throw e;
         }
     }

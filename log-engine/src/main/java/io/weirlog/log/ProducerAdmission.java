@@ -61,6 +61,12 @@ public final class ProducerAdmission {
         return state == null ? List.of() : state.batchesIn(batch.producerEpoch());
     }
 
+    /// Whether the table has dropped batches of this batch's producer for lack of heap.
+    boolean hasDroppedBatchesOf(RecordBatch batch) {
+        var state = known.get(batch.producerId());
+        return state != null && state.hasDroppedBatches();
+    }
+
     /// Whether the batch's producer has an open transaction in this partition, in the batch's epoch.
     public boolean isInOpenTransaction(ByteBuffer batch) {
         var header = RecordBatch.of(batch);

@@ -217,6 +217,9 @@ final class ProducerSnapshots {
 
     private void writeFile(Path file, ByteBuffer bytes) throws IOException {
         try (var out = context.storage().openForWrite(file)) {
+            if (out.sizeBytes() > bytes.remaining()) {
+                out.truncate(0); // A failed write of more producers has left it.
+            }
             out.write(0, bytes);
         }
         unsynced.add(file);

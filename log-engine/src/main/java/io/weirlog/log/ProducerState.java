@@ -40,6 +40,8 @@ final class ProducerState {
     private boolean active = true;
     /// Whether all that is known of the producer comes from the log's files.
     private boolean replayed;
+    /// Whether a lack of heap has taken batches of the producer's epoch.
+    private boolean hasDroppedBatches;
 
     ProducerState(short epoch) {
         this.epoch = epoch;
@@ -192,6 +194,7 @@ final class ProducerState {
         if (batch.producerEpoch() != epoch) {
             epoch = batch.producerEpoch();
             batches.clear();
+            hasDroppedBatches = false;
         }
         timestampMillis = batch.maxTimestamp();
         active = true;
@@ -202,7 +205,12 @@ final class ProducerState {
     void dropEarlierBatches() {
         while (batches.size() > 1) {
             batches.removeFirst();
+            hasDroppedBatches = true;
         }
+    }
+
+    boolean hasDroppedBatches() {
+        return hasDroppedBatches;
     }
 
     void markReplayed() {

@@ -91,8 +91,9 @@ public final class RepeatedBatches {
                 var first = search.batches().getFirst();
                 return hasNumbersOf(header, first) ? new RepeatVerdict.Retry(first) : new RepeatVerdict.Old();
             }
-            // The table is complete for this leader epoch, so an `oldest` from that epoch is the producer's first.
-            var beganHere = log.epochAt(new Offset(oldest.baseOffset())).equals(log.latestEpoch());
+            // A table that is complete for this leader epoch begins with the producer's first batch in it.
+            var beganHere = log.epochAt(new Offset(oldest.baseOffset())).equals(log.latestEpoch())
+                    && !log.admission().hasDroppedBatchesOf(header);
             return beganHere || search.sawAll() ? new RepeatVerdict.Old() : new RepeatVerdict.Uncertain();
         });
     }

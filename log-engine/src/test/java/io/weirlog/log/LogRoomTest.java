@@ -15,8 +15,10 @@ import io.weirlog.memory.Holder;
 import io.weirlog.memory.Ledger;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.record.TransactionMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -32,15 +34,20 @@ class LogRoomTest {
 
     private final HeapAccount account = new HeapAccount(1 << 20, 100, Runnable::run);
     private final Ledger heap = account.heap();
+    private final UnsyncedStorage storage = new UnsyncedStorage();
 
     @TempDir
     Path folder;
 
     private PartitionLog open(String name, LogConfig config) throws IOException {
+        return open(name, config, TestLogs.IDENTITY);
+    }
+
+    private PartitionLog open(String name, LogConfig config, PartitionIdentity identity) throws IOException {
         var log = PartitionLog.open(
-                new UnsyncedStorage(),
+                storage,
                 folder.resolve(name),
-                TestLogs.IDENTITY,
+                identity,
                 config,
                 DelayedTasks.AT_ONCE,
                 LogHints.NONE.withRoom(new LogRoom(account)));
@@ -205,7 +212,7 @@ class LogRoomTest {
     void aLogGetsTheFileThatASyncedLogHasClosed() throws Exception {
         try (var first = open("a", LogConfig.defaults());
                 var second = open("b", LogConfig.defaults())) {
-            account.files().charge(Holder.CONNECTIONS, account.files().room() - 11);
+            account.files().charge(Holder.NODE, account.files().room() - 11);
             TestLogs.append(first, 1, 1);
             assertThrows(NoRoomException.class, () -> TestLogs.append(second, 1, 1));
             assertEquals(10, account.files().free(), "connections keep a reserve");
@@ -216,6 +223,141 @@ class LogRoomTest {
             first.footprint().closeFile();
             assertFalse(first.footprint().holdsFile());
             TestLogs.append(second, 1, 1);
+        }
+    }
+
+    @Test
+    void aFullNodeEndsItsTransactionsWithoutANewSegment() throws Exception {
+        try (var log = open("a", SMALL_SEGMENTS)) {
+            for (int producer = 0; producer < 10; producer++) {
+                log.append(List.of(TestLogs.transactional(producer, 0, null)), EPOCH, NOW);
+            }
+            fillTo(110);
+            for (int producer = 0; producer < 10; producer++) {
+                var marker = new TransactionMarker(producer, (short) 1, TransactionMarker.Outcome.ABORT, 0);
+                log.append(List.of(marker.encode(NOW)), EPOCH, NOW);
+            }
+            assertTrue(log.sizeBytes() > SMALL_SEGMENTS.segmentBytes());
+            assertEquals(0, heap.used(Holder.SEGMENTS));
+            assertThrows(NoRoomException.class, () -> TestLogs.append(log, 1, 1));
+        }
+    }
+
+    @Test
+    void aCoordinatorCanWriteTheDeletionsThatMakeRoom() throws Exception {
+        try (var log = open("a", SMALL_SEGMENTS, new PartitionIdentity("__offsets", TestLogs.IDENTITY.id()))) {
+            fillTo(100);
+            TestLogs.append(log, 3, 600);
+            assertEquals(3, TestLogs.readAll(log).size());
+        }
+    }
+
+    @Test
+    void connectionsThatFillTheNodeStopNoWriter() throws Exception {
+        try (var written = open("a", SMALL_SEGMENTS);
+                var idle = open("b", SMALL_SEGMENTS)) {
+            TestLogs.append(written, 1, 600);
+            heap.charge(Holder.CONNECTIONS, heap.free());
+            account.files().charge(Holder.CONNECTIONS, account.files().free());
+            assertFalse(new LogRoom(account).lacksFiles(), "connections would take the files that logs close");
+            TestLogs.append(idle, 1, 600);
+            TestLogs.append(written, 1, 600);
+            assertEquals(2, TestLogs.readAll(written).size());
+        }
+    }
+
+    @Test
+    void aLogThatIsWrittenAllTheTimeGivesUpItsFileToo() throws Exception {
+        try (var log = open("a", LogConfig.defaults())) {
+            for (int turn = 0; turn < 2; turn++) {
+                log.sync();
+                TestLogs.append(log, 1, 1);
+                log.footprint().closeFile();
+            }
+            assertFalse(log.footprint().holdsFile());
+            assertEquals(log.logEndOffset(), log.syncedOffset());
+        }
+    }
+
+    @Test
+    void aSyncThatFailsBeforeAFileIsClosedPoisonsTheLog() throws Exception {
+        try (var log = open("a", LogConfig.defaults())) {
+            TestLogs.append(log, 1, 1);
+            log.footprint().closeFile();
+            storage.failSyncs = true;
+            assertThrows(LogPoisonedException.class, log.footprint()::closeFile);
+            assertTrue(log.hasSyncFailed());
+            assertEquals(Offset.ZERO, log.syncedOffset());
+        }
+        assertEquals(0, account.files().used());
+    }
+
+    @Test
+    void aRetryOfADroppedBatchThatCannotBeFoundIsUncertain() throws Exception {
+        try (var log = open("a", LogConfig.defaults())) {
+            log.append(List.of(batch(0, 0), batch(0, 1)), EPOCH, NOW);
+            write(log, 1, 10);
+            log.footprint().forgetOldest(true);
+            log.deleteRecordsBefore(new Offset(1));
+            assertEquals(
+                    new RepeatedBatches.RepeatVerdict.Uncertain(),
+                    RepeatedBatches.judgeOld(account.work(), log, batch(0, 0)));
+        }
+    }
+
+    /// The log ends before its start, so the opening has to empty it after the recovery.
+    @Test
+    void anOpeningThatFailsAtAnyStepLeavesNoCharge() throws Exception {
+        try (var log = open("a", SMALL_SEGMENTS)) {
+            write(log, 0, 20);
+            TestLogs.copyDirectory(log.directory(), folder.resolve("killed"));
+        }
+        OffsetFile.LOG_START.write(storage, folder.resolve("killed"), 100);
+        var isOpened = false;
+        for (int changes = 0; !isOpened; changes++) {
+            var copy = folder.resolve("copy" + changes);
+            TestLogs.copyDirectory(folder.resolve("killed"), copy);
+            storage.changesLeft.set(changes);
+            var hints = LogHints.NONE.withRoom(new LogRoom(account));
+            try (var log =
+                    PartitionLog.open(storage, copy, TestLogs.IDENTITY, SMALL_SEGMENTS, DelayedTasks.AT_ONCE, hints)) {
+                storage.changesLeft.set(Integer.MAX_VALUE);
+                assertEquals(new Offset(100), log.logStartOffset());
+                isOpened = true;
+            } catch (IOException e) {
+                assertEquals(0, heap.used() + account.files().used(), "after " + changes + " changes");
+            }
+        }
+    }
+
+    /// A full disk leaves a part of a snapshot, and the next attempt has fewer producers.
+    @Test
+    void aSnapshotReplacesTheLongerRestOfAFailedOne() throws Exception {
+        List<Long> kept;
+        try (var log = open("a", LogConfig.defaults())) {
+            log.append(List.of(TestLogs.transactional(100, 0, null)), EPOCH, NOW);
+            write(log, 0, 49);
+            Files.write(LogFileNames.segmentFile(log.directory(), 50, LogFileNames.SNAPSHOT), new byte[8192]);
+            log.footprint().forgetOldest(false);
+            kept = ids(log);
+            log.roll();
+            log.deleteRecordsBefore(new Offset(50));
+        }
+        try (var log = open("a", LogConfig.defaults())) {
+            assertEquals(kept, ids(log));
+        }
+    }
+
+    @Test
+    void aRecoveryThatPassesASnapshotKeepsAllProducersOfANodeWithRoom() throws Exception {
+        for (int life = 0; life < 3; life++) {
+            try (var log = open("a", LogConfig.defaults())) {
+                write(log, 10L * life, 10L * life + 10);
+                TestLogs.copyDirectory(log.directory(), folder.resolve("killed" + life));
+            }
+            try (var log = open("killed" + life, LogConfig.defaults())) {
+                assertEquals(LongStream.range(0, 10 * life + 10).boxed().toList(), ids(log));
+            }
         }
     }
 }

@@ -277,7 +277,7 @@ final class PartitionLogs implements PartitionHost.Disk {
     }
 
     private void retry(PartitionHost host, String reason, IOException failure, long pauseMillis, Runnable attempt) {
-        if (!(host.view() instanceof PartitionView.Failed)) {
+        if (!(host.view() instanceof PartitionView.Failed failed) || failed.cause() == Cause.NODE_FULL) {
             LOG.warn("{}: {}: {}", host.name(), reason, failure.toString());
             inOwnersThread(host, () -> host.stop(reason));
         }

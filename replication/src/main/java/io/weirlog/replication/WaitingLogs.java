@@ -60,8 +60,13 @@ final class WaitingLogs {
         }
     }
 
+    /// A recovery may keep the active segment open. A new log keeps no file until it is written.
+    private boolean hasFile(Waiter waiter) {
+        return waiter.host().assignment().isNew() || room.hasFile(waiter.use());
+    }
+
     private boolean reserve(Waiter waiter) {
-        var fits = room.hasFile(waiter.use()) && room.fits(waiter.use(), waiter.bytes());
+        var fits = hasFile(waiter) && room.fits(waiter.use(), waiter.bytes());
         if (fits) {
             room.heap().charge(Holder.REPLICAS, waiter.bytes());
         }
@@ -78,7 +83,7 @@ final class WaitingLogs {
 
     /// Queues the stop before [#resume] can see the waiter, so that the owner cannot get the log first.
     private void stop(Waiter waiter) {
-        var advice = room.hasFile(waiter.use()) ? room.heap().advice() : room.filesAdvice();
+        var advice = hasFile(waiter) ? room.heap().advice() : room.filesAdvice();
         // Thousands of replicas may share one text.
         var message = ("its broker has no room to open its log, and opens it once there is room: " + advice).intern();
         if (waiting.isEmpty()) {

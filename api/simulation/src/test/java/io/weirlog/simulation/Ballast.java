@@ -3,16 +3,19 @@ package io.weirlog.simulation;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.memory.Holder;
 
-/// Takes a part of a node's account, as if the node had less heap or fewer files. It stays across restarts.
+/// Takes a part of a node's account, as other state would. It stays across restarts.
 public final class Ballast {
+    /// Not `NODE`, because a node registers its room without that holder, and only once in its life.
+    private static final Holder HOLDER = Holder.GROUPS;
+
     private HeapAccount account = HeapAccount.unlimited();
     private long bytes;
     private long files;
 
     void moveTo(HeapAccount next) {
         account = next;
-        next.heap().charge(Holder.NODE, bytes);
-        next.files().charge(Holder.NODE, files);
+        next.heap().charge(HOLDER, bytes);
+        next.files().charge(HOLDER, files);
     }
 
     /// Returns the account of the node's latest life.
@@ -24,19 +27,19 @@ public final class Ballast {
     public void leaveHeap(int steps, long moreBytes) {
         var heap = account.heap();
         long added = heap.room() - heap.used() + heap.used(Holder.CACHES) - heap.room() / 128 * steps - moreBytes;
-        heap.charge(Holder.NODE, added);
+        heap.charge(HOLDER, added);
         bytes += added;
     }
 
     public void leaveFiles(long free) {
         long added = account.files().free() - free;
-        account.files().charge(Holder.NODE, added);
+        account.files().charge(HOLDER, added);
         files += added;
     }
 
     public void drop() {
-        account.heap().release(Holder.NODE, bytes);
-        account.files().release(Holder.NODE, files);
+        account.heap().release(HOLDER, bytes);
+        account.files().release(HOLDER, files);
         bytes = 0;
         files = 0;
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
+import io.weirlog.client.TrashRestore;
 import io.weirlog.log.LogRoom;
 import io.weirlog.memory.Holder;
 import io.weirlog.replication.partition.PartitionView;
@@ -124,6 +125,50 @@ class FullNodeTest {
                 }
             }
             assertEquals(List.of("first", "known", "waited"), cluster.node(1).values("events", 0));
+        }
+    }
+
+    @Test
+    void aStartingNodeDoesNotTakeAPartitionThatItCannotOpen() throws Exception {
+        try (var cluster = new VirtualCluster(3, 1).startAll()) {
+            cluster.node(1).createOn("events", 2, 3);
+            cluster.node(2).appendToLeader("events", 0, "both");
+            cluster.ballast(2).leaveHeap(1, 0);
+            List.of(1, 2, 3).forEach(cluster::kill);
+            cluster.start(1, 2);
+            cluster.runFor(Duration.ofSeconds(15));
+            cluster.start(3);
+            await(() -> isAppended(cluster.node(3), 0));
+            assertEquals(1, offline(cluster.node(2)));
+            assertEquals("both", cluster.node(3).values("events", 0).getFirst());
+        }
+    }
+
+    @Test
+    void anOfflineLogComesBackFromTheTrash() throws Exception {
+        try (var cluster = new VirtualCluster(1, 1).startAll()) {
+            cluster.createTopic("events", 1);
+            cluster.node(1).appendToLeader("events", 0, "first", "last");
+            cluster.ballast(1).leaveHeap(1, 0);
+            cluster.kill(1);
+            cluster.start(1);
+            var node = cluster.node(1);
+            assertEquals(1, offline(node));
+            delete(node, "events");
+            cluster.ballast(1).drop();
+            var report = node.client().trash().restore(TrashRestore.of("events"), Duration.ofMinutes(1), _ -> {});
+            assertEquals(List.of(), report.problems());
+            assertEquals(List.of("first", "last"), node.values("events", 0));
+        }
+    }
+
+    @Test
+    void aNewLogNeedsNoFileToOpen() throws Exception {
+        try (var cluster = new VirtualCluster(1, 1).startAll()) {
+            cluster.ballast(1).leaveFiles(1024);
+            cluster.node(1).create("events", 1);
+            cluster.awaitServing();
+            assertEquals(0, offline(cluster.node(1)));
         }
     }
 }
