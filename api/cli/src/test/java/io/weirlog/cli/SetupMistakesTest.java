@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -52,6 +52,7 @@ class SetupMistakesTest {
     private static final String NOWHERE = "127.0.0.9";
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private static SoundCluster cluster;
 
     @TempDir
@@ -67,11 +68,6 @@ class SetupMistakesTest {
                 "the cluster is healthy",
                 () -> cluster.run("cluster health").out().equals("healthy\n"));
         assertSays(() -> cluster.run("cluster health --production").out(), "reaches 12 advertised addresses.");
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     // A node refuses these mistakes at its start.

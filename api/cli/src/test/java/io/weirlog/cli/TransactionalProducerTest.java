@@ -1,5 +1,6 @@
 package io.weirlog.cli;
 
+import static io.weirlog.server.fixture.SomeRequests.leaveRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -21,7 +22,6 @@ import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.GroupsServiceGrpc;
-import io.weirlog.v1.LeaveRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -177,12 +177,7 @@ class TransactionalProducerTest {
                 .usePlaintext()
                 .build();
         try {
-            var _ = GroupsServiceGrpc.newBlockingStub(channel)
-                    .leave(LeaveRequest.newBuilder()
-                            .setGroupId(name)
-                            .setMemberId(member)
-                            .setMemberEpoch(epoch)
-                            .build());
+            var _ = GroupsServiceGrpc.newBlockingStub(channel).leave(leaveRequest(name, member, epoch));
         } finally {
             channel.shutdownNow();
         }

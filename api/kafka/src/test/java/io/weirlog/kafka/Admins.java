@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.weirlog.server.fixture.TestNode;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,10 @@ public final class Admins {
         var all = new HashMap<>(configs);
         all.put("bootstrap.servers", KafkaSide.of(node).address());
         return Admin.create(all);
+    }
+
+    public static void create(Admin admin, NewTopic topic) throws InterruptedException, ExecutionException {
+        admin.createTopics(List.of(topic)).all().get();
     }
 
     /// What the client throws to whoever waits for the result.

@@ -1,5 +1,6 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.server.fixture.SomeRequests.fetchOf;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -19,7 +20,6 @@ import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.FetchedPartition;
 import io.weirlog.v1.Isolation;
@@ -121,9 +121,7 @@ class ArchivedReadsTest {
         if (tiered) {
             configs.putAll(Map.of("remote.storage.enable", "true", "local.retention.bytes", "0"));
         }
-        admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(2, 3))).configs(configs)))
-                .all()
-                .get();
+        Admins.create(admin, new NewTopic(topic, Map.of(0, List.of(2, 3))).configs(configs));
         cluster.awaitServing();
     }
 
@@ -199,8 +197,7 @@ class ArchivedReadsTest {
     }
 
     private static FetchRequest.Builder request(String topic, long offset) {
-        return FetchRequest.newBuilder()
-                .addPartitions(FetchPartition.newBuilder().setTopic(topic).setOffset(offset));
+        return fetchOf(topic, 0, offset);
     }
 
     private static FetchedPartition fetch(int node, FetchRequest.Builder request) {

@@ -128,9 +128,7 @@ class ClaimedRolesTest {
     /// The port passes this request to a gRPC service, which checks the right again.
     private void createAtKafkaPort(Object groups) throws Exception {
         try (var admin = admin(groups)) {
-            admin.createTopics(List.of(new NewTopic("orders-eu", Optional.of(1), Optional.empty())))
-                    .all()
-                    .get();
+            Admins.create(admin, new NewTopic("orders-eu", Optional.of(1), Optional.empty()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.server.fixture.SomeRequests.appendOf;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,7 +13,6 @@ import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.RawHttp2;
-import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ProducerServiceGrpc;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -111,10 +111,7 @@ class ClientsWithoutLoginTest {
     private static void append(ManagedChannel channel) {
         var result = ProducerServiceGrpc.newBlockingStub(Logged.withToken(channel, NodeSetup.ADMIN_TOKEN))
                 .withDeadlineAfter(20, TimeUnit.SECONDS)
-                .append(AppendRequest.newBuilder()
-                        .setTopic("orders")
-                        .setRecords(GreedyClients.records(RECORD_BYTES))
-                        .build())
+                .append(appendOf("orders", GreedyClients.records(RECORD_BYTES)).build())
                 .getResults(0);
         assertTrue(result.hasAppended(), result::toString);
     }

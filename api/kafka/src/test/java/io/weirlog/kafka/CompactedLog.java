@@ -71,9 +71,7 @@ enum CompactedLog {
                 var client = new Wire(port)) {
             var configs = Map.of(
                     "cleanup.policy", "compact", "segment.bytes", "1048576", "min.cleanable.dirty.ratio", "0.001");
-            admin.createTopics(List.of(new NewTopic(topic(), 1, (short) 1).configs(configs)))
-                    .all()
-                    .get();
+            Admins.create(admin, new NewTopic(topic(), 1, (short) 1).configs(configs));
             await("a leader", () -> Samples.fetched(client, topic()).errorCode() == 0);
             var log = new Writer(client, topic(), new HashMap<>());
             write(log);

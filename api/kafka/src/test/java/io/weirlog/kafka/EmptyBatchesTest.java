@@ -29,7 +29,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.FetchResponse;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,6 +45,8 @@ class EmptyBatchesTest {
     private static final int LATEST_BY_NAME = 12;
 
     private static NodeSetup setup;
+
+    @AutoClose
     private static TestNode node;
 
     /// A batch of the model.
@@ -63,11 +65,6 @@ class EmptyBatchesTest {
     static void start(@TempDir Path folder) throws Exception {
         setup = KafkaSetup.in(folder).with(StorageKeys.LOG_CLEANER_BACKOFF_MS, "50");
         node = setup.start();
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private static void store(String topic, List<Stored> batches) {

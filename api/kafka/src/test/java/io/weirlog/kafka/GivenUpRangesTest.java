@@ -1,5 +1,6 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.server.fixture.SomeRequests.fetchOf;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -115,8 +116,7 @@ class GivenUpRangesTest {
                             .toList());
         }
         assertReadersPass("repaired");
-        var fetch = FetchRequest.newBuilder()
-                .addPartitions(FetchPartition.newBuilder().setTopic(TOPIC).setOffset(2));
+        var fetch = fetchOf(TOPIC, 0, 2);
         assertEquals(3, node.consumer().fetch(fetch.build()).getPartitions(0).getNextOffset(), "a read passes one gap");
     }
 

@@ -1,10 +1,11 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.server.fixture.SomeRequests.appendOf;
+
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AdminServiceGrpc;
-import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.FetchRequest;
@@ -69,10 +70,7 @@ final class GreedyClients implements AutoCloseable {
 
     Client append(String token, String topic, int bytes) {
         var stub = ProducerServiceGrpc.newBlockingStub(channel(token));
-        var request = AppendRequest.newBuilder()
-                .setTopic(topic)
-                .setRecords(records(bytes))
-                .build();
+        var request = appendOf(topic, records(bytes)).build();
         return () -> stub.append(request).getResults(0).hasAppended() ? bytes : 0;
     }
 

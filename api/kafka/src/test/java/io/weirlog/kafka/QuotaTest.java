@@ -138,9 +138,7 @@ class QuotaTest {
         // The first is told to wait before it asks for anything else, and does.
         try (var first = Admin.create(configs);
                 var second = Admin.create(configs)) {
-            first.createTopics(List.of(new NewTopic("first", 10, (short) 1)))
-                    .all()
-                    .get();
+            Admins.create(first, new NewTopic("first", 10, (short) 1));
             var refused = assertThrows(
                     ExecutionException.class,
                     () -> second.createTopics(

@@ -50,9 +50,7 @@ class ReplicaAdministrationTest {
     }
 
     private static TopicPartition create(String topic, Integer... brokers) throws Exception {
-        admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(brokers)))))
-                .all()
-                .get();
+        Admins.create(admin, new NewTopic(topic, Map.of(0, List.of(brokers))));
         return new TopicPartition(topic, 0);
     }
 

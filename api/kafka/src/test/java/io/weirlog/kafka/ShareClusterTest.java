@@ -125,9 +125,7 @@ class ShareClusterTest {
     @Test
     void recordsReturnWhenTheirPartitionMoves() throws Exception {
         try (var admin = Admins.of(cluster.node(1))) {
-            admin.createTopics(List.of(new NewTopic("moving", Map.of(0, List.of(1)))))
-                    .all()
-                    .get();
+            Admins.create(admin, new NewTopic("moving", Map.of(0, List.of(1))));
             ShareClients.configure(admin, "movers", "share.record.lock.duration.ms=3600000")
                     .get();
             var partition = new TopicPartition("moving", 0);

@@ -209,9 +209,7 @@ class TopicCompressionTest {
             for (var level : List.of(low, high)) {
                 var topic = SHARED.name(type + level);
                 var configs = Map.of("compression.type", type, "compression." + type + ".level", level);
-                admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(configs)))
-                        .all()
-                        .get();
+                Admins.create(admin, new NewTopic(topic, 1, (short) 1).configs(configs));
                 assertEquals(
                         0,
                         produce(client, topic, MemoryRecords.withRecords(Compression.NONE, sample()))

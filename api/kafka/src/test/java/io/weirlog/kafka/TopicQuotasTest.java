@@ -1,5 +1,6 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.server.fixture.SomeRequests.appendOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -118,10 +119,7 @@ class TopicQuotasTest {
     }
 
     private static AppendRequest.Builder request(String topic, int partition) {
-        return AppendRequest.newBuilder()
-                .setTopic(topic)
-                .setPartition(partition)
-                .setRecords(TestNode.records(VALUE));
+        return appendOf(topic, partition, TestNode.records(VALUE));
     }
 
     @Test

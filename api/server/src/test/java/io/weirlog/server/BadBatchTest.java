@@ -2,6 +2,7 @@ package io.weirlog.server;
 
 import static io.weirlog.server.fixture.SomeRequests.appendRequest;
 import static io.weirlog.server.fixture.SomeRequests.batchAppend;
+import static io.weirlog.server.fixture.SomeRequests.fetchOf;
 import static io.weirlog.server.fixture.SomeRequests.listOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,8 +15,6 @@ import io.weirlog.record.RecordBatch;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.FetchPartition;
-import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.Record;
 import io.weirlog.v1.RecordForm;
 import io.weirlog.wire.Problems;
@@ -165,9 +164,8 @@ class BadBatchTest extends BadInput {
             node.producer().append(batchAppend("corrected", 0, bytes(batch)));
         }
         var fetched = node.consumer()
-                .fetch(FetchRequest.newBuilder()
+                .fetch(fetchOf("corrected", 0, 0)
                         .setForm(RecordForm.RECORD_FORM_BATCHES)
-                        .addPartitions(FetchPartition.newBuilder().setTopic("corrected"))
                         .build());
         var stored = fetched.getPartitions(0).getBatches().asReadOnlyByteBuffer();
         var latest = new ArrayList<Long>();

@@ -1,5 +1,6 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.appendOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -179,22 +180,14 @@ class BadRequestTest extends BadInput {
         assertInvalid(
                 AppendRequest.newBuilder().setTopic(TOPIC).setBatch(bytes(TestNode.batch(Compression.NONE, "x"))),
                 "partition");
-        assertInvalid(
-                AppendRequest.newBuilder()
-                        .setTopic(TOPIC)
-                        .setExpectedBaseOffset(1)
-                        .setRecords(TestNode.records("x")),
-                "partition");
+        assertInvalid(appendOf(TOPIC, TestNode.records("x")).setExpectedBaseOffset(1), "partition");
     }
 
     @Test
     void anOffsetThatTheLogDoesNotEndAt() {
         var problem = refused(() -> node.producer()
-                .append(AppendRequest.newBuilder()
-                        .setTopic(TOPIC)
-                        .setPartition(0)
+                .append(appendOf(TOPIC, 0, TestNode.records("x"))
                         .setExpectedBaseOffset(0)
-                        .setRecords(TestNode.records("x"))
                         .build()));
         assertReason(problem, Status.Code.ABORTED, ErrorReason.ERROR_REASON_UNEXPECTED_OFFSET, "ends at offset 1");
         assertEquals(
@@ -204,11 +197,8 @@ class BadRequestTest extends BadInput {
 
     @Test
     void aTopicOfAnotherId() {
-        var request = AppendRequest.newBuilder()
-                .setTopic(TOPIC)
+        var request = appendOf(TOPIC, 0, TestNode.records("x"))
                 .setTopicId(ByteString.copyFrom(new byte[16]))
-                .setPartition(0)
-                .setRecords(TestNode.records("x"))
                 .build();
         assertReason(
                 refused(() -> node.producer().append(request)),

@@ -1,5 +1,6 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.fetchOf;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -16,7 +17,6 @@ import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.HashMetadataRequest;
 import io.weirlog.v1.Problem;
@@ -178,8 +178,7 @@ class BrokenLinkTest {
     }
 
     private static FetchRequest longPoll(long offset) {
-        return FetchRequest.newBuilder()
-                .addPartitions(FetchPartition.newBuilder().setTopic(TOPIC).setOffset(offset))
+        return fetchOf(TOPIC, 0, offset)
                 .setMinBytes(1)
                 .setMaxWait(ProtoTimes.duration(60_000))
                 .build();

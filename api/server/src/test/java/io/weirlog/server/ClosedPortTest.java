@@ -1,11 +1,10 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.Refusals.awaitAvailable;
 import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
@@ -126,14 +125,9 @@ class ClosedPortTest {
 
     /// The metadata name a leader before it is ready, and an append to one partition fails as a whole call.
     private static void awaitAppend(TestNode node, String topic) {
-        await("an append to " + topic, () -> {
-            try {
-                return node.append(topic, 0, "a").getFirst().hasAppended();
-            } catch (StatusRuntimeException e) {
-                assertEquals(Status.Code.UNAVAILABLE, e.getStatus().getCode(), e::toString);
-                return false;
-            }
-        });
+        awaitAvailable(
+                "an append to " + topic,
+                () -> node.append(topic, 0, "a").getFirst().hasAppended());
     }
 
     private static int quorumLeader(TestNode controller) {

@@ -1,5 +1,6 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.fetchOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
@@ -7,8 +8,6 @@ import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AppendRequest;
-import io.weirlog.v1.FetchPartition;
-import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.RecordForm;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -44,12 +43,8 @@ class CompressionTypeTest {
     /// The batch at an offset, as it lies in the log.
     private ByteBuffer stored(String topic, long offset) {
         return node.consumer()
-                .fetch(FetchRequest.newBuilder()
+                .fetch(fetchOf(topic, 0, offset)
                         .setForm(RecordForm.RECORD_FORM_BATCHES)
-                        .addPartitions(FetchPartition.newBuilder()
-                                .setTopic(topic)
-                                .setPartition(0)
-                                .setOffset(offset))
                         .build())
                 .getPartitions(0)
                 .getBatches()

@@ -2,7 +2,9 @@ package io.weirlog.server;
 
 import static io.weirlog.server.fixture.SomeRequests.creditOf;
 import static io.weirlog.server.fixture.SomeRequests.memberOf;
+import static io.weirlog.server.fixture.SomeRequests.openConsume;
 import static io.weirlog.server.fixture.SomeRequests.readerOf;
+import static io.weirlog.server.fixture.SomeRequests.resumeRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,7 +26,6 @@ import io.weirlog.v1.ExplicitPartition;
 import io.weirlog.v1.ExplicitPartitions;
 import io.weirlog.v1.Pause;
 import io.weirlog.v1.RecordForm;
-import io.weirlog.v1.Resume;
 import io.weirlog.v1.Seek;
 import io.weirlog.v1.StartPosition;
 import java.io.RandomAccessFile;
@@ -64,7 +65,7 @@ class ConsumeStreamTest {
                 ConsumerServiceGrpc.newStub(node.channel).consume(responses);
 
         Stream initial(ConsumeInitial.Builder initial) {
-            requests.onNext(ConsumeRequest.newBuilder().setInitial(initial).build());
+            requests.onNext(openConsume(initial));
             return this;
         }
 
@@ -233,17 +234,13 @@ class ConsumeStreamTest {
                 .setPause(Pause.newBuilder().addAssignments(1))
                 .build());
         // Requests are handled in order: once this one is refused, the pause is in force.
-        stream.requests.onNext(ConsumeRequest.newBuilder()
-                .setResume(Resume.newBuilder().addAssignments(99))
-                .build());
+        stream.requests.onNext(resumeRequest(99));
         assertEquals(
                 ErrorReason.ERROR_REASON_INVALID_REQUEST,
                 stream.responses.next().getProblem().getProblem().getReason());
         node.append(topic, 0, "d");
         assertTrue(stream.responses.isSilentFor(200));
-        stream.requests.onNext(ConsumeRequest.newBuilder()
-                .setResume(Resume.newBuilder().addAssignments(1))
-                .build());
+        stream.requests.onNext(resumeRequest(1));
         assertEquals(List.of("d"), values(stream.batch()));
     }
 
@@ -252,9 +249,7 @@ class ConsumeStreamTest {
         var topic = topic(test, 1);
         var stream = new Stream().initial(readerOf(topic).setCredit(PLENTY));
         stream.responses.next(ConsumeResponse::hasEndOfPartition);
-        var resume = ConsumeRequest.newBuilder()
-                .setResume(Resume.newBuilder().addAssignments(1))
-                .build();
+        var resume = resumeRequest(1);
         for (var request : List.of(seek(7, StartPosition.newBuilder().setOffset(2)), resume)) {
             stream.requests.onNext(request);
             var answer = stream.responses.next(ConsumeResponse::hasProblem).getProblem();

@@ -72,7 +72,7 @@ class HostileConsumersTest {
                 ConsumerServiceGrpc.newStub(node.channel).consume(responses);
 
         Stream(ConsumeInitial.Builder initial) {
-            requests.onNext(ConsumeRequest.newBuilder().setInitial(initial).build());
+            requests.onNext(openConsume(initial));
         }
 
         void credit(long records, long bytes) {

@@ -1,5 +1,6 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.appendOf;
 import static io.weirlog.server.fixture.SomeRequests.openProduce;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -60,11 +61,7 @@ class IdempotentAppendTest {
     }
 
     private static AppendRequest.Builder request(String topic, ProducerSequence.Builder producer, String... values) {
-        return AppendRequest.newBuilder()
-                .setTopic(topic)
-                .setPartition(0)
-                .setProducer(producer)
-                .setRecords(TestNode.records(values));
+        return appendOf(topic, 0, TestNode.records(values)).setProducer(producer);
     }
 
     private static ProducerSequence.Builder named(String clientId, int baseSequence) {

@@ -2,6 +2,7 @@ package io.weirlog.server;
 
 import static io.weirlog.server.fixture.SomeRequests.appendRequest;
 import static io.weirlog.server.fixture.SomeRequests.creditOf;
+import static io.weirlog.server.fixture.SomeRequests.fetchOf;
 import static io.weirlog.server.fixture.SomeRequests.openConsume;
 import static io.weirlog.server.fixture.SomeRequests.openProduce;
 import static io.weirlog.server.fixture.SomeRequests.partitionsRequest;
@@ -32,8 +33,6 @@ import io.weirlog.v1.AlterQuotaRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.FetchPartition;
-import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.ProduceAppend;
 import io.weirlog.v1.ProduceRequest;
@@ -311,11 +310,7 @@ class LimitedClientsTest {
         limit("glutton", "bytes_read_per_second", 200_000);
         var caller = new Caller(leader, "glutton");
         var fetched = caller.within(ConsumerServiceGrpc.newBlockingStub(caller.channel), 20_000)
-                .fetch(FetchRequest.newBuilder()
-                        .setMaxBytes(10_000_000)
-                        .addPartitions(
-                                FetchPartition.newBuilder().setTopic(TOPIC).setOffset(begin))
-                        .build());
+                .fetch(fetchOf(TOPIC, 0, begin).setMaxBytes(10_000_000).build());
         var records = fetched.getPartitions(0).getRecords().getRecordsCount();
         assertTrue(records >= 3 && records <= 5, () -> records + " records of 50 kB");
     }

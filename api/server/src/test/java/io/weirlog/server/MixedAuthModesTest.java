@@ -1,8 +1,10 @@
 package io.weirlog.server;
 
 import static io.weirlog.server.fixture.Refusals.refusal;
+import static io.weirlog.server.fixture.SomeRequests.appendOf;
 import static io.weirlog.server.fixture.SomeRequests.batchAppend;
 import static io.weirlog.server.fixture.SomeRequests.creditOf;
+import static io.weirlog.server.fixture.SomeRequests.fetchOf;
 import static io.weirlog.server.fixture.SomeRequests.openConsume;
 import static io.weirlog.server.fixture.SomeRequests.readerOf;
 import static io.weirlog.server.fixture.SomeRequests.tokenRequest;
@@ -35,8 +37,6 @@ import io.weirlog.v1.Appended;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.DeleteUserRequest;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.FetchPartition;
-import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.InitProducerRequest;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.ProducerSequence;
@@ -138,14 +138,11 @@ class MixedAuthModesTest {
     }
 
     private static AppendRequest append(int partition, long producerId, int epoch, int sequence) {
-        return AppendRequest.newBuilder()
-                .setTopic("orders")
-                .setPartition(partition)
+        return appendOf("orders", partition, TestNode.records("x"))
                 .setProducer(ProducerSequence.newBuilder()
                         .setProducerId(producerId)
                         .setProducerEpoch(epoch)
                         .setBaseSequence(sequence))
-                .setRecords(TestNode.records("x"))
                 .build();
     }
 
@@ -236,10 +233,8 @@ class MixedAuthModesTest {
         var name = UUID.randomUUID().toString();
         long offset = appended("ann", ON, append(0, name, 0)).getBaseOffset();
         var read = ConsumerServiceGrpc.newBlockingStub(as("bob", ON))
-                .fetch(FetchRequest.newBuilder()
+                .fetch(fetchOf("orders", 0, offset)
                         .setForm(RecordForm.RECORD_FORM_BATCHES)
-                        .addPartitions(
-                                FetchPartition.newBuilder().setTopic("orders").setOffset(offset))
                         .build());
         long id = RecordBatch.of(read.getPartitions(0).getBatches().asReadOnlyByteBuffer())
                 .producerId();

@@ -1,5 +1,6 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.commitRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -22,11 +23,9 @@ import io.weirlog.server.fixture.HistoryProposal;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.Folders;
 import io.weirlog.v1.AlterReassignmentsRequest;
-import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchOffsetsRequest;
-import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.PartitionMove;
 import io.weirlog.v1.Replicas;
 import java.io.IOException;
@@ -43,7 +42,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,17 +58,13 @@ class OlderMetadataTest {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private TestCluster cluster;
 
     @BeforeEach
     void startController() {
         cluster = new TestCluster(folder, 2, 1);
         cluster.start(1);
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Test
@@ -356,12 +351,7 @@ class OlderMetadataTest {
 
     /// A coordinator serves only once the metadata have reached the index in its records.
     private void commit(String topic, long offset) {
-        var answer = cluster.node(1)
-                .groups()
-                .commitOffsets(CommitOffsetsRequest.newBuilder()
-                        .setGroupId("g")
-                        .addOffsets(OffsetCommit.newBuilder().setTopic(topic).setNextOffset(offset))
-                        .build());
+        var answer = cluster.node(1).groups().commitOffsets(commitRequest("g", topic, offset));
         assertFalse(answer.toString().contains("problem"), answer::toString);
     }
 

@@ -1,10 +1,10 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.Refusals.awaitAvailable;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.metadata.PreviousVoterState;
 import io.weirlog.metadata.quorum.MetadataQuorum;
@@ -231,30 +231,18 @@ class QuorumGuardsTest {
     private static void remove(TestNode node, int controller) throws Exception {
         var request = RemoveControllerRequest.newBuilder().setNodeId(controller);
         var activeOnly = DescribeQuorumRequest.newBuilder().setActiveOnly(true).build();
-        Await.await("controller " + controller + " is removed", () -> {
-            try {
-                if (!request.hasSeenCommitEnd()) {
-                    request.setSeenCommitEnd(
-                            node.quorum().describeQuorum(activeOnly).getCommitEnd());
-                }
-                return node.quorum().removeController(request.build()) != null;
-            } catch (StatusRuntimeException e) {
-                assertEquals(Status.Code.UNAVAILABLE, e.getStatus().getCode(), e::toString);
-                return false;
+        awaitAvailable("controller " + controller + " is removed", () -> {
+            if (!request.hasSeenCommitEnd()) {
+                request.setSeenCommitEnd(
+                        node.quorum().describeQuorum(activeOnly).getCommitEnd());
             }
+            return node.quorum().removeController(request.build()) != null;
         });
     }
 
     /// A node forwards the question to the active controller, of which there is none during an election.
     private static void awaitVoters(TestNode node, List<Integer> expected) {
-        Await.await("the voters are " + expected, () -> {
-            try {
-                return voters(node).equals(expected);
-            } catch (StatusRuntimeException e) {
-                assertEquals(Status.Code.UNAVAILABLE, e.getStatus().getCode(), e::toString);
-                return false;
-            }
-        });
+        awaitAvailable("the voters are " + expected, () -> voters(node).equals(expected));
     }
 
     private static List<Integer> voters(TestNode node) {

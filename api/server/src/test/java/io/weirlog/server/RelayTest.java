@@ -1,8 +1,10 @@
 package io.weirlog.server;
 
 import static io.weirlog.server.fixture.Refusals.problemOf;
+import static io.weirlog.server.fixture.SomeRequests.appendOf;
 import static io.weirlog.server.fixture.SomeRequests.batchAppend;
 import static io.weirlog.server.fixture.SomeRequests.creditOf;
+import static io.weirlog.server.fixture.SomeRequests.fetchOf;
 import static io.weirlog.server.fixture.SomeRequests.openConsume;
 import static io.weirlog.server.fixture.SomeRequests.readerOf;
 import static io.weirlog.server.fixture.SomeRequests.replicas;
@@ -187,9 +189,7 @@ class RelayTest {
                 .append(batchAppend(orders, 1, ByteString.copyFrom(batch.duplicate())))
                 .getResults(0);
         assertEquals(2, result.getAppended().getRecordCount(), result::toString);
-        var request = FetchRequest.newBuilder()
-                .setForm(RecordForm.RECORD_FORM_BATCHES)
-                .addPartitions(FetchPartition.newBuilder().setTopic(orders).setPartition(1));
+        var request = fetchOf(orders, 1, 0).setForm(RecordForm.RECORD_FORM_BATCHES);
         var direct = fetch(2, request).getPartitions(0).getBatches();
         assertEquals(batch.remaining(), direct.size());
         assertEquals(direct, fetch(1, request).getPartitions(0).getBatches());
@@ -199,24 +199,14 @@ class RelayTest {
     @Test
     void whatTheLeaderRefusesIsToldAsItIs() {
         assertTrue(cluster.node(2).append(orders, 1, "first").getFirst().hasAppended());
-        var unexpected = AppendRequest.newBuilder()
-                .setTopic(orders)
-                .setPartition(1)
+        var unexpected = appendOf(orders, 1, TestNode.records("x"))
                 .setExpectedBaseOffset(7)
-                .setRecords(TestNode.records("x"))
                 .build();
         var problem = problemOf(() -> cluster.node(1).producer().append(unexpected));
         assertEquals(ErrorReason.ERROR_REASON_UNEXPECTED_OFFSET, problem.getReason(), problem::toString);
         assertEquals("1", problem.getMetadataOrThrow("log_end_offset"));
         assertEquals("NOT_APPENDED", problem.getMetadataOrThrow(Problems.OUTCOME_KEY));
-        var beyond = fetch(
-                        1,
-                        FetchRequest.newBuilder()
-                                .addPartitions(FetchPartition.newBuilder()
-                                        .setTopic(orders)
-                                        .setPartition(1)
-                                        .setOffset(99)))
-                .getPartitions(0);
+        var beyond = fetch(1, fetchOf(orders, 1, 99)).getPartitions(0);
         assertEquals(
                 ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
                 beyond.getProblem().getReason());
@@ -309,8 +299,7 @@ class RelayTest {
 
     @Test
     void whoWaitsIsWokenByALeaderElsewhere() throws Exception {
-        var one = FetchRequest.newBuilder()
-                .addPartitions(FetchPartition.newBuilder().setTopic(orders).setPartition(2))
+        var one = fetchOf(orders, 2, 0)
                 .setMinBytes(1)
                 .setMaxWait(Duration.newBuilder().setSeconds(20));
         var waitingForOne = CompletableFuture.supplyAsync(() -> fetch(1, one));
@@ -372,11 +361,8 @@ class RelayTest {
         int port = cluster.config(1).network().internalPort();
         var channel = Loopback.channel(port);
         try {
-            var request = AppendRequest.newBuilder()
-                    .setTopic(orders)
-                    .setPartition(1)
+            var request = appendOf(orders, 1, TestNode.records("x"))
                     .setRouting(Routing.ROUTING_ANY)
-                    .setRecords(TestNode.records("x"))
                     .build();
             assertEquals(
                     ErrorReason.ERROR_REASON_INVALID_REQUEST,

@@ -1,5 +1,6 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.Refusals.awaitAvailable;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -71,14 +72,9 @@ class RepeatedRemovalTest {
     private static DescribeQuorumResponse describedByActive(TestNode node) {
         var request = DescribeQuorumRequest.newBuilder().setActiveOnly(true).build();
         var answer = new AtomicReference<DescribeQuorumResponse>();
-        Await.await("an active controller answers", () -> {
-            try {
-                answer.set(node.quorum().describeQuorum(request));
-                return true;
-            } catch (StatusRuntimeException e) {
-                assertEquals(Status.Code.UNAVAILABLE, e.getStatus().getCode(), e::toString);
-                return false;
-            }
+        awaitAvailable("an active controller answers", () -> {
+            answer.set(node.quorum().describeQuorum(request));
+            return true;
         });
         return Objects.requireNonNull(answer.get());
     }

@@ -1,5 +1,6 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.appendOf;
 import static io.weirlog.server.fixture.SomeRequests.openProduce;
 import static io.weirlog.server.fixture.SomeRequests.quotaRequest;
 import static io.weirlog.server.fixture.SomeRequests.recordOfSize;
@@ -12,7 +13,6 @@ import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
 import io.weirlog.testing.Callbacks;
 import io.weirlog.v1.AccessServiceGrpc;
-import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ProduceAppend;
 import io.weirlog.v1.ProduceRequest;
@@ -51,7 +51,7 @@ class ThrottledMemoryTest {
             for (int i = 0; i < 4; i++) {
                 assertEquals(ErrorReason.ERROR_REASON_QUOTA_EXCEEDED, Await.next(ends));
             }
-            var request = AppendRequest.newBuilder().setTopic("orders").setRecords(recordOfSize(RECORD_BYTES));
+            var request = appendOf("orders", recordOfSize(RECORD_BYTES));
             assertTrue(node.producer().append(request.build()).getResults(0).hasAppended());
         }
     }

@@ -2,6 +2,7 @@ package io.weirlog.server;
 
 import static io.weirlog.server.fixture.Refusals.problemOf;
 import static io.weirlog.server.fixture.SomeRequests.creditOf;
+import static io.weirlog.server.fixture.SomeRequests.fetchOf;
 import static io.weirlog.server.fixture.SomeRequests.openConsume;
 import static io.weirlog.server.fixture.SomeRequests.readerOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -36,8 +37,6 @@ import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.FetchPartition;
-import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.FetchedPartition;
 import io.weirlog.v1.Isolation;
 import io.weirlog.v1.ListOffsetsPartition;
@@ -162,8 +161,7 @@ class TransactionalClientsTest {
 
     private FetchedPartition fetch(Isolation isolation, RecordForm form, long waitSeconds) {
         return ConsumerServiceGrpc.newBlockingStub(channel)
-                .fetch(FetchRequest.newBuilder()
-                        .addPartitions(FetchPartition.newBuilder().setTopic(LedPartition.TOPIC))
+                .fetch(fetchOf(LedPartition.TOPIC, 0, 0)
                         .setIsolation(isolation)
                         .setForm(form)
                         .setMinBytes(waitSeconds > 0 ? 1 : 0)

@@ -82,10 +82,6 @@ public final class SystemdHosts implements AutoCloseable {
         return "node-" + id;
     }
 
-    public int count() {
-        return count;
-    }
-
     public Namespaces network() {
         return network;
     }

@@ -27,7 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,7 +38,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(120)
 class DeletionWarningsTest {
+    @AutoClose
     private static TestCluster cluster;
+
     private static WeirlogClient client;
 
     @BeforeAll
@@ -48,11 +50,6 @@ class DeletionWarningsTest {
                 .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "50")
                 .startAll();
         client = cluster.node(1).client();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     private static String[] words(String line) {

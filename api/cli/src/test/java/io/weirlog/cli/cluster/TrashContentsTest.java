@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TrashContentsTest extends CommandsBase {
     private static final int RECORDS = 10;
 
+    @AutoClose
     private TestNode node;
 
     @BeforeAll
@@ -61,11 +62,6 @@ class TrashContentsTest extends CommandsBase {
         node.write("archived", 0, 0, RECORDS);
         done("archive flush archived");
         done("topic alter archived -c retention.ms=30");
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     @Override

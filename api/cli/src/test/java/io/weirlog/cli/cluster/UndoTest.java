@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
@@ -63,7 +63,10 @@ class UndoTest extends CommandsBase {
     private static final String WHOLE = " --timeout 0s --print partition,offset,timestamp,key,value";
 
     private Path folder;
+
+    @AutoClose
     private TestCluster cluster;
+
     private List<Damage> damages;
     private boolean deleted;
 
@@ -88,11 +91,6 @@ class UndoTest extends CommandsBase {
                 List.of("plain", "restart", "away"),
                 scene -> together(List.of(Mistake.values()), one -> make(one, scene + "-" + one)));
         damages = scenes.stream().flatMap(List::stream).toList();
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
     }
 
     @Override

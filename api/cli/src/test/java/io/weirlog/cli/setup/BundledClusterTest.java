@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,16 +31,12 @@ import org.junit.jupiter.api.io.TempDir;
 class BundledClusterTest extends SetupBase {
     private static final String THREE = host(1) + "=a " + host(2) + "=b " + host(3) + "=c ";
 
+    @AutoClose
     private final BundledNodes nodes;
 
     BundledClusterTest(@TempDir Path root) {
         super(root);
         nodes = new BundledNodes(root, cluster);
-    }
-
-    @AfterEach
-    void stop() {
-        nodes.close();
     }
 
     private Console admin(String input, String command) {

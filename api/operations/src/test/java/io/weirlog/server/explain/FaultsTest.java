@@ -5,6 +5,7 @@ import static io.weirlog.server.explain.Scene.ONE;
 import static io.weirlog.server.explain.Scene.ORDERS;
 import static io.weirlog.server.explain.Scene.THREE;
 import static io.weirlog.server.explain.Scene.TWO;
+import static io.weirlog.server.explain.Scene.inService;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -108,6 +109,10 @@ class FaultsTest {
     }
 
     private static Vitals vitals(LinkVitals.Builder links) {
+        return vitals(links, Map.of());
+    }
+
+    private static Vitals vitals(LinkVitals.Builder links, Map<String, Long> lateDirectories) {
         var archive = ArchiveVitals.getDefaultInstance();
         return new Vitals(
                 0,
@@ -117,7 +122,7 @@ class FaultsTest {
                 0,
                 Map.of(),
                 List.of(),
-                Map.of(),
+                lateDirectories,
                 Map.of(),
                 archive,
                 List.of(),
@@ -188,21 +193,7 @@ class FaultsTest {
 
     @Test
     void aDiskHangs() {
-        scene.with(new Vitals(
-                        0,
-                        0,
-                        0,
-                        0,
-                        0,
-                        Map.of(),
-                        List.of(),
-                        Map.of("/data/a", 4_200L),
-                        Map.of(),
-                        ArchiveVitals.getDefaultInstance(),
-                        List.of(),
-                        LinkVitals.getDefaultInstance(),
-                        RegistryVitals.getDefaultInstance()))
-                .says(TWO, WELL);
+        scene.with(vitals(LinkVitals.newBuilder(), Map.of("/data/a", 4_200L))).says(TWO, WELL);
         var told = FindingTexts.of(Explanations.broker(scene.snapshot(), TWO, List.of(), 0, LATER)
                 .findings()
                 .getFirst());
@@ -227,26 +218,13 @@ class FaultsTest {
     }
 
     private static ReplicaReport withDirectory(String directory) {
-        return new ReplicaReport(
-                Optional.empty(),
-                Optional.of(directory),
-                Map.of(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                ReplicaDamage.NONE);
+        return inService(Optional.of(directory), Map.of(), Optional.empty(), ReplicaDamage.NONE);
     }
 
     @Test
     void aReplicaLags() {
-        var leader = new ReplicaReport(
-                Optional.empty(),
-                Optional.of("/data/a"),
-                Map.of(TWO, new ReplicaLag(0, 0), THREE, new ReplicaLag(3_012, 125_000)),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                ReplicaDamage.NONE);
+        var lags = Map.of(TWO, new ReplicaLag(0, 0), THREE, new ReplicaLag(3_012, 125_000));
+        var leader = inService(Optional.of("/data/a"), lags, Optional.empty(), ReplicaDamage.NONE);
         scene.becomes(Optional.of(ONE), ONE, TWO)
                 .says(ONE, leader)
                 .says(TWO, WELL)
@@ -330,16 +308,7 @@ class FaultsTest {
     void readersWaitForATransactionThatIsOpen() {
         // The records have times of their own.
         var open = new ReplicaReport.OpenTransaction(4_711, 99, Instant.EPOCH);
-        scene.says(
-                ONE,
-                new ReplicaReport(
-                        Optional.empty(),
-                        Optional.of("/data/a"),
-                        Map.of(),
-                        Optional.of(open),
-                        Optional.empty(),
-                        Optional.empty(),
-                        ReplicaDamage.NONE));
+        scene.says(ONE, inService(Optional.of("/data/a"), Map.of(), Optional.of(open), ReplicaDamage.NONE));
         var told = first(
                 Explanations.partition(
                         scene.snapshot()

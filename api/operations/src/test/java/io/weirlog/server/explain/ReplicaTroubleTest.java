@@ -5,6 +5,7 @@ import static io.weirlog.server.explain.Scene.ONE;
 import static io.weirlog.server.explain.Scene.ORDERS;
 import static io.weirlog.server.explain.Scene.THREE;
 import static io.weirlog.server.explain.Scene.TWO;
+import static io.weirlog.server.explain.Scene.inService;
 import static io.weirlog.server.explain.Scene.out;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -39,16 +40,8 @@ class ReplicaTroubleTest {
     @Test
     void damageNamesTheAddressOfAReplicaThatCouldNotBeAsked() {
         var offsets = List.of(OffsetRange.of(4, 6));
-        scene.says(
-                THREE,
-                new ReplicaReport(
-                        Optional.empty(),
-                        Optional.empty(),
-                        Map.of(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        new ReplicaDamage(offsets, offsets, List.of(TWO))));
+        var damage = new ReplicaDamage(offsets, offsets, List.of(TWO));
+        scene.says(THREE, inService(Optional.empty(), Map.of(), Optional.empty(), damage));
         var contacts = Map.of(TWO, new Contact(TWO, "node-2:7172", "Connection refused"));
         var line = DamageTexts.line(
                 PartitionCauses.damaged(scene.snapshot().withContacts(contacts)).getFirst());
@@ -150,17 +143,8 @@ class ReplicaTroubleTest {
     }
 
     private static List<Finding> heldBack(Instant appended) {
-        var scene = new Scene(Map.of())
-                .says(
-                        ONE,
-                        new ReplicaReport(
-                                Optional.empty(),
-                                Optional.empty(),
-                                Map.of(),
-                                Optional.of(new ReplicaReport.OpenTransaction(7, 99, appended)),
-                                Optional.empty(),
-                                Optional.empty(),
-                                ReplicaDamage.NONE));
+        var open = Optional.of(new ReplicaReport.OpenTransaction(7, 99, appended));
+        var scene = new Scene(Map.of()).says(ONE, inService(Optional.empty(), Map.of(), open, ReplicaDamage.NONE));
         var topic = scene.snapshot().image().topic("orders").orElseThrow();
         return Explanations.topic(scene.snapshot(), topic, List.of(ORDERS), 0, LATER)
                 .findings();

@@ -16,6 +16,7 @@ import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.Reassignment;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.replication.core.ReplicaLag;
 import io.weirlog.replication.partition.ReplicaDamage;
 import io.weirlog.server.status.BrokerReport;
 import io.weirlog.server.status.BrokerReports;
@@ -214,5 +215,13 @@ final class Scene {
                 Optional.empty(),
                 Optional.empty(),
                 ReplicaDamage.NONE);
+    }
+
+    static ReplicaReport inService(
+            Optional<String> directory,
+            Map<BrokerId, ReplicaLag> lags,
+            Optional<ReplicaReport.OpenTransaction> open,
+            ReplicaDamage damage) {
+        return new ReplicaReport(Optional.empty(), directory, lags, open, Optional.empty(), Optional.empty(), damage);
     }
 }

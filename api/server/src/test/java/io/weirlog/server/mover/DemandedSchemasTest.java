@@ -1,6 +1,7 @@
 package io.weirlog.server.mover;
 
 import static io.weirlog.server.fixture.Refusals.problemOf;
+import static io.weirlog.server.fixture.SomeRequests.appendOf;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -80,7 +81,7 @@ class DemandedSchemasTest {
     }
 
     private static AppendRequest.Builder plain(String topic, String... values) {
-        return AppendRequest.newBuilder().setTopic(topic).setPartition(0).setRecords(TestNode.records(values));
+        return appendOf(topic, 0, TestNode.records(values));
     }
 
     private static AppendRequest.Builder encoded(String topic, Compression compression, String... values) {

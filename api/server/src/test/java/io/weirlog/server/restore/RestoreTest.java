@@ -1,5 +1,6 @@
 package io.weirlog.server.restore;
 
+import static io.weirlog.server.fixture.SomeRequests.leaveRequest;
 import static io.weirlog.server.restore.RestoreScene.COMPACTED;
 import static io.weirlog.server.restore.RestoreScene.TIERED;
 import static io.weirlog.server.restore.RestoreScene.TIMEOUT;
@@ -48,7 +49,6 @@ import io.weirlog.server.security.CapturedTrail;
 import io.weirlog.storage.v1.CheckpointRecord;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.HeartbeatRequest;
-import io.weirlog.v1.LeaveRequest;
 import io.weirlog.v1.RestoreState;
 import io.weirlog.v1.RestoredPartition;
 import java.io.IOException;
@@ -128,12 +128,7 @@ class RestoreTest {
             assertEquals(
                     List.of(),
                     client.backups().plan(options.withoutOffsets(), TIMEOUT).problems());
-            node.groups()
-                    .leave(LeaveRequest.newBuilder()
-                            .setGroupId("readers")
-                            .setMemberId(joined.getMemberId())
-                            .setMemberEpoch(joined.getMemberEpoch())
-                            .build());
+            node.groups().leave(leaveRequest("readers", joined.getMemberId(), joined.getMemberEpoch()));
 
             var result = restore(client, options);
             assertEquals(List.of(), result.problems());

@@ -1,5 +1,6 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.server.fixture.SomeRequests.fetchOf;
 import static io.weirlog.server.fixture.SomeRequests.replicas;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -141,9 +142,7 @@ class FollowerReadsTest {
     }
 
     private FetchRequest.Builder request(long offset, String rack) {
-        return FetchRequest.newBuilder()
-                .setRack(rack)
-                .addPartitions(FetchPartition.newBuilder().setTopic(TOPIC).setOffset(offset));
+        return fetchOf(TOPIC, 0, offset).setRack(rack);
     }
 
     private FetchedPartition fetch(int node, long offset, String rack) {

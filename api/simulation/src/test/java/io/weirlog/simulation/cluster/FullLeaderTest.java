@@ -1,5 +1,6 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.server.fixture.SomeRequests.appendOf;
 import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -12,7 +13,6 @@ import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.Acks;
-import io.weirlog.v1.AppendRequest;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,11 +44,8 @@ class FullLeaderTest {
     private static Status.Code append(VirtualNode node, String topic) {
         try {
             var _ = node.producer()
-                    .append(AppendRequest.newBuilder()
-                            .setTopic(topic)
-                            .setPartition(0)
+                    .append(appendOf(topic, 0, NodeCalls.records("v"))
                             .setAcks(Acks.ACKS_ALL)
-                            .setRecords(NodeCalls.records("v"))
                             .build());
             return Status.Code.OK;
         } catch (StatusRuntimeException e) {

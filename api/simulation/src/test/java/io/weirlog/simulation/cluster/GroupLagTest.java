@@ -2,6 +2,7 @@ package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.fixture.SomeRequests.appendRequest;
 import static io.weirlog.server.fixture.SomeRequests.creditOf;
+import static io.weirlog.server.fixture.SomeRequests.deletionRequest;
 import static io.weirlog.server.fixture.SomeRequests.listOf;
 import static io.weirlog.server.fixture.SomeRequests.memberOf;
 import static io.weirlog.server.fixture.SomeRequests.openConsume;
@@ -23,8 +24,6 @@ import io.weirlog.v1.CommitPosition;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
-import io.weirlog.v1.DeleteRecordsPartition;
-import io.weirlog.v1.DeleteRecordsRequest;
 import io.weirlog.v1.DescribeGroupRequest;
 import io.weirlog.v1.GroupOffset;
 import io.weirlog.v1.OffsetCommit;
@@ -108,13 +107,7 @@ class GroupLagTest {
             assertBehind(described("readers", partition), 0, 0);
             commit("readers", "parcels", partition, 1);
         }
-        node.admin()
-                .deleteRecords(DeleteRecordsRequest.newBuilder()
-                        .addPartitions(DeleteRecordsPartition.newBuilder()
-                                .setTopic("parcels")
-                                .setPartition(0)
-                                .setOffset(2))
-                        .build());
+        node.admin().deleteRecords(deletionRequest("parcels", 2));
         // What it would read next is gone: the first record that is left counts.
         assertBehind(described("readers", 0), 1, 1);
 

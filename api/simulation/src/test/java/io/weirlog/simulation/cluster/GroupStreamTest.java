@@ -1,5 +1,6 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.server.fixture.SomeRequests.openConsume;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -74,11 +75,9 @@ class GroupStreamTest {
         private Consumer(VirtualNode node, GroupSubscription.Builder subscription) {
             requests =
                     ConsumerServiceGrpc.newStub(node.channelFrom("127.0.0.7")).consume(this);
-            send(ConsumeRequest.newBuilder()
-                    .setInitial(ConsumeInitial.newBuilder()
-                            .setGroup(subscription)
-                            .setCredit(Credit.newBuilder().setRecords(100_000).setBytes(100 << 20)))
-                    .build());
+            send(openConsume(ConsumeInitial.newBuilder()
+                    .setGroup(subscription)
+                    .setCredit(Credit.newBuilder().setRecords(100_000).setBytes(100 << 20))));
         }
 
         private void send(ConsumeRequest request) {

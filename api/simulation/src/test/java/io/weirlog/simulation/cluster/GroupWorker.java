@@ -2,6 +2,7 @@ package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.fixture.SomeRequests.creditOf;
 import static io.weirlog.server.fixture.SomeRequests.openConsume;
+import static io.weirlog.server.fixture.SomeRequests.resumeRequest;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Duration;
@@ -16,7 +17,6 @@ import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.GroupSubscription;
-import io.weirlog.v1.Resume;
 import io.weirlog.v1.Revoked;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -118,11 +118,7 @@ final class GroupWorker implements StreamObserver<ConsumeResponse> {
                         .setRevoked(Revoked.newBuilder()
                                 .addAllAssignments(response.getRevoking().getAssignmentsList()))
                         .build());
-            case PROBLEM ->
-                requests.onNext(ConsumeRequest.newBuilder()
-                        .setResume(Resume.newBuilder()
-                                .addAssignments(response.getProblem().getAssignment()))
-                        .build());
+            case PROBLEM -> requests.onNext(resumeRequest(response.getProblem().getAssignment()));
             case INITIAL, END_OF_PARTITION, LAG, HEARTBEAT, THROTTLED, DRAINING, PREFERRED, RESPONSE_NOT_SET -> {}
         }
     }

@@ -1,6 +1,7 @@
 package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.fixture.Refusals.refusal;
+import static io.weirlog.server.fixture.SomeRequests.leaveRequest;
 import static io.weirlog.server.fixture.SomeRequests.partitionsRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -25,7 +26,6 @@ import io.weirlog.v1.GroupState;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.HeartbeatRequest;
 import io.weirlog.v1.HeartbeatResponse;
-import io.weirlog.v1.LeaveRequest;
 import io.weirlog.v1.ListGroupsRequest;
 import io.weirlog.v1.MemberSubscription;
 import io.weirlog.v1.OffsetCommit;
@@ -129,13 +129,7 @@ class GroupsTest {
         assertEquals("", group.getReason());
 
         var leaving = members.removeFirst();
-        cluster.node(3)
-                .groups()
-                .leave(LeaveRequest.newBuilder()
-                        .setGroupId(GROUP)
-                        .setMemberId(leaving.last.getMemberId())
-                        .setMemberEpoch(leaving.last.getMemberEpoch())
-                        .build());
+        cluster.node(3).groups().leave(leaveRequest(GROUP, leaving.last.getMemberId(), leaving.last.getMemberEpoch()));
         settled(members);
         var gone = assertThrows(StatusRuntimeException.class, leaving::heartbeat);
         assertEquals(

@@ -1,5 +1,6 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.server.fixture.SomeRequests.appendOf;
 import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -14,7 +15,6 @@ import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.Acks;
-import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.CheckHealthRequest;
 import io.weirlog.v1.HealthProblem;
 import io.weirlog.v1.HealthProblemKind;
@@ -100,12 +100,8 @@ class LateSoundReplicaTest {
     }
 
     private static void append(VirtualNode node, String topic, Acks acks, String... values) {
-        var request = AppendRequest.newBuilder()
-                .setTopic(topic)
-                .setPartition(0)
-                .setAcks(acks)
-                .setRecords(NodeCalls.records(values))
-                .build();
+        var request =
+                appendOf(topic, 0, NodeCalls.records(values)).setAcks(acks).build();
         assertTrue(node.producer().append(request).getResults(0).hasAppended());
     }
 

@@ -1,6 +1,7 @@
 package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.fixture.Refusals.problemOf;
+import static io.weirlog.server.fixture.SomeRequests.appendOf;
 import static io.weirlog.server.fixture.SomeRequests.commitTransaction;
 import static io.weirlog.server.fixture.SomeRequests.initRequest;
 import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
@@ -22,7 +23,6 @@ import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.AbortTransactionRequest;
-import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListTransactionsRequest;
@@ -87,14 +87,11 @@ class LostMarkerTest {
 
     private AppendResult append(TransactionSummary id, String value) {
         return node().producer()
-                .append(AppendRequest.newBuilder()
-                        .setTopic(TOPIC)
-                        .setPartition(0)
+                .append(appendOf(TOPIC, 0, NodeCalls.records(value))
                         .setTransactionalId(id.getTransactionalId())
                         .setProducer(ProducerSequence.newBuilder()
                                 .setProducerId(id.getProducerId())
                                 .setProducerEpoch(id.getProducerEpoch()))
-                        .setRecords(NodeCalls.records(value))
                         .build())
                 .getResults(0);
     }

@@ -73,8 +73,7 @@ class SafeDefaultsTest {
             IntStream.range(0, 3).forEach(partition -> node.append("t", partition, "early"));
 
             cluster.start(3);
-            await(() -> admin.describeTopic("t").partitions().stream()
-                    .allMatch(one -> one.inSyncReplicas().size() == 3));
+            cluster.node(1).awaitInSync("t", 3);
             var notices = admin.health().notices().toString();
             assertTrue(notices.matches(".*can mean one copy: t\\..*share a zone: 1(,| and) 3\\..*"), notices);
             assertTrue(notices.contains("cluster.defaults=safe"), notices);

@@ -1,6 +1,7 @@
 package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.fixture.SomeRequests.creditOf;
+import static io.weirlog.server.fixture.SomeRequests.openConsume;
 import static io.weirlog.server.fixture.SomeRequests.openProduce;
 import static io.weirlog.server.fixture.SomeRequests.produceRequest;
 import static io.weirlog.server.fixture.SomeRequests.readerOf;
@@ -87,7 +88,7 @@ abstract class StreamRelay {
         }
 
         Consuming begin(ConsumeInitial.Builder initial) throws InterruptedException {
-            requests.onNext(ConsumeRequest.newBuilder().setInitial(initial).build());
+            requests.onNext(openConsume(initial));
             assertTrue(responses.next().hasInitial());
             awaitAssigned();
             return this;

@@ -1,5 +1,6 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.server.fixture.SomeRequests.deletionRequest;
 import static io.weirlog.testing.Await.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -21,8 +22,6 @@ import io.weirlog.server.Uuids;
 import io.weirlog.server.fixture.HistoryProposal;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualTime;
-import io.weirlog.v1.DeleteRecordsPartition;
-import io.weirlog.v1.DeleteRecordsRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -55,12 +54,7 @@ class TrashHoldingsTest {
             var live = Set.of(value("cut", 3), value("cut", 4), value("cut", 5));
             assertTrue(valuesIn(cluster, 1, "journal").contains(value("cut", 2)));
 
-            leader.admin()
-                    .deleteRecords(DeleteRecordsRequest.newBuilder()
-                            .addPartitions(DeleteRecordsPartition.newBuilder()
-                                    .setTopic("cut")
-                                    .setOffset(3))
-                            .build());
+            leader.admin().deleteRecords(deletionRequest("cut", 3));
             await(() -> list(cluster, 3, cut).getHoldingsCount() == 1);
             cluster.stop(3);
             leader.client().admin().deleteTopic("gone");

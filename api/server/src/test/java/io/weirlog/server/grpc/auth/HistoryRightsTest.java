@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.server.fixture.SomeRequests.appendOf;
 import static io.weirlog.server.fixture.SomeRequests.commitRequest;
 import static io.weirlog.server.fixture.SomeRequests.topicRequest;
 import static io.weirlog.testing.Await.await;
@@ -12,7 +13,6 @@ import io.grpc.Channel;
 import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AdminServiceGrpc;
-import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.DescribeHistoryRequest;
 import io.weirlog.v1.GroupsServiceGrpc;
@@ -64,10 +64,7 @@ class HistoryRightsTest {
             }
         }
         ProducerServiceGrpc.newBlockingStub(admin)
-                .append(AppendRequest.newBuilder()
-                        .setTopic("hidden")
-                        .setRecords(TestNode.records("a", "b"))
-                        .build());
+                .append(appendOf("hidden", TestNode.records("a", "b")).build());
     }
 
     private static Map<String, Long> lags(Channel caller, String topic) {

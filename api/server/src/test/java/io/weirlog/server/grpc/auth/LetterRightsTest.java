@@ -1,13 +1,13 @@
 package io.weirlog.server.grpc.auth;
 
 import static io.weirlog.server.fixture.Refusals.refusal;
+import static io.weirlog.server.fixture.SomeRequests.putRequest;
 import static io.weirlog.server.grpc.auth.Callers.rule;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.client.RestoreOptions;
-import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.server.restore.RestoreScene;
 import io.weirlog.v1.AclOperation;
@@ -54,11 +54,7 @@ class LetterRightsTest {
             var setDeadTopic = AlterQueueRequest.newBuilder()
                     .setSettings(QueueSettings.newBuilder().setDeadTopic("own"));
             eve.alter(setDeadTopic);
-            admin.stub()
-                    .put(PutRequest.newBuilder()
-                            .setTopic("pay")
-                            .addAllRecords(TestNode.records("a", "b").getRecordsList())
-                            .build());
+            admin.stub().put(putRequest("pay", "a", "b"));
             admin.settle(JobOutcome.JOB_OUTCOME_BURY, admin.take(1));
             await(() -> admin.figures().getDead() == 1);
 
@@ -102,11 +98,7 @@ class LetterRightsTest {
             rules.forEach(node::withdraw);
 
             var admin = new TestQueue(node.admin(), "pay");
-            admin.stub()
-                    .put(PutRequest.newBuilder()
-                            .setTopic("pay")
-                            .addAllRecords(TestNode.records("a").getRecordsList())
-                            .build());
+            admin.stub().put(putRequest("pay", "a"));
             admin.settle(JobOutcome.JOB_OUTCOME_BURY, admin.take(1));
             await(() -> admin.figures().getDead() > 0 || admin.describe().getLetterObstaclesCount() > 0);
             assertEquals(1, admin.figures().getDead());

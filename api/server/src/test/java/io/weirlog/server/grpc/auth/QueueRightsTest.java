@@ -1,6 +1,7 @@
 package io.weirlog.server.grpc.auth;
 
 import static io.weirlog.server.fixture.Refusals.refusal;
+import static io.weirlog.server.fixture.SomeRequests.putRequest;
 import static io.weirlog.server.fixture.SomeRequests.quotaRequest;
 import static io.weirlog.server.grpc.auth.Callers.rule;
 import static io.weirlog.testing.Await.await;
@@ -26,7 +27,6 @@ import io.weirlog.v1.JobPage;
 import io.weirlog.v1.JobReceipts;
 import io.weirlog.v1.JobState;
 import io.weirlog.v1.KickQueueRequest;
-import io.weirlog.v1.PutRequest;
 import io.weirlog.v1.QueuePosition;
 import io.weirlog.v1.QueueSeek;
 import io.weirlog.v1.QueueTopic;
@@ -64,12 +64,7 @@ class QueueRightsTest {
             }
             var owner = new TestQueue(node.admin(), "mail")
                     .create(TestQueue.settings().setDeadTopic("dead"));
-            owner.stub()
-                    .put(PutRequest.newBuilder()
-                            .setTopic("mail")
-                            .addAllRecords(TestNode.records("a", "b".repeat(500_000), "c")
-                                    .getRecordsList())
-                            .build());
+            owner.stub().put(putRequest("mail", "a", "b".repeat(500_000), "c"));
             var held = owner.takeOne();
             node.allow(
                     rule("eve", AclOperation.ACL_OPERATION_ALL, AclResourceType.ACL_RESOURCE_TYPE_GROUP, "mail"),

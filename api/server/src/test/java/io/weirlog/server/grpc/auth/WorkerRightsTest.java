@@ -1,12 +1,12 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.server.fixture.SomeRequests.putRequest;
 import static io.weirlog.server.fixture.SomeRequests.topicRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.ProtoTimes;
-import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.server.fixture.TestWorker;
 import io.weirlog.v1.AclOperation;
@@ -19,7 +19,6 @@ import io.weirlog.v1.FindingKind;
 import io.weirlog.v1.Job;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.KickQueueRequest;
-import io.weirlog.v1.PutRequest;
 import io.weirlog.v1.QueueTopic;
 import io.weirlog.v1.WorkUpdate;
 import java.nio.file.Path;
@@ -64,11 +63,7 @@ class WorkerRightsTest {
     }
 
     private void put(String topic) {
-        owner.stub()
-                .put(PutRequest.newBuilder()
-                        .setTopic(topic)
-                        .addAllRecords(TestNode.records(topic).getRecordsList())
-                        .build());
+        owner.stub().put(putRequest(topic, topic));
     }
 
     private CompletableFuture<List<Job>> waitingTake() {

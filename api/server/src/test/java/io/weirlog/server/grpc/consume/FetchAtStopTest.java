@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.consume;
 
+import static io.weirlog.server.fixture.SomeRequests.fetchOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -13,8 +14,6 @@ import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.memory.MemoryPlan;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.FetchPartition;
-import io.weirlog.v1.FetchRequest;
 import io.weirlog.wire.BufferSource;
 import io.weirlog.wire.DataPlane;
 import io.weirlog.wire.Problems;
@@ -49,10 +48,7 @@ class FetchAtStopTest {
                     new MemoryPlan(config),
                     new DataPlane(BufferSource.HEAP));
             consumers.close();
-            var request = FetchRequest.newBuilder()
-                    .addPartitions(FetchPartition.newBuilder()
-                            .setTopic(LedPartition.TOPIC)
-                            .setOffset(offset))
+            var request = fetchOf(LedPartition.TOPIC, 0, offset)
                     .setMinBytes(10_000)
                     .setMaxWait(ProtoTimes.duration(30_000))
                     .build();

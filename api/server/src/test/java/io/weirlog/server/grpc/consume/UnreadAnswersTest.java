@@ -259,7 +259,7 @@ class UnreadAnswersTest {
                     .getStartBuilder()
                     .setOffset(0);
             var stream = open(led, openStreams, transport, reader);
-            stream.onNext(ConsumeRequest.newBuilder().setInitial(initial).build());
+            stream.onNext(openConsume(initial));
 
             stream.heartbeat();
             stream.heartbeat();

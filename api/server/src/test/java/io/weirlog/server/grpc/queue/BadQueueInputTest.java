@@ -2,6 +2,7 @@ package io.weirlog.server.grpc.queue;
 
 import static io.weirlog.server.fixture.Refusals.refusal;
 import static io.weirlog.server.fixture.SomeRequests.commitRequest;
+import static io.weirlog.server.fixture.SomeRequests.deletionRequest;
 import static io.weirlog.server.fixture.TestQueue.settings;
 import static io.weirlog.server.fixture.TestQueue.value;
 import static io.weirlog.testing.Await.await;
@@ -14,8 +15,6 @@ import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.v1.AlterQueueRequest;
-import io.weirlog.v1.DeleteRecordsPartition;
-import io.weirlog.v1.DeleteRecordsRequest;
 import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.JobOutcome;
@@ -183,12 +182,7 @@ class BadQueueInputTest {
     void deletedRecordsAreCountedAsGone() {
         var queue = queue("trimmed", "a", "b", "c");
         await(() -> queue.figures().hasOldestAge());
-        node.admin()
-                .deleteRecords(DeleteRecordsRequest.newBuilder()
-                        .addPartitions(DeleteRecordsPartition.newBuilder()
-                                .setTopic(queue.name())
-                                .setOffset(2))
-                        .build());
+        node.admin().deleteRecords(deletionRequest(queue.name(), 2));
         assertEquals("c", value(queue.takeOne()));
         assertEquals(2, queue.figures().getGone());
     }

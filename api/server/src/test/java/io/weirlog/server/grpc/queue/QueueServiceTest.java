@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.queue;
 
+import static io.weirlog.server.fixture.SomeRequests.appendOf;
 import static io.weirlog.server.fixture.SomeRequests.initRequest;
 import static io.weirlog.server.fixture.SomeRequests.partitionsRequest;
 import static io.weirlog.server.fixture.SomeRequests.transactionalAppend;
@@ -188,10 +189,8 @@ class QueueServiceTest {
         var queue = queue("bytes", settings());
         var large = "x".repeat(10_000);
         node.producer()
-                .append(AppendRequest.newBuilder()
-                        .setTopic(queue.name())
+                .append(appendOf(queue.name(), TestNode.records(large, large, large, large))
                         .setCompression(Compression.COMPRESSION_ZSTD)
-                        .setRecords(TestNode.records(large, large, large, large))
                         .build());
         assertEquals(
                 2, queue.take(queue.request().setMaxJobs(4).setMaxBytes(25_000)).size());
