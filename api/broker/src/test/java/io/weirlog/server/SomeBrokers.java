@@ -98,18 +98,7 @@ public final class SomeBrokers {
 
     public static ReplicaManager partitionsOn(Storage storage, Path... folders) throws IOException {
 
-        return new ReplicaManager(
-                new BrokerId(1),
-                storage,
-                replicasIn(folders),
-                ReplicationClock.SYSTEM,
-                ReplicaTransport.NONE,
-                IsrController.NONE);
-    }
-
-    /// The settings of a replica manager with these data directories.
-    public static ReplicaManagerConfig replicasIn(Path... folders) {
-        return new ReplicaManagerConfig(
+        var config = new ReplicaManagerConfig(
                 Stream.of(folders).map(DataDirectory::of).toList(),
                 AbsentDirectories.NONE,
                 1,
@@ -124,6 +113,8 @@ public final class SomeBrokers {
                 OptionalLong.empty(),
                 DiskSpace.UNKNOWN,
                 HeapAccount.unlimited());
+        return new ReplicaManager(
+                new BrokerId(1), storage, config, ReplicationClock.SYSTEM, ReplicaTransport.NONE, IsrController.NONE);
     }
 
     /// Has no administrators and no provider of tokens.

@@ -1,6 +1,5 @@
 package io.weirlog.cli.drill;
 
-import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -12,6 +11,8 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.Replicas;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +42,11 @@ public record Topics(IntFunction<Channel> channels, WeirlogClient client) {
         var _ = AdminServiceGrpc.newBlockingStub(channels.apply(replicas[0]))
                 .withWaitForReady()
                 .withDeadlineAfter(Duration.ofSeconds(30))
-                .createTopic(topicRequestOn(topic, configs, replicas));
+                .createTopic(CreateTopicRequest.newBuilder()
+                        .setName(topic)
+                        .putAllConfigs(configs)
+                        .addReplicas(Replicas.newBuilder().addAllBrokerIds(List.of(replicas)))
+                        .build());
         await(
                 "the client finds " + topic,
                 () -> client.admin().listTopics().stream()
