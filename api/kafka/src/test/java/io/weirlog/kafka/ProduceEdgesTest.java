@@ -18,10 +18,14 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.protocol.types.Struct;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
@@ -115,6 +119,37 @@ class ProduceEdgesTest {
                     0,
                     produce(client, SHARED.name("single"), Samples.records("value"))
                             .baseOffset());
+        }
+    }
+
+    /// Kafka's own classes would need many minutes for these lists, so the test builds and reads them by their schemas.
+    @Test
+    void answersEachMentionOfATopicInOrder() throws IOException {
+        var request =
+                new Struct(ProduceRequestData.SCHEMAS[3]).set("acks", (short) 1).set("timeout_ms", 10_000);
+        var topics = new Object[20_000];
+        for (int i = 0; i < topics.length; i++) {
+            var topic = request.instance("topic_data").set("name", SHARED.name("absent"));
+            var partition = topic.instance("partition_data").set("index", i);
+            topics[i] = topic.set("partition_data", new Object[] {partition});
+        }
+        request.set("topic_data", topics);
+        try (var client = Wire.to(node)) {
+            var header = client.header(ApiKeys.PRODUCE, 3);
+            var bytes = ByteBuffer.allocate(header.size() + request.sizeOf())
+                    .put(MessageUtil.toByteBufferAccessor(header.data(), header.headerVersion())
+                            .buffer());
+            request.writeTo(bytes);
+            client.send(Wire.framed(bytes.flip()));
+            var answers = ProduceResponseData.SCHEMAS[3]
+                    .read(client.readFrame().position(Integer.BYTES))
+                    .getArray("responses");
+            assertEquals(topics.length, answers.length);
+            for (int i = 0; i < answers.length; i++) {
+                var partition = (Struct) ((Struct) answers[i]).getArray("partition_responses")[0];
+                assertEquals(i, partition.get("index"));
+                assertEquals(Errors.UNKNOWN_TOPIC_OR_PARTITION.code(), partition.get("error_code"));
+            }
         }
     }
 

@@ -33,6 +33,7 @@ public final class AlterConfigsHandler extends BrokerHandler<AlterConfigsRequest
     protected CompletableFuture<Reply> authorize(AlterConfigsRequestData request, RequestContext context) {
         return filterItems(
                 request,
+                context,
                 AlterConfigsRequestData::resources,
                 one -> context.authorizer()
                         .errorForConfigs(Operation.ALTER_CONFIGS, one.resourceType(), one.resourceName()),

@@ -69,14 +69,15 @@ final class ConfigChanges {
         var changes = new ArrayList<AlterableConfig>();
         resource.configs()
                 .forEach(config -> changes.add(change(config.name(), OpType.SET).setValue(config.value())));
+        var set = changes.stream().map(AlterableConfig::name).collect(Collectors.toSet());
         if (isTopic(resource.resourceType())) {
             explicit(resource.resourceName()).keySet().stream()
-                    .filter(name -> resource.configs().find(name) == null)
+                    .filter(name -> !set.contains(name))
                     .filter(name -> KafkaTopicConfigs.find(name).isPresent() && !KafkaTopicConfigs.isOwn(name))
                     .forEach(name -> changes.add(change(name, OpType.DELETE)));
         } else if (resource.resourceType() == ConfigResource.Type.GROUP.id()) {
             GroupConfigs.keys()
-                    .filter(name -> resource.configs().find(name) == null)
+                    .filter(name -> !set.contains(name))
                     .forEach(name -> changes.add(change(name, OpType.DELETE)));
         } else if (resource.resourceType() == ConfigResource.Type.BROKER.id()) {
             var named = changes.stream()

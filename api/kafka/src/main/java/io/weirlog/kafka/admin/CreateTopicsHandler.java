@@ -5,6 +5,7 @@ import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.api.ResponseEntries;
 import io.weirlog.kafka.auth.RequestAuthorizer;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
@@ -44,11 +45,12 @@ public final class CreateTopicsHandler extends BrokerHandler<CreateTopicsRequest
     protected CompletableFuture<Reply> authorize(CreateTopicsRequestData request, RequestContext context) {
         return filterItems(
                 request,
+                context,
                 CreateTopicsRequestData::topics,
                 topic -> context.authorizer().mayCreate(topic.name()) ? Errors.NONE : Errors.TOPIC_AUTHORIZATION_FAILED,
                 CreateTopicsResponseData::topics,
                 (topic, error) ->
-                        new CreatableTopicResult().setName(topic.name()).setErrorCode(error),
+                        ResponseEntries.createdTopic().setName(topic.name()).setErrorCode(error),
                 allowed -> handle(allowed, context));
     }
 
@@ -74,7 +76,7 @@ public final class CreateTopicsHandler extends BrokerHandler<CreateTopicsRequest
                         request.topics(),
                         CreatableTopic::name,
                         topic -> create(calls, topic, request.validateOnly()),
-                        (topic, error) -> new CreatableTopicResult()
+                        (topic, error) -> ResponseEntries.createdTopic()
                                 .setName(topic.name())
                                 .setErrorCode(error.error().code())
                                 .setErrorMessage(error.message()))
@@ -100,7 +102,7 @@ public final class CreateTopicsHandler extends BrokerHandler<CreateTopicsRequest
                 .setValidateOnly(validateOnly)
                 .build();
         var created = calls.ask(service -> service.createTopic(request)).getTopic();
-        var result = new CreatableTopicResult().setName(topic.name()).setErrorMessage(null);
+        var result = ResponseEntries.createdTopic().setName(topic.name()).setErrorMessage(null);
         if (!created.getTopicId().isEmpty()) {
             result.setTopicId(
                     ClusterView.uuid(TopicId.fromBytes(created.getTopicId().toByteArray())));

@@ -4,6 +4,7 @@ import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.api.ResponseEntries;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.listener.ServedBroker;
@@ -15,8 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
-import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
-import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResultCollection;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -39,19 +38,15 @@ public final class DeleteRecordsHandler extends BrokerHandler<DeleteRecordsReque
                 DeleteRecordsHandler::denied);
     }
 
-    /// The collection gets its final size, because it needs quadratic time to grow with consecutive numbers.
     private static DeleteRecordsTopicResult entryFor(DeleteRecordsTopic topic) {
-        return new DeleteRecordsTopicResult()
-                .setName(topic.name())
-                .setPartitions(new DeleteRecordsPartitionResultCollection(
-                        topic.partitions().size() + 1));
+        return ResponseEntries.truncatedTopic().setName(topic.name());
     }
 
     private static DeleteRecordsTopicResult denied(DeleteRecordsTopic topic, short error) {
         var entry = entryFor(topic);
         for (var partition : topic.partitions()) {
             entry.partitions()
-                    .add(new DeleteRecordsPartitionResult()
+                    .add(ResponseEntries.truncatedPartition()
                             .setPartitionIndex(partition.partitionIndex())
                             .setLowWatermark(UNKNOWN_OFFSET)
                             .setErrorCode(error));
@@ -90,7 +85,7 @@ public final class DeleteRecordsHandler extends BrokerHandler<DeleteRecordsReque
                         ? Errors.OFFSET_OUT_OF_RANGE
                         : result.error();
                 entry.partitions()
-                        .add(new DeleteRecordsPartitionResult()
+                        .add(ResponseEntries.truncatedPartition()
                                 .setPartitionIndex(partition.partitionIndex())
                                 .setLowWatermark(result.logStart())
                                 .setErrorCode(error.code()));

@@ -4,6 +4,7 @@ import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.api.ResponseEntries;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.image.TopicImage;
@@ -39,10 +40,12 @@ public final class DeleteTopicsHandler extends BrokerHandler<DeleteTopicsRequest
         if (context.version() < IDS_SINCE) {
             return filterItems(
                     request,
+                    context,
                     DeleteTopicsRequestData::topicNames,
                     topic -> authorizer.errorFor(Operation.DELETE, ResourceType.TOPIC, topic),
                     DeleteTopicsResponseData::responses,
-                    (topic, error) -> new DeletableTopicResult().setName(topic).setErrorCode(error),
+                    (topic, error) ->
+                            ResponseEntries.deletedTopic().setName(topic).setErrorCode(error),
                     allowed -> handle(allowed, context));
         }
         var ids = request.topics().stream().map(DeleteTopicState::topicId).toList();
@@ -50,6 +53,7 @@ public final class DeleteTopicsHandler extends BrokerHandler<DeleteTopicsRequest
                 .onceKnown(ids)
                 .thenCompose(_ -> filterItems(
                         request,
+                        context,
                         DeleteTopicsRequestData::topics,
                         // An item with both a name and an id is rejected later.
                         topic -> topic.name() == null
@@ -61,7 +65,7 @@ public final class DeleteTopicsHandler extends BrokerHandler<DeleteTopicsRequest
     }
 
     private static DeletableTopicResult failed(DeleteTopicState topic, short error) {
-        return new DeletableTopicResult()
+        return ResponseEntries.deletedTopic()
                 .setName(topic.name())
                 .setTopicId(topic.topicId())
                 .setErrorCode(error);
@@ -107,7 +111,7 @@ public final class DeleteTopicsHandler extends BrokerHandler<DeleteTopicsRequest
             // Another client has deleted the topic meanwhile, and created another one.
             throw Errors.UNKNOWN_TOPIC_ID.exception(e.getMessage());
         }
-        var result = new DeletableTopicResult().setName(request.getName());
+        var result = ResponseEntries.deletedTopic().setName(request.getName());
         found.ifPresent(known -> result.setTopicId(ClusterView.uuid(known)));
         return result;
     }

@@ -47,6 +47,7 @@ public final class DescribeConfigsHandler
     protected CompletableFuture<Reply> authorize(DescribeConfigsRequestData request, RequestContext context) {
         return filterItems(
                 request,
+                context,
                 DescribeConfigsRequestData::resources,
                 one -> context.authorizer()
                         .errorForConfigs(Operation.DESCRIBE_CONFIGS, one.resourceType(), one.resourceName()),

@@ -4,6 +4,7 @@ import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.api.ResponseEntries;
 import io.weirlog.kafka.auth.RequestAuthorizer;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.Operation;
@@ -52,12 +53,12 @@ public final class DescribeTopicPartitionsHandler
         }
         return filterItems(
                 request,
+                context,
                 DescribeTopicPartitionsRequestData::topics,
                 topic -> authorizer.errorFor(Operation.DESCRIBE, ResourceType.TOPIC, topic.name()),
                 DescribeTopicPartitionsResponseData::topics,
-                (topic, error) -> new DescribeTopicPartitionsResponseTopic()
-                        .setName(topic.name())
-                        .setErrorCode(error),
+                (topic, error) ->
+                        ResponseEntries.describedTopic().setName(topic.name()).setErrorCode(error),
                 next);
     }
 
@@ -115,7 +116,7 @@ public final class DescribeTopicPartitionsHandler
 
     private DescribeTopicPartitionsResponseTopic describe(
             MetadataImage image, String name, List<PartitionImage> partitions) {
-        var topic = new DescribeTopicPartitionsResponseTopic().setName(name);
+        var topic = ResponseEntries.describedTopic().setName(name);
         image.topic(name)
                 .ifPresentOrElse(
                         found -> topic.setTopicId(ClusterView.uuid(found.id()))

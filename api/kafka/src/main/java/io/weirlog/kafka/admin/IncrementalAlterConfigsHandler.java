@@ -34,6 +34,7 @@ public final class IncrementalAlterConfigsHandler
     protected CompletableFuture<Reply> authorize(IncrementalAlterConfigsRequestData request, RequestContext context) {
         return filterItems(
                 request,
+                context,
                 IncrementalAlterConfigsRequestData::resources,
                 one -> context.authorizer()
                         .errorForConfigs(Operation.ALTER_CONFIGS, one.resourceType(), one.resourceName()),

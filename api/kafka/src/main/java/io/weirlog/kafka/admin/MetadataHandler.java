@@ -4,6 +4,7 @@ import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.api.ResponseEntries;
 import io.weirlog.kafka.auth.RequestAuthorizer;
 import io.weirlog.memory.WorkMemory;
 import io.weirlog.metadata.MetadataImage;
@@ -57,11 +58,12 @@ public final class MetadataHandler extends BrokerHandler<MetadataRequestData, Me
         var creates = createsTopics() && request.allowAutoTopicCreation();
         return filterItems(
                 request,
+                context,
                 MetadataRequestData::topics,
                 topic -> topic.name() == null ? Errors.NONE : error(topic.name(), creates, context.authorizer()),
                 MetadataResponseData::topics,
                 (topic, error) ->
-                        new MetadataResponseTopic().setName(topic.name()).setErrorCode(error),
+                        ResponseEntries.metadata().setName(topic.name()).setErrorCode(error),
                 // In version 0 a request without topics would ask for all of them.
                 allowed -> allowed.topics().isEmpty()
                         ? Reply.now(metadata(topics.image(), List.of()))
@@ -137,7 +139,7 @@ public final class MetadataHandler extends BrokerHandler<MetadataRequestData, Me
                 .collect(Collectors.toSet());
         answer.topics().removeIf(topic -> hidden.contains(topic.topicId()));
         hidden.forEach(id -> answer.topics()
-                .add(new MetadataResponseTopic()
+                .add(ResponseEntries.metadata()
                         .setName(null)
                         .setTopicId(id)
                         .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())));
@@ -218,7 +220,7 @@ public final class MetadataHandler extends BrokerHandler<MetadataRequestData, Me
         var found = isById(wanted) ? image.topic(ClusterView.id(wanted.topicId())) : image.topic(wanted.name());
         return found.filter(topic -> isShown(image, topic))
                 .map(topic -> topic(image, topic, version))
-                .orElseGet(() -> new MetadataResponseTopic()
+                .orElseGet(() -> ResponseEntries.metadata()
                         .setName(isById(wanted) ? null : wanted.name())
                         .setTopicId(wanted.topicId())
                         .setErrorCode(unknown(wanted).code()));
@@ -234,7 +236,7 @@ public final class MetadataHandler extends BrokerHandler<MetadataRequestData, Me
     }
 
     private MetadataResponseTopic topic(MetadataImage image, TopicImage topic, int version) {
-        return new MetadataResponseTopic()
+        return ResponseEntries.metadata()
                 .setName(topic.name())
                 .setTopicId(ClusterView.uuid(topic.id()))
                 .setIsInternal(InternalTopics.isInternal(topic.name(), image.featureLevel()))

@@ -125,6 +125,7 @@ public abstract class ApiHandler<Q extends ApiMessage, R extends ApiMessage> {
         declares(operation, type);
         itemCheck = (request, context) -> filterItems(
                 request,
+                context,
                 items,
                 item -> context.authorizer().errorFor(operation, type, name.apply(item)),
                 entries,
@@ -144,6 +145,7 @@ public abstract class ApiHandler<Q extends ApiMessage, R extends ApiMessage> {
     /// @param denied makes the entry for an item and its error code
     protected final <T, E> CompletableFuture<Reply> filterItems(
             Q request,
+            RequestContext context,
             Function<Q, Collection<T>> items,
             Function<T, Errors> check,
             Function<R, Collection<E>> entries,
@@ -162,7 +164,7 @@ public abstract class ApiHandler<Q extends ApiMessage, R extends ApiMessage> {
             return next.apply(request);
         }
         // The original stays whole: an error response for the request has to cover all its items.
-        var allowed = asRequest(request.duplicate());
+        var allowed = asRequest(RequestParser.copy(request, context.version()));
         var remaining = items.apply(allowed).iterator();
         for (var error : errors) {
             remaining.next();

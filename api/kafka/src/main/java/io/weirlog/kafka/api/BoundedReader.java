@@ -7,7 +7,7 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /// Limits the number of values read from a request, and so its size in the heap. A list element takes a few bytes on
 /// the wire, and twenty times as much as an object.
-public final class BoundedReader extends ByteBufferAccessor {
+public class BoundedReader extends ByteBufferAccessor {
     /// A request may have one value for this many bytes of heap, so that all processors can parse such requests at
     /// once.
     private static final int HEAP_BYTES_PER_VALUE = 1024;

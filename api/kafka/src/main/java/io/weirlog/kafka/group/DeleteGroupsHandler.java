@@ -6,6 +6,7 @@ import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.api.ResponseEntries;
 import io.weirlog.kafka.share.ShareGroups;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
@@ -80,6 +81,6 @@ public final class DeleteGroupsHandler extends GroupHandler<DeleteGroupsRequestD
     }
 
     private static DeletableGroupResult result(String group, short error) {
-        return new DeletableGroupResult().setGroupId(group).setErrorCode(error);
+        return ResponseEntries.deletedGroup().setGroupId(group).setErrorCode(error);
     }
 }

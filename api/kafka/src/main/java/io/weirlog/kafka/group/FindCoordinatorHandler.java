@@ -52,6 +52,7 @@ public final class FindCoordinatorHandler
         // The first lookup creates the internal topic. A client that may describe none of its keys must not cause that.
         return filterItems(
                 request,
+                context,
                 FindCoordinatorRequestData::coordinatorKeys,
                 key -> context.authorizer().errorFor(Operation.DESCRIBE, type, key),
                 FindCoordinatorResponseData::coordinators,

@@ -61,6 +61,7 @@ public final class OffsetCommitHandler extends GroupHandler<OffsetCommitRequestD
                 .onceKnown(ids)
                 .thenCompose(_ -> filterItems(
                         request,
+                        context,
                         OffsetCommitRequestData::topics,
                         topic -> partitions.errorFor(
                                 context.authorizer(), Operation.READ, topic.topicId(), topic.name()),

@@ -8,20 +8,20 @@ import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.api.ResponseEntries;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.v1.DeleteOffsetsRequest;
 import io.weirlog.v1.TopicPartitions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
-import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponsePartition;
-import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponsePartitionCollection;
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -41,23 +41,17 @@ public final class OffsetDeleteHandler extends GroupHandler<OffsetDeleteRequestD
                 OffsetDeleteHandler::denied);
     }
 
-    /// The collection gets its final size, because it needs quadratic time to grow with consecutive numbers.
-    private static OffsetDeleteResponseTopic entryFor(OffsetDeleteRequestTopic topic) {
-        return new OffsetDeleteResponseTopic()
-                .setName(topic.name())
-                .setPartitions(new OffsetDeleteResponsePartitionCollection(
-                        topic.partitions().size() + 1));
+    private static OffsetDeleteResponseTopic denied(OffsetDeleteRequestTopic topic, short error) {
+        var entry = ResponseEntries.deletedOffsets().setName(topic.name());
+        topic.partitions().forEach(partition -> add(entry, partition.partitionIndex(), error));
+        return entry;
     }
 
-    private static OffsetDeleteResponseTopic denied(OffsetDeleteRequestTopic topic, short error) {
-        var entry = entryFor(topic);
-        for (var partition : topic.partitions()) {
-            entry.partitions()
-                    .add(new OffsetDeleteResponsePartition()
-                            .setPartitionIndex(partition.partitionIndex())
-                            .setErrorCode(error));
-        }
-        return entry;
+    private static void add(OffsetDeleteResponseTopic entry, int partition, short error) {
+        entry.partitions()
+                .add(ResponseEntries.deletedOffset()
+                        .setPartitionIndex(partition)
+                        .setErrorCode(error));
     }
 
     @Override
@@ -81,34 +75,34 @@ public final class OffsetDeleteHandler extends GroupHandler<OffsetDeleteRequestD
     }
 
     private CompletableFuture<Reply> delete(OffsetDeleteRequestData request) {
-        var entries = new OffsetDeleteResponseData();
-        for (var topic : request.topics()) {
-            if (!topic.partitions().isEmpty() && entries.topics().find(topic.name()) == null) {
-                entries.topics().add(entryFor(topic));
-            }
-        }
-        var answer = new OffsetDeleteResponse.Builder().merge(entries);
-        var known = new LinkedHashMap<TopicPartition, String>();
+        var answer = new OffsetDeleteResponseData();
+        var entries = new HashMap<String, OffsetDeleteResponseTopic>();
+        var known = new LinkedHashMap<TopicPartition, OffsetDeleteResponseTopic>();
         for (var topic : request.topics()) {
             for (var wanted : topic.partitions()) {
+                var entry = entries.computeIfAbsent(topic.name(), name -> {
+                    var first = ResponseEntries.deletedOffsets().setName(name);
+                    answer.topics().add(first);
+                    return first;
+                });
                 partitions
                         .find(topic.name(), wanted.partitionIndex())
                         .ifPresentOrElse(
-                                id -> known.put(id, topic.name()),
-                                () -> answer.addPartition(
-                                        topic.name(), wanted.partitionIndex(), Errors.UNKNOWN_TOPIC_OR_PARTITION));
+                                id -> known.put(id, entry),
+                                () -> add(entry, wanted.partitionIndex(), Errors.UNKNOWN_TOPIC_OR_PARTITION.code()));
             }
         }
         if (known.isEmpty()) {
-            return Reply.now(answer.build().data());
+            return Reply.now(answer);
         }
         var ids = new ArrayList<>(known.keySet());
         return groups.ask(new GroupRequest.DeleteOffsets(new GroupId(request.groupId()), ids, false))
                 .thenApply(reply -> {
                     var results =
                             ((GroupReply.PartitionResults) reply).results().iterator();
-                    known.forEach((id, name) -> answer.addPartition(name, id.partition(), error(results.next())));
-                    return Reply.of(answer.build().data());
+                    known.forEach((id, entry) ->
+                            add(entry, id.partition(), error(results.next()).code()));
+                    return Reply.of(answer);
                 });
     }
 

@@ -52,6 +52,7 @@ public final class OffsetFetchHandler extends GroupHandler<OffsetFetchRequestDat
         }
         return filterItems(
                 request,
+                context,
                 OffsetFetchRequestData::groups,
                 group -> context.authorizer().errorFor(Operation.DESCRIBE, ResourceType.GROUP, group.groupId()),
                 OffsetFetchResponseData::groups,

@@ -10,6 +10,7 @@ import io.weirlog.kafka.api.Frame;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.api.RequestContext.Connection;
+import io.weirlog.kafka.api.RequestParser;
 import io.weirlog.kafka.auth.LoginSession;
 import io.weirlog.log.LogSlice;
 import io.weirlog.memory.WorkMemory;

@@ -5,6 +5,7 @@ import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.api.ResponseEntries;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.replication.partition.PartitionView;
@@ -20,7 +21,6 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetFor
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
-import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
@@ -36,7 +36,7 @@ public final class OffsetForLeaderEpochHandler
                 OffsetForLeaderEpochRequestData::topics,
                 OffsetForLeaderTopic::topic,
                 OffsetForLeaderEpochResponseData::topics,
-                (topic, error) -> new OffsetForLeaderTopicResult()
+                (topic, error) -> ResponseEntries.epochEnds()
                         .setTopic(topic.topic())
                         .setPartitions(topic.partitions().stream()
                                 .map(partition -> new EpochEndOffset()
@@ -50,7 +50,7 @@ public final class OffsetForLeaderEpochHandler
         var answer = new OffsetForLeaderEpochResponseData();
         List<CompletableFuture<Void>> lookups = new ArrayList<>();
         for (var topic : request.topics()) {
-            var entry = new OffsetForLeaderTopicResult().setTopic(topic.topic());
+            var entry = ResponseEntries.epochEnds().setTopic(topic.topic());
             answer.topics().add(entry);
             for (var wanted : topic.partitions()) {
                 var response = new EpochEndOffset().setPartition(wanted.partition());

@@ -4,6 +4,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.api.ResponseEntries;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.core.Feature;
@@ -107,6 +108,7 @@ public final class ProduceHandler extends BrokerHandler<ProduceRequestData, Prod
         }
         return filterItems(
                 request,
+                context,
                 ProduceRequestData::topicData,
                 topic -> partitions.errorFor(authorizer, Operation.WRITE, topic.topicId(), topic.name()),
                 ProduceResponseData::responses,
@@ -115,7 +117,7 @@ public final class ProduceHandler extends BrokerHandler<ProduceRequestData, Prod
     }
 
     private static TopicProduceResponse denied(TopicProduceData topic, short error) {
-        return new TopicProduceResponse()
+        return ResponseEntries.produced()
                 .setTopicId(topic.topicId())
                 .setName(topic.name())
                 .setPartitionResponses(topic.partitionData().stream()
@@ -149,7 +151,7 @@ public final class ProduceHandler extends BrokerHandler<ProduceRequestData, Prod
         var options = new AppendOptions(acks, deadlineNanos, transactionalId);
         for (var topic : request.topicData()) {
             var named = partitions.topic(topic.topicId(), topic.name());
-            var entry = new TopicProduceResponse()
+            var entry = ResponseEntries.produced()
                     .setTopicId(topic.topicId())
                     .setName(named.found().map(TopicImage::name).orElse(topic.name()));
             answer.add(entry);

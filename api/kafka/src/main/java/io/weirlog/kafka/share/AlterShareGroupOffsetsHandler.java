@@ -4,6 +4,7 @@ import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.api.ResponseEntries;
 import io.weirlog.kafka.auth.RequestAuthorizer;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
@@ -72,7 +73,7 @@ public final class AlterShareGroupOffsetsHandler
         var name = wanted.topicName();
         var denial = authorizer.errorFor(Operation.READ, ResourceType.TOPIC, name);
         var topic = topics.image().topic(name).filter(_ -> denial == Errors.NONE);
-        var result = new AlterShareGroupOffsetsResponseTopic().setTopicName(name);
+        var result = ResponseEntries.alteredShareOffsets().setTopicName(name);
         topic.ifPresent(found -> result.setTopicId(ClusterView.uuid(found.id())));
         for (var partition : wanted.partitions()) {
             int number = partition.partitionIndex();

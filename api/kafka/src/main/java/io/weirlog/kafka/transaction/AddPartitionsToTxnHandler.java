@@ -3,6 +3,7 @@ package io.weirlog.kafka.transaction;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.api.ResponseEntries;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.listener.ServedBroker;
@@ -13,9 +14,6 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
-import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnPartitionResult;
-import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnPartitionResultCollection;
-import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResult;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AddPartitionsToTxnResponse;
@@ -92,15 +90,11 @@ public final class AddPartitionsToTxnHandler
             AddPartitionsToTxnRequestData request, BiFunction<String, Integer, Errors> errors) {
         var answer = new AddPartitionsToTxnResponseData();
         for (var topic : request.v3AndBelowTopics()) {
-            // The collection would need quadratic time to grow with consecutive numbers.
-            var result = new AddPartitionsToTxnTopicResult()
-                    .setName(topic.name())
-                    .setResultsByPartition(new AddPartitionsToTxnPartitionResultCollection(
-                            topic.partitions().size() + 1));
+            var result = ResponseEntries.addedTopic().setName(topic.name());
             for (var number : topic.partitions()) {
                 var error = errors.apply(topic.name(), number);
                 result.resultsByPartition()
-                        .add(new AddPartitionsToTxnPartitionResult()
+                        .add(ResponseEntries.addedPartition()
                                 .setPartitionIndex(number)
                                 .setPartitionErrorCode(error.code()));
             }

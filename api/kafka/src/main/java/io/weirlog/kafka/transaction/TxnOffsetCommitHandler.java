@@ -59,6 +59,7 @@ public final class TxnOffsetCommitHandler
                 .onceKnown(topicIds(request))
                 .thenCompose(_ -> filterItems(
                         request,
+                        context,
                         TxnOffsetCommitRequestData::topics,
                         topic -> partitions.errorFor(
                                 context.authorizer(), Operation.READ, topic.topicId(), topic.name()),
