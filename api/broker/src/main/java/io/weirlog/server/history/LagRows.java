@@ -7,6 +7,7 @@ import io.weirlog.v1.MeasuredGroup;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
@@ -56,6 +57,18 @@ public final class LagRows {
             bytes -= size(topicIds.pollLastEntry().getKey());
             dropped = true;
         }
+    }
+
+    /// Returns the rows of some groups, with which the next round begins.
+    public LagRows of(Set<String> groups) {
+        var kept = new LagRows();
+        topicIds.forEach((row, id) -> {
+            if (groups.contains(row.getGroupId())) {
+                kept.topicIds.put(row, id);
+                kept.bytes += size(row);
+            }
+        });
+        return kept;
     }
 
     private static int size(MeasuredGroup row) {

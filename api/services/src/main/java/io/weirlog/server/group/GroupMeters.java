@@ -2,6 +2,7 @@ package io.weirlog.server.group;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import io.weirlog.coordinator.group.GroupConfig;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.scheduler.Scheduler;
@@ -13,35 +14,32 @@ import io.weirlog.server.metrics.DynamicGauge;
 import io.weirlog.v1.DescribeGroupRequest;
 import io.weirlog.v1.DescribeGroupResponse;
 import io.weirlog.v1.GroupOffset;
-import io.weirlog.v1.GroupState;
 import io.weirlog.v1.GroupSummary;
 import io.weirlog.v1.ListGroupsRequest;
-import io.weirlog.v1.ListGroupsResponse;
 import io.weirlog.v1.Routing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Publishes lag metrics for the groups that this broker coordinates. Groups are measured periodically, one at a time,
-/// so a scrape never waits and shows the last result. At most [#GROUPS_MAX] groups are measured, and only the
-/// [#ROWS_MAX] rows with the longest lag are published.
+/// so a scrape never waits and shows the last result. A group keeps its rows until its next turn ([GroupTurns]). Only
+/// the [#ROWS_MAX] rows with the longest lag are kept.
 public final class GroupMeters implements AutoCloseable {
-    static final int GROUPS_MAX = 1_000;
     static final int ROWS_MAX = 10_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupMeters.class);
@@ -60,7 +58,13 @@ public final class GroupMeters implements AutoCloseable {
     private final ScheduledFuture<?> timer;
     private volatile boolean closed;
 
-    /// The results of one round. A row of unknown age has only a record count, since an age of 0 would mean no lag.
+    // Only the running round uses these three.
+    private final GroupTurns turns = new GroupTurns();
+    private final Rows rows = new Rows();
+    private LagRows byTopic = new LagRows();
+
+    /// The last results of all groups. A row of unknown age has only a record count, since an age of 0 would mean no
+    /// lag.
     static final class Rows {
         final Map<Tags, Double> records = new HashMap<>();
         final Map<Tags, Double> seconds = new HashMap<>();
@@ -72,6 +76,26 @@ public final class GroupMeters implements AutoCloseable {
                 var age = offset.getLagAge();
                 seconds.merge(row, age.getSeconds() + age.getNanos() / 1e9, Math::max);
             }
+        }
+
+        /// Returns the longest lag of each group that has a row.
+        Map<String, Double> secondsByGroup() {
+            var longest = new HashMap<String, Double>();
+            records.keySet().forEach(row -> longest.merge(group(row), seconds.getOrDefault(row, 0.0), Math::max));
+            return longest;
+        }
+
+        void keepGroups(Set<String> groups) {
+            records.keySet().removeIf(row -> !groups.contains(group(row)));
+            seconds.keySet().retainAll(records.keySet());
+        }
+
+        private static String group(Tags row) {
+            return row.stream()
+                    .filter(tag -> tag.getKey().equals("group"))
+                    .findFirst()
+                    .orElseThrow()
+                    .getValue();
         }
 
         void keepLongest(int rowsMax) {
@@ -140,17 +164,20 @@ public final class GroupMeters implements AutoCloseable {
     }
 
     private void look() throws InterruptedException, ExecutionException, TimeoutException {
-        var groups = chosen(listing::here);
-        var rows = new Rows();
-        var byTopic = new LagRows();
-        var complete = groups.size() < GROUPS_MAX;
+        var all = listed();
+        var groups = turns.next(all, rows.secondsByGroup());
+        var waiting = all.stream().map(GroupSummary::getGroupId).collect(Collectors.toCollection(HashSet::new));
+        groups.forEach(group -> waiting.remove(group.getGroupId()));
+        rows.keepGroups(waiting);
+        byTopic = byTopic.of(waiting);
+        var complete = waiting.isEmpty();
         for (var group : groups) {
             if (closed) {
                 return;
             }
             try {
                 var described = described(group);
-                add(described, rows);
+                add(described);
                 listener.measured(described, lags.nowMillis());
                 byTopic.add(described);
             } catch (ExecutionException | TimeoutException e) {
@@ -160,28 +187,21 @@ public final class GroupMeters implements AutoCloseable {
             }
         }
         listener.endRound();
-        tell(groups, rows);
+        rows.keepLongest(ROWS_MAX);
+        waiting.removeAll(rows.secondsByGroup().keySet());
+        tell(all.stream().filter(group -> !waiting.contains(group.getGroupId())).toList());
         history.recordGroups(byTopic, complete);
     }
 
-    /// Returns the groups to measure. Those with members go first, so that abandoned ones cannot hide them.
-    static List<GroupSummary> chosen(Function<ListGroupsRequest, Future<ListGroupsResponse>> list)
-            throws InterruptedException, ExecutionException, TimeoutException {
-        var request = ListGroupsRequest.newBuilder().setPageSize(GROUPS_MAX);
-        var first = list.apply(request.build()).get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
-        var groups = new ArrayList<>(first.getGroupsList());
-        request.setPageToken(first.getNextPageToken())
-                .addStates(GroupState.GROUP_STATE_STABLE)
-                .addStates(GroupState.GROUP_STATE_RECONCILING);
-        while (!request.getPageToken().isEmpty() && groups.size() < 2 * GROUPS_MAX) {
-            var page = list.apply(request.build()).get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+    private List<GroupSummary> listed() throws InterruptedException, ExecutionException, TimeoutException {
+        var request = ListGroupsRequest.newBuilder().setPageSize(GroupConfig.LISTED_GROUPS_MAX);
+        var groups = new ArrayList<GroupSummary>();
+        do {
+            var page = listing.here(request.build()).get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
             groups.addAll(page.getGroupsList());
             request.setPageToken(page.getNextPageToken());
-        }
-        return groups.stream()
-                .sorted(Comparator.comparing(group -> group.getState() == GroupState.GROUP_STATE_EMPTY))
-                .limit(GROUPS_MAX)
-                .toList();
+        } while (!request.getPageToken().isEmpty());
+        return groups;
     }
 
     private DescribeGroupResponse described(GroupSummary group)
@@ -195,7 +215,7 @@ public final class GroupMeters implements AutoCloseable {
                 .get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
-    private void add(DescribeGroupResponse group, Rows rows) {
+    private void add(DescribeGroupResponse group) {
         for (var offset : group.getOffsetsList()) {
             // The lag is unknown if the partition's leader was unreachable.
             if (offset.hasLagRecords()) {
@@ -214,13 +234,12 @@ public final class GroupMeters implements AutoCloseable {
         };
     }
 
-    private synchronized void tell(List<GroupSummary> groups, Rows rows) {
+    private synchronized void tell(List<GroupSummary> groups) {
         if (closed) {
             return;
         }
-        rows.keepLongest(ROWS_MAX);
-        records.set(rows.records);
-        seconds.set(rows.seconds);
+        records.set(Map.copyOf(rows.records));
+        seconds.set(Map.copyOf(rows.seconds));
         Map<Tags, Double> ofMembers = new HashMap<>();
         groups.forEach(group -> ofMembers.put(Tags.of("group", group.getGroupId()), (double) group.getMembers()));
         members.set(ofMembers);

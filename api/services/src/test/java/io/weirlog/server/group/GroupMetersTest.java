@@ -7,9 +7,10 @@ import io.micrometer.core.instrument.Tags;
 import io.weirlog.v1.GroupOffset;
 import io.weirlog.v1.GroupState;
 import io.weirlog.v1.GroupSummary;
-import io.weirlog.v1.ListGroupsResponse;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -58,21 +59,30 @@ class GroupMetersTest {
     }
 
     @Test
-    void abandonedGroupsHideNoGroupWithMembers() throws Exception {
-        var chosen = GroupMeters.chosen(request -> {
-            int from = request.getPageToken().isEmpty() ? 0 : Integer.parseInt(request.getPageToken());
-            int to = from + request.getPageSize();
-            var page = ListGroupsResponse.newBuilder().setNextPageToken(to < 5_000 ? Integer.toString(to) : "");
-            IntStream.range(from, to)
-                    .mapToObj(i -> GroupSummary.newBuilder()
-                            .setGroupId("g" + i)
-                            .setState(i == 4_500 ? GroupState.GROUP_STATE_STABLE : GroupState.GROUP_STATE_EMPTY))
-                    .filter(one -> request.getStatesCount() == 0
-                            || request.getStatesList().contains(one.getState()))
-                    .forEach(page::addGroups);
-            return CompletableFuture.completedFuture(page.build());
-        });
-        assertEquals(GroupMeters.GROUPS_MAX, chosen.size());
-        assertEquals("g4500", chosen.getFirst().getGroupId());
+    void abandonedGroupsHideNeitherAGroupWithMembersNorALag() {
+        var all = IntStream.range(0, 5_000)
+                .mapToObj(i -> GroupSummary.newBuilder()
+                        .setGroupId("g" + i)
+                        .setState(i == 4_500 ? GroupState.GROUP_STATE_STABLE : GroupState.GROUP_STATE_EMPTY)
+                        .build())
+                .toList();
+        var turns = new GroupTurns();
+        var measured = new HashSet<GroupSummary>();
+        for (int round = 0; round < 4; round++) {
+            var chosen = turns.next(all, Map.of("g4999", 60.0));
+            assertEquals(2 * GroupTurns.WATCHED_MAX, chosen.size());
+            assertEquals(List.of(all.get(4_500), all.get(4_999)), chosen.subList(0, 2));
+            measured.addAll(chosen);
+        }
+        assertEquals(all.size(), measured.size());
+    }
+
+    @Test
+    void onlyGroupsThatWaitForTheirTurnKeepTheirRows() {
+        add("waits", 1, 10);
+        add("deleted", 1, 30);
+        rows.keepGroups(Set.of("waits"));
+        assertEquals(Map.of("waits", 10.5), rows.secondsByGroup());
+        assertEquals(rows.records.keySet(), rows.seconds.keySet());
     }
 }
