@@ -5,6 +5,7 @@ import io.weirlog.common.Futures;
 import io.weirlog.kafka.api.ApiHandler;
 import io.weirlog.kafka.api.ApiHandler.Pipelining;
 import io.weirlog.kafka.api.BoundedReader;
+import io.weirlog.kafka.api.ErrorResponses;
 import io.weirlog.kafka.api.FetchPacing;
 import io.weirlog.kafka.api.Frame;
 import io.weirlog.kafka.api.Reply;
@@ -315,9 +316,9 @@ final class Exchange {
             return new Result.Disconnect("its Produce request failed: " + error.getMessage());
         }
         try {
-            var answer = request.getErrorResponse(error);
+            var answer = ErrorResponses.of(request, error);
             if (answer != null) {
-                return encoded(new Reply.Body(answer.data()), context.version(), Errors.forException(error));
+                return encoded(new Reply.Body(answer), context.version(), Errors.forException(error));
             }
         } catch (RuntimeException | Error e) {
             LOG.debug("no error response could be sent to {} for its {} request", context.client(), api.key().name, e);

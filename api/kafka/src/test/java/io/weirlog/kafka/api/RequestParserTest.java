@@ -8,9 +8,14 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ApiMessageType.ListenerType;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
+import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgePartition;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgePartitionCollection;
@@ -23,6 +28,7 @@ import org.apache.kafka.common.message.ShareFetchRequestData.ForgottenTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
@@ -31,6 +37,7 @@ import org.apache.kafka.common.protocol.types.Struct;
 import org.apache.kafka.common.protocol.types.Type;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.DeleteTopicsRequest;
 import org.apache.kafka.common.utils.internals.ImplicitLinkedHashCollection;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -113,6 +120,9 @@ class RequestParserTest {
                 struct.writeTo(bytes);
                 var plain = key.messageType.newRequest();
                 plain.read(new ByteBufferAccessor(bytes.flip()), version);
+                if (key.messageType.listeners().contains(ListenerType.BROKER)) {
+                    assertFailsAsInKafka(key, version, bytes);
+                }
                 if (hasKeyedList(plain)) {
                     var expected = AbstractRequest.parseRequest(key, version, new ByteBufferAccessor(bytes.rewind()))
                             .request
@@ -126,6 +136,28 @@ class RequestParserTest {
                 }
             }
         }
+    }
+
+    private static void assertFailsAsInKafka(ApiKeys key, short version, ByteBuffer bytes)
+            throws ReflectiveOperationException {
+        var error = Errors.POLICY_VIOLATION.exception("too many");
+        var request = AbstractRequest.parseRequest(key, version, new ByteBufferAccessor(bytes.rewind())).request;
+        var expected = request.getErrorResponse(error).data();
+        var answer = Objects.requireNonNull(ErrorResponses.of(request, error));
+        assertEquals(expected.toString(), answer.toString());
+        // Kafka merges the mentions of a topic in this answer.
+        assertFalse(key != ApiKeys.PRODUCE && hasKeyedList(answer), key + " " + version);
+    }
+
+    @Test
+    void aRequestWithTooManyTopicsIsRefusedQuicklyAlthoughTheyHaveNoNames() {
+        var data = new DeleteTopicsRequestData();
+        for (int i = 0; i < 20_000; i++) {
+            data.topics().add(new DeleteTopicState().setTopicId(new Uuid(1, i)));
+        }
+        var request = new DeleteTopicsRequest.Builder(data).build();
+        var answer = (DeleteTopicsResponseData) ErrorResponses.of(request, Errors.POLICY_VIOLATION.exception());
+        assertEquals(20_000, Objects.requireNonNull(answer).responses().size());
     }
 
     /// Returns a value of the type in which each list has the same element twice.
