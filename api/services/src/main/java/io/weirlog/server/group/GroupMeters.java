@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -98,11 +99,18 @@ public final class GroupMeters implements AutoCloseable {
                     .getValue();
         }
 
-        void keepLongest(int rowsMax) {
+        /// Groups with members may have half of the rows, because the lag of abandoned groups grows for ever.
+        void keepLongest(int rowsMax, Set<String> withMembers) {
             if (records.size() > rowsMax) {
-                var kept = records.keySet().stream()
+                var ranked = records.keySet().stream()
                         .sorted(Comparator.comparingDouble((Tags row) -> seconds.getOrDefault(row, 0.0))
                                 .reversed())
+                        .toList();
+                var reserved = ranked.stream()
+                        .filter(row -> withMembers.contains(group(row)))
+                        .limit(rowsMax / 2);
+                var kept = Stream.concat(reserved, ranked.stream())
+                        .distinct()
                         .limit(rowsMax)
                         .collect(Collectors.toSet());
                 records.keySet().retainAll(kept);
@@ -170,6 +178,10 @@ public final class GroupMeters implements AutoCloseable {
         groups.forEach(group -> waiting.remove(group.getGroupId()));
         rows.keepGroups(waiting);
         byTopic = byTopic.of(waiting);
+        var withMembers = all.stream()
+                .filter(group -> group.getMembers() > 0)
+                .map(GroupSummary::getGroupId)
+                .collect(Collectors.toSet());
         var complete = waiting.isEmpty();
         for (var group : groups) {
             if (closed) {
@@ -178,6 +190,9 @@ public final class GroupMeters implements AutoCloseable {
             try {
                 var described = described(group);
                 add(described);
+                if (rows.records.size() > 2 * ROWS_MAX) {
+                    rows.keepLongest(ROWS_MAX, withMembers);
+                }
                 listener.measured(described, lags.nowMillis());
                 byTopic.add(described);
             } catch (ExecutionException | TimeoutException e) {
@@ -187,7 +202,7 @@ public final class GroupMeters implements AutoCloseable {
             }
         }
         listener.endRound();
-        rows.keepLongest(ROWS_MAX);
+        rows.keepLongest(ROWS_MAX, withMembers);
         waiting.removeAll(rows.secondsByGroup().keySet());
         tell(all.stream().filter(group -> !waiting.contains(group.getGroupId())).toList());
         history.recordGroups(byTopic, complete);

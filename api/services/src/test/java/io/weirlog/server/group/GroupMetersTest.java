@@ -53,9 +53,19 @@ class GroupMetersTest {
         add("a", 1, 10);
         add("b", 1, 30);
         add("c", 9, 20);
-        rows.keepLongest(2);
+        rows.keepLongest(2, Set.of());
         assertEquals(Map.of(Tags.of("group", "b"), 1.0, Tags.of("group", "c"), 9.0), rows.records);
         assertEquals(rows.records.keySet(), rows.seconds.keySet());
+    }
+
+    @Test
+    void abandonedGroupsLeaveHalfOfTheRowsToGroupsWithMembers() {
+        add("abandoned", 1, 900);
+        add("down", 1, 800);
+        add("slow", 1, 20);
+        add("fast", 1, 1);
+        rows.keepLongest(2, Set.of("slow", "fast"));
+        assertEquals(Set.of("abandoned", "slow"), rows.secondsByGroup().keySet());
     }
 
     @Test
