@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 /// The positions that a coordinator keeps for a restore from the trash.
 ///
 /// They are outside the users' shares of memory, because a deletion must free these as it does without a trash.
+/// They are charged to the heap all the same.
 ///
 /// @param <R> identifies a group or a queue
 /// @param <V> its position in one partition
@@ -24,11 +25,15 @@ public final class KeptPositions<R extends Comparable<R>, V> {
 
     private final NavigableMap<TopicId, NavigableMap<R, NavigableMap<Integer, V>>> topics = new TreeMap<>();
     private final ToLongBiFunction<R, V> footprint;
+    private final MemoryBudget budget;
+    private final MemoryBudget charged;
     private long bytes;
 
     public record Kept<R, V>(R reader, TopicPartition partition, V position) {}
 
-    public KeptPositions(ToLongBiFunction<R, V> footprint) {
+    public KeptPositions(MemoryBudget budget, ToLongBiFunction<R, V> footprint) {
+        this.budget = budget;
+        this.charged = budget.evenPart(0);
         this.footprint = footprint;
     }
 
@@ -44,11 +49,13 @@ public final class KeptPositions<R extends Comparable<R>, V> {
                 .computeIfAbsent(reader, _ -> new TreeMap<>())
                 .put(partition.partition(), position);
         bytes += footprint.applyAsLong(reader, position);
+        charged.holds(bytes);
     }
 
     public void remove(R reader, TopicPartition partition) {
         get(reader, partition).ifPresent(position -> {
             bytes -= footprint.applyAsLong(reader, position);
+            charged.holds(bytes);
             topics.computeIfPresent(partition.topicId(), (_, readers) -> {
                 readers.computeIfPresent(reader, (_, positions) -> {
                     positions.remove(partition.partition());
@@ -85,7 +92,7 @@ public final class KeptPositions<R extends Comparable<R>, V> {
     /// oldest first.
     ///
     /// @param forget must remove a position
-    public boolean admits(Kept<R, V> wanted, TrashedTopics trash, MemoryBudget budget, Consumer<Kept<R, V>> forget) {
+    public boolean admits(Kept<R, V> wanted, TrashedTopics trash, Consumer<Kept<R, V>> forget) {
         var deletion = trash.deleted().get(wanted.partition().topicId());
         if (deletion == null) {
             return false;

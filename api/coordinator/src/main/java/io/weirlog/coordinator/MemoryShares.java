@@ -20,12 +20,14 @@ public final class MemoryShares {
     public static final String UNKNOWN_USER = "";
 
     private static final int HELD_PER_FREE_BYTE = 3;
+    private static final int RESERVE_DIVISOR = 32;
 
     private final MemoryBudget budget;
     private final Shares<String> byUser = new Shares<>();
     private final NavigableSet<Holding> bySize =
             new TreeSet<>(Comparator.comparingLong(Holding::bytes).thenComparing(Holding::user));
     private long bytes;
+    private long peakBytes;
 
     private record Holding(String user, long bytes) {}
 
@@ -48,6 +50,7 @@ public final class MemoryShares {
             bySize.add(new Holding(user, held));
         }
         bytes += changeBytes;
+        peakBytes = Math.max(peakBytes, bytes);
         budget.holds(bytes);
     }
 
@@ -83,6 +86,16 @@ public final class MemoryShares {
     /// Whether the node's heap has room for `moreBytes`, whoever holds the rest of it.
     public boolean fitsHeap(long moreBytes) {
         return moreBytes <= budget.heapFreeBytes();
+    }
+
+    /// As [#fitsHeap], for state that clients build again after each disconnect. A full heap lets it grow back to its
+    /// former size, or after a start to a small part of the budget.
+    public boolean mayReturn(long moreBytes) {
+        return fitsHeap(moreBytes) || bytes + moreBytes <= Math.max(peakBytes, budget.bytesMax() / RESERVE_DIVISOR);
+    }
+
+    public MemoryBudget budget() {
+        return budget;
     }
 
     public long heapFreeBytes() {

@@ -43,4 +43,17 @@ class MemorySharesTest {
         assertFalse(shares.admits("ann", 1));
         assertEquals(1_200, fill(shares, "bob"));
     }
+
+    @Test
+    void stateReturnsToAFullHeapButDoesNotGrow() {
+        var budget = new MovableBudget(() -> 32_000);
+        var returning = new MemoryShares(budget);
+        budget.heapIsFull = true;
+        assertTrue(returning.mayReturn(1_000));
+        assertFalse(returning.mayReturn(1_001));
+        returning.add("ann", 9_000);
+        returning.add("ann", -2_000);
+        assertTrue(returning.mayReturn(2_000));
+        assertFalse(returning.mayReturn(2_001));
+    }
 }

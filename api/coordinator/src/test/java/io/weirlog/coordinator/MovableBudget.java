@@ -8,6 +8,8 @@ public final class MovableBudget implements MemoryBudget {
     /// The budget is the largest one divided by this number, as on a broker that coordinates more.
     public int divisor = 1;
     public long heldBytes;
+    /// The size that an even part has reported last.
+    public long evenBytes;
 
     private final LongSupplier largest;
 
@@ -41,6 +43,11 @@ public final class MovableBudget implements MemoryBudget {
             @Override
             public long bytesMax() {
                 return bytesMin;
+            }
+
+            @Override
+            public void holds(long bytes) {
+                evenBytes = bytes;
             }
 
             @Override

@@ -71,7 +71,7 @@ public final class GroupMachine {
         transactional = new TransactionalOffsets(store, topics, memory);
         offsets = new Offsets(memory, store, topics, heartbeats, classic, transactional, rules);
         deletions = new OffsetDeletions(store, topics, classic, offsets, transactional);
-        expiry = new OffsetExpiry(config, store, budget, topics, classic, transactional, rules);
+        expiry = new OffsetExpiry(config, store, topics, classic, transactional, rules);
         added = new AddedPartitions(topics, memory);
         forked = new ForkedOffsets(topics, heartbeats, classic);
         descriptions = new GroupDescriptions(store, topics, heartbeats, classic, toRegroup);

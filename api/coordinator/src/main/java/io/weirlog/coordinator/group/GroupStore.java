@@ -29,8 +29,7 @@ final class GroupStore {
             new TreeSet<>(Comparator.comparingLong(Unused::sinceMillis).thenComparing(Unused::group));
 
     /// The offsets of deleted topics that are in the trash.
-    private final KeptPositions<GroupId, CommittedOffset> kept =
-            new KeptPositions<>((id, offset) -> Footprints.kept(id, offset.note()));
+    private final KeptPositions<GroupId, CommittedOffset> kept;
 
     private final MemoryShares shares;
     private long metadataIndex;
@@ -44,6 +43,7 @@ final class GroupStore {
 
     /// @param shares the memory accounts in which the store counts the bytes of its records
     GroupStore(MemoryShares shares) {
+        this.kept = new KeptPositions<>(shares.budget(), (id, offset) -> Footprints.kept(id, offset.note()));
         this.shares = shares;
     }
 

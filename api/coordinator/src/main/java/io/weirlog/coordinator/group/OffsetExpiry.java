@@ -3,7 +3,6 @@ package io.weirlog.coordinator.group;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.coordinator.KeptPositions;
-import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.Moment;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +16,6 @@ import java.util.TreeSet;
 final class OffsetExpiry {
     private final GroupConfig config;
     private final GroupStore store;
-    private final MemoryBudget budget;
     private final SubscribedTopics topics;
     private final ClassicGroups classic;
     private final TransactionalOffsets transactional;
@@ -29,14 +27,12 @@ final class OffsetExpiry {
     OffsetExpiry(
             GroupConfig config,
             GroupStore store,
-            MemoryBudget budget,
             SubscribedTopics topics,
             ClassicGroups classic,
             TransactionalOffsets transactional,
             Rules rules) {
         this.config = config;
         this.store = store;
-        this.budget = budget;
         this.topics = topics;
         this.classic = classic;
         this.transactional = transactional;
@@ -101,7 +97,7 @@ final class OffsetExpiry {
     private void keep(Group group, TopicPartition partition, Changes changes) {
         var offset = Objects.requireNonNull(group.offsets().get(partition));
         var wanted = new KeptPositions.Kept<>(group.id(), partition, offset);
-        if (store.kept().admits(wanted, topics.topics().trash(), budget, older -> forget(older, changes))) {
+        if (store.kept().admits(wanted, topics.topics().trash(), older -> forget(older, changes))) {
             changes.put(new GroupRecord.OffsetKept(group.id(), partition, offset));
         }
     }

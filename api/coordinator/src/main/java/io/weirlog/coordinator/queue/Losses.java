@@ -20,13 +20,11 @@ import java.util.stream.Stream;
 final class Losses {
     private static final long PARTITION_BYTES = 240 + 32L * LostJobs.RANGES_MAX;
 
-    private final KeptPositions<String, LostJobs> kept =
-            new KeptPositions<>((queue, _) -> PARTITION_BYTES + queue.length());
-    private final MemoryBudget budget;
+    private final KeptPositions<String, LostJobs> kept;
     private Topics topics = Topics.NONE;
 
     Losses(MemoryBudget budget) {
-        this.budget = budget;
+        kept = new KeptPositions<>(budget, (queue, _) -> PARTITION_BYTES + queue.length());
     }
 
     void remember(String queue, TopicPartition partition, LostJobs jobs) {
@@ -82,7 +80,7 @@ final class Losses {
     void left(WorkQueue queue, Source source, Changes changes) {
         var jobs = with(queue, source, new LostJobs.Range(firstUnfinished(source), Long.MAX_VALUE));
         var wanted = new KeptPositions.Kept<>(queue.name(), source.partition(), jobs);
-        if (kept.admits(wanted, topics.trash(), budget, older -> remove(older, changes))) {
+        if (kept.admits(wanted, topics.trash(), older -> remove(older, changes))) {
             store(queue, source, jobs, changes);
         } else if (kept.get(queue.name(), source.partition()).isPresent()) {
             remove(wanted, changes);

@@ -115,4 +115,13 @@ class KeptOffsetsTest {
         bench.assertRefused(GroupError.GROUP_NOT_EMPTY, commit(restored, 3));
         assertEquals(Map.of(0, 7L), bench.committed());
     }
+
+    @Test
+    void keptOffsetsAreChargedToTheHeap() {
+        bench.result(commit(orders(1), 7));
+        topics(2, Map.of(), Map.of(ORDERS, DELETED));
+        assertEquals(Footprints.kept(GROUP, ""), bench.budget.evenBytes);
+        topics(3, Map.of(), Map.of());
+        assertEquals(0, bench.budget.evenBytes);
+    }
 }

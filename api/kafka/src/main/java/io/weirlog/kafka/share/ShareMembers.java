@@ -93,7 +93,7 @@ final class ShareMembers {
         if (!memory.admits(user, moreBytes)) {
             throw Errors.GROUP_MAX_SIZE_REACHED.exception(memory.refusal(user, moreBytes, "members of share groups"));
         }
-        if (former == null && !memory.fitsHeap(moreBytes)) {
+        if (former == null && !memory.mayReturn(moreBytes)) {
             throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception(memory.heapRefusal());
         }
         if (former != null) {

@@ -162,7 +162,7 @@ final class ShareSessions {
             throw Errors.SHARE_SESSION_LIMIT_REACHED.exception(
                     memory.refusal(session.key.user(), moreBytes, "share sessions"));
         }
-        if (session.countedBytes == 0 && !memory.fitsHeap(moreBytes)) {
+        if (session.countedBytes == 0 && !memory.mayReturn(moreBytes)) {
             throw Errors.SHARE_SESSION_LIMIT_REACHED.exception(memory.heapRefusal());
         }
         session.partitions = Collections.unmodifiableSet(new HashSet<>(partitions));
