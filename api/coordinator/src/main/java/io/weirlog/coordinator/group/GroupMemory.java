@@ -22,7 +22,7 @@ final class GroupMemory {
     private static final int ENDED_TRANSACTIONS_DIVISOR = 4;
 
     private static final int TRANSIENT_DIVISOR = 2;
-    /// In a full heap, transient state may still grow by the budget divided by this number, so that transactions go on.
+    /// In a full heap, members may still grow by the budget divided by this number.
     private static final int FULL_HEAP_DIVISOR = 32;
 
     private final GroupStore store;
@@ -87,22 +87,38 @@ final class GroupMemory {
     /// Makes room for the caller to add `moreBytes` to the group, which is created if necessary, and charges the group
     /// to the caller. Returns the refusal if there is no room.
     Optional<GroupReply.Refused> claim(GroupId id, long moreBytes, Changes changes) {
-        return shares.fitsHeap(moreBytes) ? claim(id, moreBytes, false, changes) : heapFull();
+        return shares.fitsHeap(moreBytes) ? claimShare(id, moreBytes, changes) : heapFull();
     }
 
-    /// As [#claim], for members and for pending offsets that will replace committed ones.
+    /// As [#claim], for work that a full heap must not stop.
+    Optional<GroupReply.Refused> claimShare(GroupId id, long moreBytes, Changes changes) {
+        return claim(id, moreBytes, false, changes);
+    }
+
+    /// As [#claimShare], for a pending offset that will replace a committed one.
+    Optional<GroupReply.Refused> claimPending(GroupId id, long moreBytes, Changes changes) {
+        long total = transientBytes() + moreBytes;
+        return claim(id, moreBytes, returns(id, total) || total <= budget.bytesMax() / TRANSIENT_DIVISOR, changes);
+    }
+
+    /// As [#claim], for members.
     Optional<GroupReply.Refused> claimTransient(GroupId id, long moreBytes, Changes changes) {
         if (moreBytes <= 0 || store.group(id).isEmpty()) {
             return claim(id, moreBytes, changes);
         }
         long total = transientBytes() + moreBytes;
         long bytesMax = budget.bytesMax();
-        boolean returns = total <= admittedBytes
-                || (awaited.contains(id) && total <= MemoryShares.share(budget.bytesMaxAnywhere()));
+        boolean returns = returns(id, total);
         if (!returns && !shares.fitsHeap(moreBytes) && total > admittedBytes + bytesMax / FULL_HEAP_DIVISOR) {
             return heapFull();
         }
         return claim(id, moreBytes, returns || total <= bytesMax / TRANSIENT_DIVISOR, changes);
+    }
+
+    /// Returns whether this much transient state may have been admitted before, here or by a former coordinator.
+    private boolean returns(GroupId id, long totalBytes) {
+        return totalBytes <= admittedBytes
+                || (awaited.contains(id) && totalBytes <= MemoryShares.share(budget.bytesMaxAnywhere()));
     }
 
     private Optional<GroupReply.Refused> heapFull() {

@@ -370,7 +370,15 @@ final class Offsets {
             long formerBytes = committed.isPresent()
                     ? Footprints.offset(id, committed.get().note())
                     : 0;
-            return memory.claim(id, Footprints.offset(id, offset.note()) - formerBytes, changes);
+            long moreBytes = Footprints.offset(id, offset.note()) - formerBytes;
+            // A full heap stops neither a group that has the offset, nor a restore.
+            return committed.isPresent()
+                            || topics.topics()
+                                    .topic(offset.partition().topicId())
+                                    .filter(Topics.Topic::isImporting)
+                                    .isPresent()
+                    ? memory.claimShare(id, moreBytes, changes)
+                    : memory.claim(id, moreBytes, changes);
         }
         long bytes = Footprints.pending(id, offset.note());
         long moreBytes = bytes
@@ -378,9 +386,11 @@ final class Offsets {
                         .pending(id, offset.partition(), transaction.get())
                         .map(known -> Footprints.pending(id, known.note()))
                         .orElse(0L);
-        return committed.isPresent()
-                        && bytes <= Footprints.pending(id, committed.get().note())
-                ? memory.claimTransient(id, moreBytes, changes)
-                : memory.claim(id, moreBytes, changes);
+        if (committed.isEmpty()) {
+            return memory.claim(id, moreBytes, changes);
+        }
+        return bytes <= Footprints.pending(id, committed.get().note())
+                ? memory.claimPending(id, moreBytes, changes)
+                : memory.claimShare(id, moreBytes, changes);
     }
 }

@@ -40,12 +40,23 @@ public final class Topics {
 
     /// @param growths the first added partition of each growth that groups must read whole, by its metadata index
     /// @param forks the forks of each partition that has some, oldest first
+    /// @param isImporting whether a restore or a migration still fills the topic
     public record Topic(
             TopicId id,
             int partitions,
             boolean isInternal,
             Map<Long, Integer> growths,
-            Map<Integer, List<Fork>> forks) {
+            Map<Integer, List<Fork>> forks,
+            boolean isImporting) {
+        public Topic(
+                TopicId id,
+                int partitions,
+                boolean isInternal,
+                Map<Long, Integer> growths,
+                Map<Integer, List<Fork>> forks) {
+            this(id, partitions, isInternal, growths, forks, false);
+        }
+
         public Topic(TopicId id, int partitions, boolean isInternal, Map<Long, Integer> growths) {
             this(id, partitions, isInternal, growths, Map.of());
         }

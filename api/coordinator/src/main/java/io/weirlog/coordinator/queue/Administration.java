@@ -59,7 +59,7 @@ final class Administration {
         if (!shares.admits(create.user(), bytes)) {
             return exhausted(create.user(), bytes);
         }
-        if (!shares.fitsHeap(bytes)) {
+        if (!fitsHeap(bytes, added, topics)) {
             return new QueueReply.Refused(QueueError.BUSY, shares.heapRefusal());
         }
         var meta = new QueueMeta(
@@ -107,7 +107,7 @@ final class Administration {
         if (!shares.admits(queue.meta().user(), moreBytes)) {
             return exhausted(queue.meta().user(), moreBytes);
         }
-        if (!shares.fitsHeap(moreBytes)) {
+        if (!fitsHeap(moreBytes, added, topics)) {
             return new QueueReply.Refused(QueueError.BUSY, shares.heapRefusal());
         }
         var meta = queue.meta().with(after).remembering(alter.request(), 0);
@@ -122,6 +122,13 @@ final class Administration {
         }
         queue.settling().review(changes);
         return Descriptions.describe(queue, topics, changes);
+    }
+
+    /// A full heap refuses only further topics, and not those of a restore.
+    private boolean fitsHeap(long moreBytes, List<String> added, Topics topics) {
+        return shares.fitsHeap(moreBytes)
+                || added.isEmpty()
+                || added.stream().flatMap(name -> topics.topic(name).stream()).anyMatch(Topics.Topic::isImporting);
     }
 
     /// Returns the extra memory for the new settings. Removing a partition that has no cursor yet frees nothing.

@@ -125,9 +125,9 @@ final class QueueMemory {
         return Math.max(0, free - (free + heldBytes) / (perFree + 1));
     }
 
-    /// The number of partitions that may still be added.
+    /// The number of partitions that may still be added. A full heap postpones none, because their jobs would wait.
     long roomPartitions() {
-        return inHeap(roomBytes(8)) / PARTITION_BYTES;
+        return roomBytes(8) / PARTITION_BYTES;
     }
 
     long lookaheadRoomBytes() {

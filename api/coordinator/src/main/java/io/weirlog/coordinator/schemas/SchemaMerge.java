@@ -93,7 +93,7 @@ public final class SchemaMerge {
             }
         }
         if (merged.bytes() > own.bytes()) {
-            own.checkRoom(merged.bytes() - own.bytes(), bytesMax);
+            own.checkLimit(merged.bytes() - own.bytes(), bytesMax);
         }
         own.checkIds(merged.idCount() - own.idCount());
         return new Plan(parts, schemas, settings, List.copyOf(conflicts), List.copyOf(displaced), copy.nextId());

@@ -243,15 +243,20 @@ final class SchemaStore {
     }
 
     void checkRoom(long moreBytes, long bytesMax) {
+        checkLimit(moreBytes, bytesMax);
+        if (moreBytes > heap.heapFreeBytes()) {
+            throw new SchemaRefusal(SchemaRefusal.Reason.HEAP_FULL, heap.heapRefusal());
+        }
+    }
+
+    /// As [#checkRoom], for a restore, which a full heap must not stop.
+    void checkLimit(long moreBytes, long bytesMax) {
         if (bytes + moreBytes > bytesMax) {
             throw new SchemaRefusal(
                     SchemaRefusal.Reason.FULL,
                     ("the registry holds %d bytes, and %d more exceed its limit of %d: delete schemas permanently, or"
                                     + " raise schemas.max.bytes")
                             .formatted(bytes, moreBytes, bytesMax));
-        }
-        if (moreBytes > heap.heapFreeBytes()) {
-            throw new SchemaRefusal(SchemaRefusal.Reason.HEAP_FULL, heap.heapRefusal());
         }
     }
 

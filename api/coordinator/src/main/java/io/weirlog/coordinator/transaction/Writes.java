@@ -95,8 +95,8 @@ final class Writes {
         if (answer.isPresent()) {
             return answer;
         }
-        // A full heap refuses no Write, because the brokers move jobs with them. It only keeps fewer answers.
-        var _ = eviction.makeHeapRoom(begin.user(), 1, changes);
+        // A full heap refuses no Write, because the brokers move jobs with them. Nor does it cost any answers, because
+        // retries would then be written twice.
         var former = store.writerOf(write.request());
         if (former.isPresent()) {
             var state = store.existing(former.get());

@@ -15,6 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -209,6 +210,48 @@ class GroupMemoryTest {
                         .findFirst()
                         .orElseThrow()
                         .reason());
+    }
+
+    @Test
+    void aFullHeapStopsNoCommitOfAnExistingOffsetAndNoEnd() {
+        assertOthersWork();
+        assertEquals(Optional.empty(), ask("bank", commit("tool", "")));
+        bench.budget.heapIsFull = true;
+        assertEquals(Optional.empty(), ask("bank", commit("tool", NOTE)));
+        assertTrue(IntStream.range(0, 100)
+                .anyMatch(i -> ask("bank", join("bank", "m" + i, Subscription.of("orders")))
+                        .isPresent()));
+        assertEquals(Optional.empty(), ask("bank", commit("tool", NOTE, transaction(7))));
+        for (var end : List.of(
+                new GroupRequest.EndTransaction(7, 1, true),
+                new GroupRequest.Leave(new GroupId("bank"), member("a"), 1),
+                new GroupRequest.DeleteGroup(new GroupId("tool"), false))) {
+            assertEquals(Optional.empty(), ask("bank", end));
+        }
+    }
+
+    @Test
+    void aClassicGroupThatIsNotStoredReturnsWithItsTransactions() {
+        var group = GroupBench.GROUP.value();
+        assertEquals(Optional.empty(), ask("", commit(group, "")));
+        var classic = new ClassicBench(config);
+        classic.machine.log.addAll(bench.log);
+        classic.machine.failOver();
+        var members = IntStream.range(0, 10).mapToObj(i -> "m" + i).toArray(String[]::new);
+        var _ = classic.stable(members);
+        classic.machine.budget.divisor = 64;
+        classic.machine.failOver();
+        var joins = Stream.of(members)
+                .map(member -> classic.join(member, ClassicBench.reads("orders")))
+                .toList();
+        classic.machine.pass(ClassicBench.SESSION_MILLIS);
+        int generation = joins.getLast().joined().generation();
+        assertEquals("", classic.sync("m0", generation).assignment());
+        assertTrue(classic.machine.budget.heldBytes > classic.machine.budget.bytesMax());
+        var offset = new GroupRequest.OffsetCommit(orders(0), 2, OptionalInt.empty(), "");
+        var commit = new ClassicRequest.Commit(
+                GroupBench.GROUP, Optional.of(ClassicBench.ref("m0", generation)), List.of(offset), transaction(7));
+        assertEquals(List.of(Optional.empty()), classic.ask(commit).results());
     }
 
     @Test

@@ -292,4 +292,13 @@ class QueueAdministrationTest {
             assertEquals(topic.equals("mail"), bench.budgetReads > 0, topic);
         }
     }
+
+    @Test
+    void aFullHeapPostponesNoPartition() {
+        bench.create(settings());
+        bench.budget.heapIsFull = true;
+        put(bench.topics.addPartition("mail"), 1);
+        bench.announceTopics();
+        assertEquals("mail 0-1", bench.text(bench.take(1)));
+    }
 }

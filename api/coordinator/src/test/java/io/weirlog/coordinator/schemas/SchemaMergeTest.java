@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.coordinator.MovableBudget;
 import io.weirlog.coordinator.schemas.SchemaRequests.Deletion;
 import io.weirlog.coordinator.schemas.SchemaRequests.Registration;
 import java.util.List;
@@ -238,5 +239,20 @@ class SchemaMergeTest {
         assertEquals(5_000, add(own, "new", "new"));
         var full = assertThrows(SchemaRefusal.class, () -> new SchemaMachine(2_000).merge(copy, WHOLE));
         assertEquals(SchemaRefusal.Reason.FULL, full.error());
+    }
+
+    @Test
+    void aFullHeapRefusesANewSchemaButNoRestore() {
+        var copy = from(1, List.of());
+        add(copy, "orders", "a");
+        var own = from(1_000, List.of());
+        var budget = new MovableBudget(() -> Long.MAX_VALUE);
+        budget.heapIsFull = true;
+        own.setHeap(budget);
+        assertEquals(
+                SchemaRefusal.Reason.HEAP_FULL,
+                assertThrows(SchemaRefusal.class, () -> add(own, "bills", "b")).error());
+        merge(own, copy, WHOLE);
+        assertEquals(1, versions(own).size());
     }
 }

@@ -290,4 +290,13 @@ class EvictionTest {
         commit("ann", "new", 1);
         assertFalse(isKnown("known"));
     }
+
+    @Test
+    void aFullHeapForgetsNoAnswerOfAWrite() {
+        bench.budget.heapIsFull = true;
+        for (int number = 1; number <= WriteHoldings.NEWEST_KEPT + 5; number++) {
+            write("ann", number, 1);
+        }
+        assertTrue(isRemembered(1));
+    }
 }

@@ -9,6 +9,7 @@ import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
+import io.weirlog.server.partition.RestoredTopics;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -130,10 +131,20 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
 
     @Override
     public synchronized void onEvents(MetadataImage now, List<MetadataEvent> events) {
-        follow(now, events.stream().anyMatch(Coordinators::concernsTopics) || hasOtherTrash(now));
+        follow(
+                now,
+                events.stream().anyMatch(event -> concernsTopics(event) || changesImport(event, now))
+                        || hasOtherTrash(now));
         if (events.stream().anyMatch(Coordinators::concernsLeaders)) {
             followLeaders();
         }
+    }
+
+    private boolean changesImport(MetadataEvent event, MetadataImage now) {
+        return event instanceof MetadataEvent.TopicConfigsChanged changed
+                && !image.topic(changed.topicId())
+                        .map(RestoredTopics::isImporting)
+                        .equals(now.topic(changed.topicId()).map(RestoredTopics::isImporting));
     }
 
     /// Deleted topics and unfinished restores also leave the trash as a side effect of other events.

@@ -10,6 +10,7 @@ import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopics;
+import io.weirlog.server.partition.RestoredTopics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +70,8 @@ public final class FollowedTopics {
                                 topic.partitions().size(),
                                 InternalTopics.isInternal(topic.name(), image.featureLevel()),
                                 SafeDefaults.growths(topic),
-                                forks(topic))));
+                                forks(topic),
+                                RestoredTopics.isImporting(topic))));
         return new Topics(image.index(), byName, image.isRecovering())
                 .withTrash(trash(image))
                 .withKafkaGroups(Feature.KAFKA_GROUPS.isIn(image.featureLevel()))
