@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,12 +20,8 @@ import org.junit.jupiter.api.Timeout;
 class TimersTest {
     private static final int DEADLINES = 200;
 
+    @AutoClose("shutdownNow")
     private final ScheduledExecutorService timer = Timers.named("timer-under-test");
-
-    @AfterEach
-    void stop() {
-        timer.shutdownNow();
-    }
 
     private static long sleeps(Thread thread) {
         return ManagementFactory.getThreadMXBean()

@@ -17,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -210,11 +209,7 @@ class SharedConnectionsTest {
                     VERSION,
                     Samples.produce(topic, -1, records).setTransactionalId(topic)));
         }
-        var commit = new EndTxnRequestData()
-                .setTransactionalId(topic)
-                .setProducerId(producer.producerId())
-                .setProducerEpoch(producer.producerEpoch())
-                .setCommitted(true);
+        var commit = TransactionSamples.ending(topic, producer, true);
         assertSucceeded(pooled(ApiKeys.END_TXN, 5, commit));
         var read = Samples.fetched(shared, VERSION, fetch(0, LONG_MILLIS).setIsolationLevel((byte) 1));
         assertEquals(3, read.lastStableOffset());

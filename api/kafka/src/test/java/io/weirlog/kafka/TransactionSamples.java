@@ -112,12 +112,7 @@ final class TransactionSamples {
                                         .setName(Samples.TOPIC)
                                         .setPartitions(
                                                 List.of(new TxnOffsetCommitRequestPartition().setCommittedOffset(1)))));
-                    case END_TXN ->
-                        new EndTxnRequestData()
-                                .setTransactionalId(ID)
-                                .setProducerId(producer.producerId())
-                                .setProducerEpoch(producer.producerEpoch())
-                                .setCommitted(true);
+                    case END_TXN -> ending(ID, producer, true);
                     case WRITE_TXN_MARKERS -> abort(Samples.TOPIC, Long.MAX_VALUE);
                     case DESCRIBE_PRODUCERS ->
                         new DescribeProducersRequestData()
@@ -130,5 +125,13 @@ final class TransactionSamples {
                     case LIST_TRANSACTIONS -> new ListTransactionsRequestData();
                     default -> null;
                 });
+    }
+
+    static EndTxnRequestData ending(String id, InitProducerIdResponseData producer, boolean commits) {
+        return new EndTxnRequestData()
+                .setTransactionalId(id)
+                .setProducerId(producer.producerId())
+                .setProducerEpoch(producer.producerEpoch())
+                .setCommitted(commits);
     }
 }

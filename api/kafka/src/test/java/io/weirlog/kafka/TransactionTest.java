@@ -23,7 +23,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
@@ -167,11 +166,7 @@ class TransactionTest {
         var id = SHARED.name("resumed");
         try (var client = Wire.to(node)) {
             var producer = TransactionSamples.begin(client, id);
-            var commit = new EndTxnRequestData()
-                    .setTransactionalId(id)
-                    .setProducerId(producer.producerId())
-                    .setProducerEpoch(producer.producerEpoch())
-                    .setCommitted(true);
+            var commit = TransactionSamples.ending(id, producer, true);
             for (var version = 5; version >= 0; version--) {
                 assertEquals(Errors.NONE, ((EndTxnResponse) client.ask(ApiKeys.END_TXN, version, commit)).error());
             }

@@ -15,7 +15,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
-import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -88,11 +87,7 @@ class TrashedTransactionsTest {
 
     private static void end(Wire wire, String id, InitProducerIdResponseData producer, boolean commits)
             throws IOException {
-        var end = new EndTxnRequestData()
-                .setTransactionalId(id)
-                .setProducerId(producer.producerId())
-                .setProducerEpoch(producer.producerEpoch())
-                .setCommitted(commits);
+        var end = TransactionSamples.ending(id, producer, commits);
         succeed(wire, ApiKeys.END_TXN, 3, end);
     }
 

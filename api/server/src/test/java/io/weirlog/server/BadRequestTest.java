@@ -52,10 +52,7 @@ class BadRequestTest extends BadInput {
                 ErrorReason.ERROR_REASON_UNKNOWN_TOPIC,
                 "nowhere");
         assertReason(
-                refused(() -> node.admin()
-                        .deleteTopic(DeleteTopicRequest.newBuilder()
-                                .setName("nowhere")
-                                .build())),
+                refused(() -> node.deleteTopic("nowhere")),
                 Status.Code.NOT_FOUND,
                 ErrorReason.ERROR_REASON_UNKNOWN_TOPIC,
                 "nowhere");

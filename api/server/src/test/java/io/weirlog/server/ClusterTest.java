@@ -58,10 +58,7 @@ class ClusterTest {
             }
             await(() ->
                     names(cluster.node(1)).size() == 3 && names(cluster.node(2)).size() == 3);
-            cluster.node(3)
-                    .admin()
-                    .deleteTopic(
-                            DeleteTopicRequest.newBuilder().setName("topic-1").build());
+            cluster.node(3).deleteTopic("topic-1");
             assertEquals(List.of("topic-2", "topic-3"), names(cluster.node(3)));
             await(() -> names(cluster.node(1)).size() == 2);
         }

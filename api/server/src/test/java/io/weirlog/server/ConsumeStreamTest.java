@@ -20,7 +20,6 @@ import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.Credit;
-import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ExplicitPartition;
 import io.weirlog.v1.ExplicitPartitions;
@@ -321,8 +320,7 @@ class ConsumeStreamTest {
         var topic = topic(test, 1);
         var stream = new Stream().initial(readerOf(topic).setCredit(PLENTY));
         stream.responses.next(ConsumeResponse::hasEndOfPartition);
-        var _ = node.admin()
-                .deleteTopic(DeleteTopicRequest.newBuilder().setName(topic).build());
+        node.deleteTopic(topic);
         assertEquals(
                 ErrorReason.ERROR_REASON_UNKNOWN_TOPIC,
                 stream.responses

@@ -14,7 +14,6 @@ import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.Acks;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.AppendResult;
-import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.Durability;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ProduceAppend;
@@ -267,8 +266,7 @@ class ProduceStreamTest {
         var stream = new Stream().initial();
         stream.append(records(1, topic, 0, "x"));
         assertTrue(stream.result().hasAppended());
-        var _ = node.admin()
-                .deleteTopic(DeleteTopicRequest.newBuilder().setName(topic).build());
+        node.deleteTopic(topic);
         stream.append(records(2, topic, 0, "x"));
         assertFailed(stream.result(), ErrorReason.ERROR_REASON_UNKNOWN_TOPIC);
         node.createTopic(topic, 1, Map.of());

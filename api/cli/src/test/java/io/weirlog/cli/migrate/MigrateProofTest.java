@@ -214,30 +214,12 @@ class MigrateProofTest {
         }
         original.admin().deleteRecords(Map.of(partition, 10L));
         assertEquals("", clusters.migrate(0, "tiered", "-c", "retention.bytes=4096"));
-        Await.await(
-                "the copy has left the disk",
-                () -> copy.admin()
-                                .describeTopic("tiered")
-                                .partitions()
-                                .getFirst()
-                                .sizeBytes()
-                                .orElseThrow()
-                        < 10_000);
-        assertEquals(
-                OptionalLong.of(10),
-                copy.admin()
-                        .listOffsets("tiered", StartAt.earliest())
-                        .getFirst()
-                        .offset());
+        Await.await("the copy has left the disk", () -> localBytesOfCopy("tiered") < 10_000);
+        assertEquals(OptionalLong.of(10), startOfCopy("tiered"));
 
         original.admin().deleteRecords(Map.of(partition, 20L));
         clusters.migrate(0, "tiered", "--finish", "-c", "retention.bytes=-1");
-        assertEquals(
-                OptionalLong.of(20),
-                copy.admin()
-                        .listOffsets("tiered", StartAt.earliest())
-                        .getFirst()
-                        .offset());
+        assertEquals(OptionalLong.of(20), startOfCopy("tiered"));
         assertEquals("true", config(clusters.target, "tiered", "remote.storage.enable"));
     }
 
@@ -257,22 +239,9 @@ class MigrateProofTest {
         }
         original.admin().deleteRecords(Map.of(partition, start));
         clusters.migrate(0, "sparse", "-c", "remote.storage.enable=true", "-c", "local.retention.bytes=0");
-        Await.await(
-                "the copy has left the disk",
-                () -> copy.admin()
-                                .describeTopic("sparse")
-                                .partitions()
-                                .getFirst()
-                                .sizeBytes()
-                                .orElseThrow()
-                        == 0);
+        Await.await("the copy has left the disk", () -> localBytesOfCopy("sparse") == 0);
         clusters.migrate(0, "sparse", "--finish");
-        assertEquals(
-                OptionalLong.of(start),
-                copy.admin()
-                        .listOffsets("sparse", StartAt.earliest())
-                        .getFirst()
-                        .offset());
+        assertEquals(OptionalLong.of(start), startOfCopy("sparse"));
     }
 
     @Test
@@ -308,5 +277,14 @@ class MigrateProofTest {
                 sasl.jaas.config=example.Missing required;
                 """);
         assertSays("No LoginModule found", clusters.migrate(1, "any", "--from-config", login.toString()));
+    }
+
+    private OptionalLong startOfCopy(String topic) {
+        return copy.admin().listOffsets(topic, StartAt.earliest()).getFirst().offset();
+    }
+
+    private long localBytesOfCopy(String topic) {
+        var partition = copy.admin().describeTopic(topic).partitions().getFirst();
+        return partition.sizeBytes().orElseThrow();
     }
 }

@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
-import io.weirlog.client.CapacityKey;
-import io.weirlog.client.CapacitySubject;
 import io.weirlog.client.Finding;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.server.fixture.Shared;
@@ -26,9 +24,7 @@ import io.weirlog.wire.Problems;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -239,15 +235,7 @@ class DeadLettersTest {
     }
 
     private static void limit(SomeQueue queue, String prefix) {
-        queue.node()
-                .client()
-                .admin()
-                .access()
-                .alterCapacityQuota(
-                        new CapacitySubject.Topics(prefix),
-                        Map.of(CapacityKey.STORED_BYTES, 100_000L),
-                        Set.of(),
-                        Optional.empty());
+        queue.node().limitStoredBytes(prefix, 100_000);
         await(() -> isFull(queue));
     }
 

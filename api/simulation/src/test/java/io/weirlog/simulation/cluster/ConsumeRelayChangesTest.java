@@ -10,7 +10,6 @@ import io.weirlog.v1.ConsumeInitial;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumedRecord;
-import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ExplicitPartition;
 import io.weirlog.v1.ExplicitPartitions;
@@ -97,9 +96,7 @@ class ConsumeRelayChangesTest extends StreamRelay {
                         .setCredit(PLENTY));
         stream.responses.next(ConsumeResponse::hasEndOfPartition);
         stream.responses.next(ConsumeResponse::hasEndOfPartition);
-        cluster.node(1)
-                .admin()
-                .deleteTopic(DeleteTopicRequest.newBuilder().setName(other).build());
+        cluster.node(1).deleteTopic(other);
         var problem = stream.responses.next(ConsumeResponse::hasProblem).getProblem();
         assertEquals(
                 ErrorReason.ERROR_REASON_UNKNOWN_TOPIC, problem.getProblem().getReason(), problem::toString);

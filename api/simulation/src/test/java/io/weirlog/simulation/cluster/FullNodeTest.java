@@ -13,7 +13,6 @@ import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
-import io.weirlog.v1.DeleteTopicRequest;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -37,11 +36,6 @@ class FullNodeTest {
         }
     }
 
-    private static void delete(VirtualNode node, String topic) {
-        var _ = node.admin()
-                .deleteTopic(DeleteTopicRequest.newBuilder().setName(topic).build());
-    }
-
     @Test
     void aNodeStartsWithoutTheLogsThatDoNotFitAndOpensThemAfterADeletion() throws Exception {
         try (var cluster = new VirtualCluster(1, 1).startAll()) {
@@ -57,7 +51,7 @@ class FullNodeTest {
             assertTrue(offline(node) > 10, "both topics have offline replicas");
             assertTrue(offline(node) < 20);
 
-            delete(node, "spare");
+            node.deleteTopic("spare");
             await(() -> offline(node) == 0);
             for (int i = 0; i < 10; i++) {
                 int partition = i;
@@ -154,7 +148,7 @@ class FullNodeTest {
             cluster.start(1);
             var node = cluster.node(1);
             assertEquals(1, offline(node));
-            delete(node, "events");
+            node.deleteTopic("events");
             cluster.ballast(1).drop();
             var report = node.client().trash().restore(TrashRestore.of("events"), Duration.ofMinutes(1), _ -> {});
             assertEquals(List.of(), report.problems());

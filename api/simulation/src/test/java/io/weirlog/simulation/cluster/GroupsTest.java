@@ -18,7 +18,6 @@ import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.DeleteGroupRequest;
-import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.DescribeGroupRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchOffsetsRequest;
@@ -230,11 +229,7 @@ class GroupsTest {
                 refusal(() -> cluster.node(3).append(InternalTopics.OFFSETS, 0, "mischief")));
         assertEquals(
                 ErrorReason.ERROR_REASON_POLICY_VIOLATION,
-                refusal(() -> cluster.node(3)
-                        .admin()
-                        .deleteTopic(DeleteTopicRequest.newBuilder()
-                                .setName(InternalTopics.OFFSETS)
-                                .build())));
+                refusal(() -> cluster.node(3).deleteTopic(InternalTopics.OFFSETS)));
         assertEquals(
                 ErrorReason.ERROR_REASON_POLICY_VIOLATION,
                 refusal(() -> cluster.node(3).admin().createPartitions(partitionsRequest(InternalTopics.OFFSETS, 32))));

@@ -136,15 +136,7 @@ class MoversClusterTest extends MoverScenarios {
     @Test
     void delayedRecordsFillTheirQuotaAndStillArrive() {
         var queue = queue("limited");
-        queue.node()
-                .client()
-                .admin()
-                .access()
-                .alterCapacityQuota(
-                        new CapacitySubject.Topics("limited"),
-                        Map.of(CapacityKey.STORED_BYTES, 1_000_000L),
-                        Set.of(),
-                        Optional.empty());
+        queue.node().limitStoredBytes("limited", 1_000_000);
         for (int partition = 0; partition < SomeQueue.PARTITIONS; partition++) {
             queue.put(queue.request(6_000, "due").setPartition(partition));
         }

@@ -11,8 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
-import io.weirlog.client.CapacityKey;
-import io.weirlog.client.CapacitySubject;
 import io.weirlog.client.RestoreOptions;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.simulation.VirtualCluster;
@@ -27,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -122,7 +119,7 @@ class SwitchOffTest {
             node.create("orders", 1, TIERED);
             write(client, "orders", 0, 100);
             client.admin().deleteTopic("orders");
-            limit(node, 500);
+            node.limitStoredBytes("orders", 500);
             restore(client, RestoreOptions.deletedTopic("orders"));
 
             await(() -> client.admin()
@@ -138,22 +135,11 @@ class SwitchOffTest {
             assertEquals(
                     List.of(),
                     restore(client, RestoreOptions.deletedTopic("orders")).problems());
-            limit(node, 1_000_000);
+            node.limitStoredBytes("orders", 1_000_000);
             await(() -> missing(node) == 0);
             assertTrue(isArchived(node), "a restore cancels a pending switch-off");
             alter(node, OFF);
             assertFalse(isArchived(node));
         }
-    }
-
-    private static void limit(VirtualNode node, long bytes) {
-        node.client()
-                .admin()
-                .access()
-                .alterCapacityQuota(
-                        new CapacitySubject.Topics("orders"),
-                        Map.of(CapacityKey.STORED_BYTES, bytes),
-                        Set.of(),
-                        Optional.empty());
     }
 }

@@ -15,7 +15,6 @@ import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.v1.AlterQueueRequest;
-import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.QueueSeek;
@@ -191,9 +190,7 @@ class BadQueueInputTest {
     void aDeletedTopicsJobsAreGoneAndItsSuccessorIsRead() {
         var queue = queue("deleted", "a", "b");
         var held = queue.takeOne();
-        node.admin()
-                .deleteTopic(
-                        DeleteTopicRequest.newBuilder().setName(queue.name()).build());
+        node.deleteTopic(queue.name());
         await(() -> queue.describe().getMissingTopicsCount() == 1);
         assertEquals(2, queue.figures().getGone());
         node.create(queue.name(), 1);
