@@ -149,6 +149,11 @@ public final class LogRoom {
         return freeBytes() <= -3 * step;
     }
 
+    /// Returns how much of the heap may be taken while leaders still get new segments.
+    public long growthBytesMax() {
+        return heap.room() - Use.LEADER_SEGMENT.stepsLeftFree * step;
+    }
+
     /// Returns the bytes that a follower or a replay has to drop at once.
     long excessBytes() {
         return Math.max(0, -7 * step - freeBytes());

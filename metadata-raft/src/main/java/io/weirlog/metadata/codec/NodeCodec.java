@@ -117,6 +117,7 @@ final class NodeCodec {
                 .setHeapBytes(room.heapBytes())
                 .setReplicaBytes(room.replicaBytes())
                 .setFiles(room.files())
+                .setOtherBytes(room.otherBytes())
                 .build();
     }
 
@@ -133,7 +134,7 @@ final class NodeCodec {
     }
 
     private static NodeRoom room(NodeRoomRecord record) {
-        return new NodeRoom(record.getHeapBytes(), record.getReplicaBytes(), record.getFiles());
+        return new NodeRoom(record.getHeapBytes(), record.getReplicaBytes(), record.getFiles(), record.getOtherBytes());
     }
 
     static CheckStateRecord encoded(CheckState command) {

@@ -6,8 +6,17 @@ package io.weirlog.metadata.image;
 /// @param replicaBytes the heap that one replica takes. The node reports it, so that it can change with the node's
 ///     version while all voters still decide alike
 /// @param files the open files that its replicas may take, one for each
-public record NodeRoom(long heapBytes, long replicaBytes, long files) {
+/// @param otherBytes the part of `heapBytes` that segments and coordinators take at present
+public record NodeRoom(long heapBytes, long replicaBytes, long files, long otherBytes) {
+    public NodeRoom(long heapBytes, long replicaBytes, long files) {
+        this(heapBytes, replicaBytes, files, 0);
+    }
+
+    public NodeRoom withOtherBytes(long bytes) {
+        return new NodeRoom(heapBytes, replicaBytes, files, bytes);
+    }
+
     public boolean isValid() {
-        return heapBytes >= 0 && replicaBytes > 0 && files >= 0;
+        return replicaBytes > 0 && files >= 0 && otherBytes >= 0 && otherBytes <= heapBytes;
     }
 }

@@ -24,7 +24,7 @@ import java.util.function.ToIntFunction;
 /// | new replicas      | it has no slot for them                                                                |
 /// | only new metadata | they take it beyond its room, or the metadata alone exceed that room                   |
 ///
-/// Internal topics are never refused, and neither is a move that takes a replica from a broker beyond its room.
+/// Internal topics are never refused, and neither is a move of a replica from a broker beyond its room.
 public final class ClusterRoom {
     /// New replicas leave this part of a heap's room, so that a full broker can follow the growth of the others.
     private static final int METADATA_MARGIN_DIVISOR = 32;
@@ -62,8 +62,11 @@ public final class ClusterRoom {
         if (room == null) {
             return Integer.MAX_VALUE;
         }
-        long max = Math.min(replicasInHeap(room, addedBytes), room.files());
-        return Math.clamp(max - replicas.applyAsInt(broker), Integer.MIN_VALUE, Integer.MAX_VALUE);
+        int held = replicas.applyAsInt(broker);
+        // Other state takes free slots. It never makes replicas leave, because it may shrink again.
+        long inHeap = Math.clamp(
+                held, replicasInHeap(room, addedBytes + room.otherBytes()), replicasInHeap(room, addedBytes));
+        return (int) Math.min(Math.min(inHeap, room.files()) - held, Integer.MAX_VALUE);
     }
 
     private long replicasInHeap(NodeRoom room, long addedBytes) {
@@ -95,8 +98,13 @@ public final class ClusterRoom {
             var before =
                     partitions.apply(new TopicPartition(id, after.partition())).replicas();
             var target = after.reassignment().map(Reassignment::target).orElse(after.replicas());
-            if (before.stream().noneMatch(broker -> !target.contains(broker) && slots(broker) < 0)) {
-                target.stream().filter(broker -> !before.contains(broker)).forEach(growth::addReplica);
+            var added =
+                    target.stream().filter(broker -> !before.contains(broker)).toList();
+            if (added.size()
+                    > before.stream()
+                            .filter(broker -> !target.contains(broker) && slots(broker) < 0)
+                            .count()) {
+                added.forEach(growth::addReplica);
             }
         }
     }
@@ -107,12 +115,13 @@ public final class ClusterRoom {
         int held = replicas.applyAsInt(node);
         long added = growth.metadataBytes();
         if (wanted > 0 && wanted > slots(node, added)) {
-            long inHeap = replicasInHeap(room, added);
+            long inHeap = replicasInHeap(room, added + room.otherBytes());
             var limit = room.files() < inHeap
                     ? "its limit of open files allows %s; raise that limit (LimitNOFILE, ulimit -n)"
                             .formatted(room.files())
-                    : "beside %s MiB of metadata its heap allows %s; raise the heap (-Xmx)"
-                            .formatted((metadataBytes + added) >> 20, inHeap);
+                    : ("beside %s MiB of metadata and %s MiB of segments and coordinators, its heap allows %s;"
+                                    + " raise the heap (-Xmx)")
+                            .formatted((metadataBytes + added) >> 20, room.otherBytes() >> 20, inHeap);
             return Optional.of(
                     "node %s has no room for %s more replicas: it has %s, and %s, add brokers, or delete topics"
                             .formatted(node, wanted, held, limit));

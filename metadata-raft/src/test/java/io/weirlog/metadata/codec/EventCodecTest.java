@@ -113,7 +113,7 @@ class EventCodecTest {
                         new TrashRequest.FinishRestore(new TrashRequest.Erasure(TOPIC, Map.of(2, 3L)), TOPIC, 4)),
                 new MetadataEvent.TrashChanged(
                         new TrashRequest.Erase(List.of(new TrashRequest.Erasure(TOPIC, Map.of(2, 3L))), 4)),
-                new MetadataEvent.RoomRegistered(new BrokerId(3), new NodeRoom(5, 6, 7)),
+                new MetadataEvent.RoomRegistered(new BrokerId(3), new NodeRoom(5, 6, 7, 4)),
                 new MetadataEvent.RebalanceChanged(GoldenMessages.REBALANCE),
                 new MetadataEvent.PartitionChanged(TOPIC, "topic", PARTITION, Optional.empty())));
         AccessExamples.events().forEach(event -> examples.add(new MetadataEvent.AccessChanged(event)));

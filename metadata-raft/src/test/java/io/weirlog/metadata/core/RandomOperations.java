@@ -85,7 +85,7 @@ public final class RandomOperations {
         }
         var broker = any(state.brokers().values());
         if (state.has(Feature.NODE_ROOM) && random.nextInt(12) == 0) {
-            var room = new NodeRoom(random.nextInt(200_000), 1_000, random.nextInt(40));
+            var room = new NodeRoom(random.nextInt(200_000), 1_000, random.nextInt(40), 5_000);
             return new MetadataCommand.RegisterRoom(id, broker.id(), room);
         }
         return switch (random.nextInt(14)) {

@@ -136,6 +136,19 @@ class RoomTest {
     }
 
     @Test
+    void otherStateTakesOnlyFreeSlots() {
+        start(1_000, 1_000);
+        cluster.accepted(Commands.create("t", 10, 1));
+        var full = new BrokerId(1);
+        cluster.accepted(
+                new MetadataCommand.RegisterRoom(Commands.request(), full, new NodeRoom(MIB, 10_000, 1_000, MIB)));
+        assertEquals(0, cluster.state().room().slots(full));
+        assertTrue(cluster.rejection(Commands.create("u", 1, 2)).message().contains("1 MiB of segments"));
+        cluster.accepted(Commands.create("u", 500, 1));
+        assertEquals(5, replicas(1));
+    }
+
+    @Test
     void aControllerMustHoldTheMetadataUntilItLeaves() throws Exception {
         start(10_000);
         var id = new BrokerId(9);
@@ -160,11 +173,12 @@ class RoomTest {
 
     @Test
     void aMoveNeedsASlotUnlessItRelievesABrokerBeyondItsRoom() {
-        start(3, 0);
+        start(3, 0, 0);
         cluster.accepted(Commands.create("t", 3, 1));
         assertInstanceOf(ItemResult.Refused.class, move(0, 2));
         cluster.accepted(room(1, 1024 * MIB, 2));
         assertInstanceOf(ItemResult.Refused.class, move(0, 1, 2));
+        assertInstanceOf(ItemResult.Refused.class, move(0, 2, 3));
         assertInstanceOf(ItemResult.Accepted.class, move(0, 2));
         assertInstanceOf(ItemResult.Accepted.class, move(0, 1));
     }

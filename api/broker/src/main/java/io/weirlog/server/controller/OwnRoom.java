@@ -1,6 +1,7 @@
 package io.weirlog.server.controller;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.log.LogRoom;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.memory.Holder;
 import io.weirlog.memory.Ledger;
@@ -15,25 +16,33 @@ import io.weirlog.metadata.command.TrashRequest;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.image.NodeRoom;
+import io.weirlog.replication.HostedPartitions;
+import io.weirlog.server.Timers;
 import io.weirlog.server.Uuids;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Charges a node's image to its heap account, and keeps the node's room registered (ADR 121). Subscribe it once the
-/// node has registered. As long as the metadata lack the room, the node itself refuses what it cannot hold.
+/// node has registered. While the metadata lack its present room, the node itself refuses what it cannot hold.
 public final class OwnRoom implements MetadataListener {
-    private static final long REPLICA_BYTES = 10_000;
-    /// This part of the heap and of the files stays free, so that an operator can still connect to a full node.
-    private static final int RESERVE_DIVISOR = 64;
+    private static final long REPLICA_BYTES = HostedPartitions.REPLICA_BYTES + LogRoom.LOG_BYTES;
+    /// The holders that a new replica cannot displace.
+    private static final List<Holder> OTHERS =
+            List.of(Holder.SEGMENTS, Holder.GROUPS, Holder.TRANSACTIONS, Holder.QUEUES, Holder.SCHEMAS);
+    /// Their use is registered again only when it has changed by this part of the room.
+    private static final int TOLERANCE_DIVISOR = 128;
+    /// This part of the files stays free, so that an operator can still connect to a full node.
+    private static final int FILES_RESERVE_DIVISOR = 64;
+
     private static final long RETRY_MILLIS = 1_000;
 
     private final BrokerId self;
     private final Ledger heap;
-    private final NodeRoom room;
+    private final Ledger files;
+    private final long heapBytesMax;
     private final MetadataFeed feed;
     private final MetadataClient client;
     private final ScheduledExecutorService timers;
@@ -47,21 +56,31 @@ public final class OwnRoom implements MetadataListener {
             ScheduledExecutorService timers) {
         this.self = self;
         this.heap = account.heap();
-        this.room = new NodeRoom(available(heap), REPLICA_BYTES, available(account.files()));
+        this.files = account.files();
+        this.heapBytesMax = new LogRoom(account).growthBytesMax();
         this.feed = feed;
         this.client = client;
         this.timers = timers;
     }
 
-    private static long available(Ledger ledger) {
-        return Math.max(0, ledger.room() - ledger.room() / RESERVE_DIVISOR - ledger.used(Holder.NODE));
+    private NodeRoom room() {
+        long heapBytes = Math.max(0, heapBytesMax - heap.used(Holder.NODE));
+        return new NodeRoom(
+                heapBytes,
+                REPLICA_BYTES,
+                Math.max(0, files.room() - files.room() / FILES_RESERVE_DIVISOR - files.used(Holder.NODE)),
+                Math.clamp(OTHERS.stream().mapToLong(heap::used).sum(), 0, heapBytes));
     }
 
     @Override
     public void onSnapshot(MetadataImage image) {
         heap.charge(Holder.METADATA, image.state().heapBytes() - heap.used(Holder.METADATA));
+        registerIfDue(image);
+    }
+
+    private void registerIfDue(MetadataImage image) {
         if (isDue(image) && isRegistering.compareAndSet(false, true)) {
-            registerAfter(0);
+            Timers.trySchedule(timers, 0, this::register);
         }
     }
 
@@ -70,23 +89,19 @@ public final class OwnRoom implements MetadataListener {
     }
 
     private boolean isKnownIn(MetadataImage image) {
-        return room.equals(image.state().rooms().get(self));
-    }
-
-    private void registerAfter(long millis) {
-        try {
-            var _ = timers.schedule(this::register, millis, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
-            // The node stops.
-        }
+        var known = image.state().rooms().get(self);
+        var now = room();
+        return known != null
+                && known.equals(now.withOtherBytes(known.otherBytes()))
+                && Math.abs(known.otherBytes() - now.otherBytes()) <= now.heapBytes() / TOLERANCE_DIVISOR;
     }
 
     private void register() {
         // Clear the flag before the look, or a change in between could go unnoticed.
         isRegistering.set(false);
         if (isDue(feed.image()) && isRegistering.compareAndSet(false, true)) {
-            var _ = client.propose(new MetadataCommand.RegisterRoom(Uuids.newRequestId(), self, room))
-                    .whenComplete((_, _) -> registerAfter(RETRY_MILLIS));
+            var _ = client.propose(new MetadataCommand.RegisterRoom(Uuids.newRequestId(), self, room()))
+                    .whenComplete((_, _) -> Timers.trySchedule(timers, RETRY_MILLIS, this::register));
         }
     }
 
@@ -103,9 +118,11 @@ public final class OwnRoom implements MetadataListener {
         if (!mayAddReplicas(command) || isKnownIn(image)) {
             return Optional.empty();
         }
+        // This refusal changes no metadata. With the present room, the state machine can place a retry elsewhere.
+        registerIfDue(image);
         var state = image.state();
         var events = MetadataMachine.apply(state, state.index() + 1, command).events();
-        return state.room().ofOnly(self, room).refusal(events);
+        return state.room().ofOnly(self, room()).refusal(events);
     }
 
     private static boolean mayAddReplicas(MetadataCommand command) {

@@ -9,4 +9,9 @@ public final class NodeAccounts {
     public static HeapAccount of(Node node) {
         return node.brokerContext().orElseThrow().account;
     }
+
+    /// Counts the nodes whose room this node knows.
+    public static int roomsKnownTo(Node node) {
+        return node.image().state().rooms().size();
+    }
 }

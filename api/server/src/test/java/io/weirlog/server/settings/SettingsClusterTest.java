@@ -20,6 +20,7 @@ import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.server.node.NodeAccounts;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DescribeReplicasRequest;
 import java.io.RandomAccessFile;
@@ -60,6 +61,7 @@ class SettingsClusterTest {
                 .with(2, TopicKeys.NUM_PARTITIONS, "9")
                 .startAll()) {
             var settings = cluster.node(3).client().settings();
+            await("all nodes register their room", () -> NodeAccounts.roomsKnownTo(cluster.node(3).node) == 3);
             var two = settings.ofNode(TWO);
             assertEquals("9 FLAG", value(two, "num.partitions"));
             settings.set(Map.of("num.partitions", "2"));

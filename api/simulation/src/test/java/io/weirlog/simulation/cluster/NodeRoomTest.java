@@ -1,14 +1,21 @@
 package io.weirlog.simulation.cluster;
 
 import static io.weirlog.server.fixture.SomeRequests.topicRequest;
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.RestoreReport;
+import io.weirlog.client.TrashRestore;
 import io.weirlog.common.BrokerId;
+import io.weirlog.log.LogRoom;
+import io.weirlog.memory.Holder;
 import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.CreatePartitionsRequest;
@@ -16,12 +23,16 @@ import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.UpgradeClusterRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Nodes with a small heap or few open files get no more partitions than they can hold.
 @Tag("slow")
@@ -69,6 +80,97 @@ class NodeRoomTest {
         }
         assertEquals(2, cluster.node(1).image().partitionCount());
         cluster.node(1).append("small", 0, "served");
+    }
+
+    /// Creates topics of ever fewer partitions until not one more fits.
+    private static List<String> fill(VirtualCluster cluster) {
+        var topics = new ArrayList<String>();
+        for (int partitions = 512; partitions > 0; partitions /= 2) {
+            try {
+                var _ = cluster.node(1).admin().createTopic(topicRequest("t" + partitions, partitions, 1));
+                topics.add("t" + partitions);
+            } catch (StatusRuntimeException e) {
+                assertEquals(Status.Code.RESOURCE_EXHAUSTED, e.getStatus().getCode());
+            }
+        }
+        assertRefused(() -> cluster.node(1).admin().createTopic(topicRequest("more", 1, 1)), "no room");
+        return topics;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 40, 1000000, 7", "6, 40, 1000000, 7", "6, 32, 1000000, 0", "6, 512, 300, 0"})
+    void whatIsAdmittedOpensAndGrowsAlsoAfterAKill(int level, long heapMib, long files, long groupsMib) {
+        var cluster = new VirtualCluster(1, 1).withFeatureLevel(level).withLimits(1, heapMib * MIB, files);
+        var account = cluster.startAll().ballast(1).account();
+        account.heap().charge(Holder.GROUPS, groupsMib * MIB);
+        var topics = fill(cluster);
+        assertTrue(new LogRoom(account).fits(LogRoom.Use.LEADER_SEGMENT, LogRoom.LOG_BYTES), account.heap()::advice);
+        writeAll(cluster.node(1), topics);
+        cluster.kill(1);
+        cluster.start(1);
+        writeAll(cluster.node(1), topics);
+    }
+
+    private static void writeAll(VirtualNode node, List<String> topics) {
+        try (var producer = node.client().producer()) {
+            var sent = new ArrayList<CompletableFuture<?>>();
+            for (var topic : topics) {
+                for (int i = node.describe(topic).getPartitionsCount() - 1; i >= 0; i--) {
+                    sent.add(producer.send(ProducerRecord.of(topic, "k", "v").toPartition(i)));
+                }
+            }
+            sent.forEach(CompletableFuture::join);
+        }
+    }
+
+    @Test
+    void placementFollowsTheOtherStateOfABroker() {
+        var cluster = new VirtualCluster(2, 1).startAll();
+        var node = cluster.node(1);
+        var heap = cluster.ballast(2).account().heap();
+        heap.charge(Holder.SEGMENTS, heap.room());
+        node.create("first", 1);
+        await(() -> node.image().state().room().slots(new BrokerId(2)) == 0);
+        assertRefused(() -> node.admin().createTopic(topicRequest("both", 1, 2)), "node 2", "segments");
+
+        // The refusal is itself a change of the metadata, at which the broker looks at its room.
+        heap.release(Holder.SEGMENTS, heap.room());
+        assertRefused(() -> node.admin().createTopic(topicRequest("both", 1, 2)), "node 2");
+        await(() -> node.image().state().room().slots(new BrokerId(2)) > 0);
+        cluster.createTopic("both", 1);
+    }
+
+    @Test
+    void aBrokerThatRefusesRegistersItsRoomSoThatOthersTakeTheRetry() {
+        var cluster = new VirtualCluster(2, 1).startAll();
+        cluster.runFor(Duration.ofSeconds(5));
+        var node = cluster.node(2);
+        var heap = cluster.ballast(2).account().heap();
+        heap.charge(Holder.SEGMENTS, heap.room());
+        var request = topicRequest("t", 2, 1);
+        assertRefused(() -> node.admin().createTopic(request), "node 2", "segments");
+        cluster.runFor(Duration.ofSeconds(1));
+        var _ = node.admin().createTopic(request);
+        assertEquals(2, node.image().state().replicaCount(new BrokerId(1)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 6})
+    void aRestoreFromTheTrashWaitsForRoom(int level) {
+        var cluster = new VirtualCluster(1, 1).withFeatureLevel(level).withLimits(1, 512 * MIB, FEW_FILES);
+        var node = cluster.startAll().node(1);
+        var client = node.client();
+        cluster.createTopic("old", 20);
+        node.write("old", 0, 0, 1);
+        client.admin().deleteTopic("old");
+        cluster.createTopic("new", 30);
+        Supplier<RestoreReport> restore =
+                () -> client.trash().restore(TrashRestore.of("old"), Duration.ofMinutes(1), _ -> {});
+        var refusal = restore.get().problems().toString();
+        assertTrue(refusal.contains("no room") && refusal.contains("ulimit"), refusal);
+        client.admin().deleteTopic("new");
+        assertEquals(List.of(), restore.get().problems());
+        assertEquals(1, node.values("old", 0).size());
     }
 
     @Test
