@@ -289,6 +289,9 @@ public final class ClusterSim {
         if (plan.has(Variation.BROKEN_LINKS)) {
             activities.add(new SimBrokenLinks(this));
         }
+        if (plan.has(Variation.SMALL_ACCOUNTS)) {
+            activities.add(new SimSmallAccounts(this));
+        }
         if (plan.rollsBack()) {
             activities.addAll(List.of(rollback, new SimExpiringTopic(this)));
         }

@@ -32,7 +32,10 @@ enum Subject {
     private static final long STREAM = 0x2545F4914F6CDD1DL;
     private static final Set<Workload> WRITERS =
             EnumSet.of(Workload.PLAIN_WRITES, Workload.IDEMPOTENT_WRITES, Workload.TRANSACTIONS);
-    private static final List<Ingredient> ALL = Ingredient.all();
+    /// Each of these takes a random number, even if it has no chance. Later variations are left out, so that they
+    /// change no other choice of a seed.
+    private static final List<Ingredient> ALL =
+            Ingredient.all().subList(0, Ingredient.all().indexOf(Variation.BROKEN_LINKS) + 1);
     /// The chances of all ingredients, for each density of faults. They are computed once, because [BugSeeds] draws
     /// many plans.
     private static final List<int[]> PERCENTS = IntStream.range(8, 36)

@@ -24,7 +24,9 @@ enum Variation implements Ingredient {
     /// Records are a month old, or have seconds for milliseconds.
     WRONG_TIMES(15),
     /// See [SimBrokenLinks]. It is no [Fault], because a new one of those changes the plan of every seed.
-    BROKEN_LINKS(10);
+    BROKEN_LINKS(10),
+    /// See [SimSmallAccounts].
+    SMALL_ACCOUNTS(10);
 
     static final Set<Variation> DEFAULTS = EnumSet.range(BUILT_IN_DEFAULTS, SAFE_SWITCH);
     static final Set<Variation> RETENTION = EnumSet.range(TIME_RETENTION, WRONG_TIMES);
