@@ -82,7 +82,7 @@ final class DeadLetterMovers implements QueueKind.Mover {
                     : List.of(
                             new QueueRequest.Settle(queue, result.rest()),
                             new QueueRequest.Obstructed(queue, result.obstacles()));
-        } catch (RuntimeException | OutOfMemoryError e) {
+        } catch (RuntimeException e) {
             warn(ranges.getFirst(), e.toString());
             return List.of();
         } finally {
