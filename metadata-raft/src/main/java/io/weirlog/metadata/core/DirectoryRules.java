@@ -11,6 +11,8 @@ import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.ReplicaDirectories;
+import io.weirlog.metadata.image.TopicImage;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +53,24 @@ final class DirectoryRules {
                 .flatMap(topic -> topic.partition(id.partition()))
                 .map(PartitionImage::replicas)
                 .orElse(List.of());
+    }
+
+    /// The table refers to the state's own ids of topics and directories. A decoded event has a copy of them for almost
+    /// every replica, which would take more heap than the table itself.
+    static TreePMap<BrokerId, ReplicaDirectories> afterAssignment(
+            MetadataState state, MetadataEvent.DirectoriesAssigned event) {
+        var registered = Optional.ofNullable(state.brokers().get(event.broker()))
+                .map(BrokerImage::directories)
+                .orElse(List.of());
+        var changes = new LinkedHashMap<TopicPartition, Optional<UUID>>();
+        event.directories().forEach((id, directory) -> {
+            var topic = state.topics().byId(id.topicId()).map(TopicImage::id).orElse(id.topicId());
+            changes.put(
+                    new TopicPartition(topic, id.partition()),
+                    directory.map(copy -> registered.contains(copy) ? registered.get(registered.indexOf(copy)) : copy));
+        });
+        return state.replicaDirectories()
+                .plus(event.broker(), state.replicaDirectories(event.broker()).with(event.version(), changes));
     }
 
     /// Returns what each replica of a restarted broker may have lost. Assumes the worst if its directory is unknown.

@@ -252,9 +252,8 @@ public final class MetadataState {
                         .withTrash(TrashRules.afterChange(this, changed.topicId(), changed.configs()));
             case MetadataEvent.PartitionChanged(var topic, var _, var partition, var _) ->
                 with(topic, List.of(partition));
-            case MetadataEvent.DirectoriesAssigned(var id, var version, var changes) ->
-                with(nodes.withDirectories(
-                        replicaDirectories().plus(id, replicaDirectories(id).with(version, changes))));
+            case MetadataEvent.DirectoriesAssigned assigned ->
+                with(nodes.withDirectories(DirectoryRules.afterAssignment(this, assigned)));
             case MetadataEvent.BrokerRegistered(var broker) ->
                 with(nodes.withDirectories(DirectoryRules.afterRegistration(this, broker)))
                         .with(broker);

@@ -2,6 +2,7 @@ package io.weirlog.metadata.core;
 
 import static io.weirlog.metadata.RegistrationBuilder.registration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
@@ -14,6 +15,7 @@ import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.image.PartitionImage;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -87,6 +89,21 @@ class DirectoryRulesTest {
         assertEquals(
                 cluster.state().replicaDirectories(),
                 SnapshotCodec.decode(SnapshotCodec.encode(cluster.state())).replicaDirectories());
+    }
+
+    /// The estimate of the metadata's heap has no room for copies.
+    @Test
+    void aDecodedImageSharesItsIds() throws Exception {
+        prepare("fsync");
+        var image = SnapshotCodec.decode(SnapshotCodec.encode(cluster.state()));
+        var topic = image.topics().byName("t").orElseThrow();
+        var broker = Objects.requireNonNull(image.brokers().get(ONE));
+        var table = image.replicaDirectories(ONE).byPartition();
+
+        assertSame(topic.id(), table.firstKey().topicId());
+        assertSame(broker.directories().get(broker.directories().indexOf(A)), table.get(id(0)));
+        var replicas = topic.partitions().getFirst().replicas();
+        assertSame(broker.id(), replicas.get(replicas.indexOf(ONE)));
     }
 
     @Test
