@@ -76,7 +76,9 @@ public final class Scale extends Benchmark {
 
     @Override
     protected void run() throws Exception {
-        System.out.println("Medians (lowest–highest), ×: of the last column (95 % confidence).");
+        if (!cases.equals(List.of(Case.LARGE_CLUSTER))) {
+            System.out.println("Medians (lowest–highest), ×: of the last column (95 % confidence).");
+        }
         for (var one : cases) {
             var title = one.name().toLowerCase(Locale.ROOT);
             if (one == Case.LARGE_CLUSTER) {

@@ -4,7 +4,6 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.log.LogRoom;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.memory.Holder;
-import io.weirlog.memory.Ledger;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.MetadataImage;
@@ -40,9 +39,7 @@ public final class OwnRoom implements MetadataListener {
     private static final long RETRY_MILLIS = 1_000;
 
     private final BrokerId self;
-    private final Ledger heap;
-    private final Ledger files;
-    private final long heapBytesMax;
+    private final HeapAccount account;
     private final MetadataFeed feed;
     private final MetadataClient client;
     private final ScheduledExecutorService timers;
@@ -55,16 +52,17 @@ public final class OwnRoom implements MetadataListener {
             MetadataClient client,
             ScheduledExecutorService timers) {
         this.self = self;
-        this.heap = account.heap();
-        this.files = account.files();
-        this.heapBytesMax = new LogRoom(account).growthBytesMax();
+        this.account = account;
         this.feed = feed;
         this.client = client;
         this.timers = timers;
     }
 
-    private NodeRoom room() {
-        long heapBytes = Math.max(0, heapBytesMax - heap.used(Holder.NODE));
+    /// Returns the present room of the node with this account.
+    public static NodeRoom of(HeapAccount account) {
+        var heap = account.heap();
+        var files = account.files();
+        long heapBytes = Math.max(0, new LogRoom(account).growthBytesMax() - heap.used(Holder.NODE));
         return new NodeRoom(
                 heapBytes,
                 REPLICA_BYTES,
@@ -74,6 +72,7 @@ public final class OwnRoom implements MetadataListener {
 
     @Override
     public void onSnapshot(MetadataImage image) {
+        var heap = account.heap();
         heap.charge(Holder.METADATA, image.state().heapBytes() - heap.used(Holder.METADATA));
         registerIfDue(image);
     }
@@ -90,7 +89,7 @@ public final class OwnRoom implements MetadataListener {
 
     private boolean isKnownIn(MetadataImage image) {
         var known = image.state().rooms().get(self);
-        var now = room();
+        var now = of(account);
         return known != null
                 && known.equals(now.withOtherBytes(known.otherBytes()))
                 && Math.abs(known.otherBytes() - now.otherBytes()) <= now.heapBytes() / TOLERANCE_DIVISOR;
@@ -100,7 +99,7 @@ public final class OwnRoom implements MetadataListener {
         // Clear the flag before the look, or a change in between could go unnoticed.
         isRegistering.set(false);
         if (isDue(feed.image()) && isRegistering.compareAndSet(false, true)) {
-            var _ = client.propose(new MetadataCommand.RegisterRoom(Uuids.newRequestId(), self, room()))
+            var _ = client.propose(new MetadataCommand.RegisterRoom(Uuids.newRequestId(), self, of(account)))
                     .whenComplete((_, _) -> Timers.trySchedule(timers, RETRY_MILLIS, this::register));
         }
     }
@@ -122,7 +121,7 @@ public final class OwnRoom implements MetadataListener {
         registerIfDue(image);
         var state = image.state();
         var events = MetadataMachine.apply(state, state.index() + 1, command).events();
-        return state.room().ofOnly(self, room()).refusal(events);
+        return state.room().ofOnly(self, of(account)).refusal(events);
     }
 
     private static boolean mayAddReplicas(MetadataCommand command) {

@@ -13,15 +13,14 @@ import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.coordinator.group.MemberMetadata;
 import io.weirlog.coordinator.group.Subscription;
-import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.Holder;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.controller.OwnRoom;
 import io.weirlog.server.coordinator.CoordinatorEvent;
 import io.weirlog.server.coordinator.CoordinatorMachine;
 import io.weirlog.server.coordinator.CoordinatorMemory;
 import io.weirlog.server.group.GroupKind;
 import io.weirlog.server.group.OffsetsTopic;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,8 +29,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 
-/// The group machines of one broker, with the memory that a node with this JVM's heap gives them by default. All
-/// groups belong to one user. Time stands still, and the machines' records are encoded and then dropped.
+/// The group machines of one broker, with the memory that a node with this JVM's heap gives them by default, beside
+/// its image and its replicas. All groups belong to one user. Time stands still, and the machines' records are encoded
+/// and then dropped.
 final class BrokerGroups {
     static final int MEMBERS = 10;
 
@@ -45,7 +45,11 @@ final class BrokerGroups {
 
     BrokerGroups(BrokerId broker, MetadataImage image) {
         var offsets = OffsetsTopic.in(image).orElseThrow();
-        var account = new HeapAccount(Runtime.getRuntime().maxMemory(), Long.MAX_VALUE, Runnable::run);
+        var account = IdleNode.account();
+        long replicas =
+                image.partitions(partition -> partition.isHostedBy(broker)).size();
+        account.heap().charge(Holder.REPLICAS, replicas * OwnRoom.of(account).replicaBytes());
+        account.heap().charge(Holder.METADATA, image.state().heapBytes());
         var memory =
                 new CoordinatorMemory(kind.memoryBytes(), kind.topic().partitions(), account.heap(), kind.holder());
         memory.divideAmong((int) offsets.partitions().stream()
@@ -64,7 +68,7 @@ final class BrokerGroups {
     private static GroupConfig config() {
         var defaults = GroupConfig.DEFAULT;
         return new GroupConfig(
-                NodeConfig.embedded(Path.of("unused")).coordination().memoryBytesPerKind(),
+                IdleNode.CONFIG.coordination().memoryBytesPerKind(),
                 defaults.membersMax(),
                 defaults.sessionMillisMin(),
                 defaults.sessionMillisMax(),

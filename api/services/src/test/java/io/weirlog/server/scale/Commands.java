@@ -13,6 +13,7 @@ import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.server.controller.OwnRoom;
 import io.weirlog.server.group.OffsetsTopic;
 import java.util.HashMap;
 import java.util.Map;
@@ -40,6 +41,11 @@ final class Commands {
         }
         state = apply(state, new MetadataCommand.FinalizeFeatureLevel(request(), FeatureRange.SUPPORTED.max()))
                 .state();
+        var nodeRoom = OwnRoom.of(IdleNode.account());
+        for (var broker : state.brokers().keySet()) {
+            state = apply(state, new MetadataCommand.RegisterRoom(request(), broker, nodeRoom))
+                    .state();
+        }
         var offsets = OffsetsTopic.TOPIC;
         int room = MetadataLimits.PARTITIONS_PER_CLUSTER_MAX - offsets.partitions() - TOPIC_PARTITIONS;
         for (int topic = 0; topic < Math.min(partitions, room) / TOPIC_PARTITIONS; topic++) {

@@ -8,7 +8,6 @@ import io.weirlog.metadata.controller.BrokerLiveness.Event;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.server.config.NodeConfig;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -17,7 +16,7 @@ final class Heartbeats {
     private static final long TICK_MILLIS = 50;
     private static final long BEAT_MILLIS = 500;
     private static final NodeConfig.Liveness DEFAULTS =
-            NodeConfig.embedded(Path.of("unused")).cluster().liveness();
+            IdleNode.CONFIG.cluster().liveness();
 
     private Heartbeats() {}
 

@@ -231,10 +231,16 @@ public final class LargeCluster {
                 refused += fill(new BrokerGroups(other.getKey(), image), other.getValue());
             }
         }
-        double empty = Costs.liveMebibytes();
-        var groups = new BrokerGroups(fullest.getKey(), image);
-        costs.add(GROUPS_REFUSED, (double) refused + fill(groups, fullest.getValue()));
-        double filled = Costs.liveMebibytes();
+        double filled = fillFullest(fullest.getKey(), fullest.getValue(), refused, rounds);
+        double used = filled - Costs.liveMebibytes();
+        costs.add(GROUPS_HEAP, used);
+        costs.add(HEAP, costs.median(IMAGE_HEAP) + costs.median(REPLICAS_HEAP) + used);
+    }
+
+    /// Returns the live heap while the broker has its groups.
+    private double fillFullest(BrokerId broker, List<Integer> numbers, long refusedElsewhere, int rounds) {
+        var groups = new BrokerGroups(broker, MetadataImage.of(first));
+        costs.add(GROUPS_REFUSED, (double) refusedElsewhere + fill(groups, numbers));
         var state = first;
         for (int round = 0; round < rounds; round++) {
             // The cluster may have room for only one more topic.
@@ -245,8 +251,11 @@ public final class LargeCluster {
             state = Commands.apply(state, Commands.deletion("new")).state();
             groups.topicsChanged(MetadataImage.of(state));
         }
-        costs.add(GROUPS_HEAP, filled - empty);
-        costs.add(HEAP, costs.median(IMAGE_HEAP) + costs.median(REPLICAS_HEAP) + filled - empty);
+        try {
+            return Costs.liveMebibytes();
+        } finally {
+            Reference.reachabilityFence(groups);
+        }
     }
 
     /// Returns the number of groups that were refused.
@@ -266,6 +275,7 @@ public final class LargeCluster {
     }
 
     private void heap() throws Exception {
+        costs.add("MiB that a node charges for its image", (double) first.heapBytes() / (1 << 20));
         costs.add(IMAGE_HEAP, imageMebibytes(first));
         costs.add(
                 IMAGE_HEAP + " after the loss of a zone",
