@@ -5,7 +5,7 @@ import io.weirlog.memory.Holder;
 
 /// Takes a part of a node's account, as other state would. It stays across restarts.
 public final class Ballast {
-    /// Not `NODE`, because a node registers its room without that holder, and only once in its life.
+    /// Not `NODE`, which would shrink the registered room and make replicas leave the node.
     private static final Holder HOLDER = Holder.GROUPS;
 
     private HeapAccount account = HeapAccount.unlimited();
