@@ -169,7 +169,12 @@ public final class TrashReader {
                     .filter(one -> one.baseOffset() <= walk.at && walk.at < one.endOffset())
                     .findFirst();
             if (segment.isPresent()) {
-                walkTrashed(walk, segment.get(), end);
+                // A segment whose successor left the log before a crash claims the offsets of both.
+                var ownEnd = segments.subList(0, segments.indexOf(segment.get())).stream()
+                        .mapToLong(TrashedSegment::baseOffset)
+                        .filter(base -> base > walk.at)
+                        .reduce(end, Math::min);
+                walkTrashed(walk, segment.get(), ownEnd);
             } else {
                 walkLive(walk, end);
             }
