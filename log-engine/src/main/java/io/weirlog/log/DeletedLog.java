@@ -56,9 +56,23 @@ public final class DeletedLog {
     /// Finishes an interrupted compaction of a closed log, whose segments would otherwise have a gap.
     public static void prepare(Storage storage, Path directory, PartitionIdentity identity, LogTrash trash)
             throws IOException {
+        SegmentSwap.finishInterrupted(contextOf(storage, directory, identity, trash));
+    }
+
+    /// Lets the trash take the segments with records before the log's start, because the directory is about to go.
+    public void offerFront(PartitionIdentity identity, LogTrash trash) throws IOException {
+        prepare(storage, directory, identity, trash);
+        var context = contextOf(storage, directory, identity, trash);
+        var deletedEnd = Math.min(extent().start(), extent().soundEnd());
+        for (var segment : segments()) {
+            DeletedSegment.offer(context, segment.file(), segment.baseOffset(), segment.endOffset(), deletedEnd);
+        }
+    }
+
+    private static LogContext contextOf(Storage storage, Path directory, PartitionIdentity identity, LogTrash trash) {
         var context = new LogContext(storage, directory, identity, LogConfig.defaults(), DelayedTasks.AT_ONCE);
         context.useTrash(trash);
-        SegmentSwap.finishInterrupted(context);
+        return context;
     }
 
     /// Deletes the files that had left the log before, or were unfinished. They may hold records that were erased.

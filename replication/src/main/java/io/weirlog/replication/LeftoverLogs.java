@@ -3,6 +3,7 @@ package io.weirlog.replication;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.log.DeletedLog;
 import io.weirlog.log.PartitionIdentity;
 import io.weirlog.log.storage.DeletedDirectory;
 import io.weirlog.log.storage.Storage;
@@ -17,6 +18,8 @@ import io.weirlog.replication.trash.Trash;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -118,7 +121,7 @@ final class LeftoverLogs {
             if (PartitionIdentity.topicIdIn(storage, directory)
                     .filter(deleted::contains)
                     .isPresent()) {
-                deleteClosed(directory);
+                finishDeletionLater(putAside(directory));
                 LOG.info("{} is deleted, because its topic was", directory);
             }
         } catch (IOException e) {
@@ -139,9 +142,13 @@ final class LeftoverLogs {
     void deleteRemoved(Set<String> expected, Predicate<StoredLogs.Log> isRemoved) {
         for (var directory : directories.partitions()) {
             try {
-                if (!expected.contains(String.valueOf(directory.getFileName()))
-                        && stored.read(directory).filter(isRemoved).isPresent()) {
-                    deleteClosed(directory);
+                var log = expected.contains(String.valueOf(directory.getFileName()))
+                        ? Optional.<StoredLogs.Log>empty()
+                        : stored.read(directory).filter(isRemoved);
+                if (log.isPresent()) {
+                    deleteReplica(
+                            directory,
+                            new PartitionIdentity(log.get().topic(), log.get().id()));
                     LOG.info("{} is deleted: its replica was removed while this broker was away", directory);
                 }
             } catch (IOException e) {
@@ -163,12 +170,27 @@ final class LeftoverLogs {
                 deleted -> marks.deletableStrays(root).forEach(stray -> deleteIfOf(deleted, stray)));
     }
 
-    void deleteClosed(Path directory) throws IOException {
+    /// Deletes a log that is not open. The trash takes the deleted records at its front, which no other replica may
+    /// have.
+    void deleteReplica(Path directory, PartitionIdentity identity) throws IOException {
+        var kept = trash.of(identity.id(), directory, () -> false);
+        var aside = putAside(directory);
+        try {
+            if (kept.hasRecords()) {
+                new DeletedLog(storage, aside, OptionalLong.empty()).offerFront(identity, kept);
+            }
+        } catch (IOException e) {
+            LOG.warn("the deleted records in {} cannot go to the trash: {}", directory, e.toString());
+        }
+        finishDeletionLater(aside);
+    }
+
+    private Path putAside(Path directory) throws IOException {
         var aside = DeletedDirectory.of(directory);
         storage.rename(directory, aside);
         directories.left(directory);
         storage.syncDirectory(StorageFailures.folderOf(directory));
-        finishDeletionLater(aside);
+        return aside;
     }
 
     private void finishDeletionLater(Path directory) {

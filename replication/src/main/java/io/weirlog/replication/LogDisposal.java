@@ -125,7 +125,7 @@ final class LogDisposal {
             }
             if (!host.logIsKept() && isOfTopic(directory, host.assignment().id().topicId())) {
                 if (!leftovers.keepClosed(directory, identityOf(host), host.highWatermark())) {
-                    leftovers.deleteClosed(directory);
+                    leftovers.deleteReplica(directory, identityOf(host));
                 }
             } else {
                 LOG.warn(
