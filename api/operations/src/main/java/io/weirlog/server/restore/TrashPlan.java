@@ -200,10 +200,7 @@ final class TrashPlan {
         requireComplete();
         var shortage = place();
         checkCreation();
-        if (shortage.isPresent()) {
-            throw RestoreProblems.refused(shortage.get().describe() + whyWhole()
-                    + ". Make room there, for example by erasing other entries with `weirlog trash empty`");
-        }
+        shortage.ifPresent(this::refuse);
         if (freesSource) {
             notes.accept(("the disks lack the room for a whole copy, so the restore frees the entry's segments as it"
                             + " copies them. Until it has ended, erasing topic %s or its records loses them for good")
@@ -211,8 +208,24 @@ final class TrashPlan {
         }
     }
 
+    private void refuse(CopyLayout.Shortage shortage) {
+        throw RestoreProblems.refused(shortage.describe() + whyWhole()
+                + ". Make room there, for example by erasing other entries with `weirlog trash empty`");
+    }
+
+    /// Plans again once the source has stopped deleting, because it may have lost more records since [#check].
+    void checkAfterReset() {
+        long plannedBytes = remainingBytes();
+        survey();
+        requireComplete();
+        if (remainingBytes() > plannedBytes) {
+            place().ifPresent(this::refuse);
+        }
+    }
+
     /// A follower can delete records before its leader does. Readers of the source and the copy would get those twice,
-    /// and so would the readers of a later copy, because the restore cannot erase them.
+    /// and so would the readers of a later copy, because the restore cannot erase them. But if that follower has
+    /// led meanwhile, a queue may have given up their jobs, and then only the copy can bring those back.
     ///
     /// @return whether there were such records
     private boolean leaveOutServed() {
@@ -221,9 +234,16 @@ final class TrashPlan {
         }
         var whole = source.partitions();
         var deleted = new ArrayList<>(whole);
-        TrashApi.logStarts(calls, source.topic())
-                .forEach((number, start) ->
-                        deleted.set(number, whole.get(number).before(Math.max(start, position(number)))));
+        var starts = TrashApi.logStarts(calls, source.topic());
+        var lostEnds = starts.entrySet().stream()
+                        .anyMatch(start ->
+                                start.getValue() < whole.get(start.getKey()).end())
+                ? TrashReaders.lostJobsEnds(calls, source.topic().id())
+                : Map.<Integer, Long>of();
+        starts.forEach((number, start) -> {
+            long needed = Math.max(position(number), lostEnds.getOrDefault(number, 0L));
+            deleted.set(number, whole.get(number).before(Math.max(start, needed)));
+        });
         source = new TrashedTopic(source.image(), source.topic(), source.holdings(), deleted);
         return !deleted.equals(whole);
     }

@@ -135,13 +135,27 @@ final class TrashReaders implements ReaderRestore.Target {
             notes.accept(
                     "groups repeat in topic %s what they have read in topic %s".formatted(name(), earlier.names()));
         }
-        var all = calls.retry(
-                () -> new ReaderSurvey(calls.services(), Deadline.after(ClusterCalls.ATTEMPT_SECONDS, TimeUnit.SECONDS))
-                        .allQueues());
-        var queues = ClusterCalls.concurrently(all, packed -> queue(packed.unpack()));
+        var queues = ClusterCalls.concurrently(allQueues(calls), packed -> queue(packed.unpack()));
         var groups = waits ? calls.retry(this::groups) : groups();
         return Stream.concat(queues.stream().flatMap(Optional::stream), groups.stream())
                 .toList();
+    }
+
+    private static List<PackedReader> allQueues(ClusterCalls calls) {
+        return calls.retry(
+                () -> new ReaderSurvey(calls.services(), Deadline.after(ClusterCalls.ATTEMPT_SECONDS, TimeUnit.SECONDS))
+                        .allQueues());
+    }
+
+    /// Returns, by partition, where the jobs end that any queue has given up as deleted. Blocks.
+    static Map<Integer, Long> lostJobsEnds(ClusterCalls calls, TopicId topic) {
+        var ends = new HashMap<Integer, Long>();
+        ClusterCalls.concurrently(
+                        allQueues(calls),
+                        packed -> losses(calls, packed.unpack().getName(), Uuids.bytes(topic)))
+                .forEach(losses -> losses.forEach((number, loss) ->
+                        loss.getRangesList().forEach(range -> ends.merge(number, range.getToOffset(), Math::max))));
+        return ends;
     }
 
     private boolean mayMove(CheckpointReader reader) {
@@ -243,7 +257,7 @@ final class TrashReaders implements ReaderRestore.Target {
     ///
     /// @param queue must be older than the losses, so that a job that is deleted meanwhile is in one of the two
     private Optional<CheckpointReader> queue(CheckpointReader queue) {
-        var losses = losses(queue.getName());
+        var losses = losses(calls, queue.getName(), sourceId);
         var current = new HashMap<Integer, CheckpointPosition>();
         queue.getPositionsList().stream()
                 .filter(one -> one.getTopicId().equals(sourceId))
@@ -320,7 +334,7 @@ final class TrashReaders implements ReaderRestore.Target {
         return reader.build();
     }
 
-    private Map<Integer, QueueLossRecord> losses(String queue) {
+    private static Map<Integer, QueueLossRecord> losses(ClusterCalls calls, String queue, ByteString sourceId) {
         var request = ChangeQueueRequest.newBuilder()
                 .setQueue(queue)
                 .setRequestId(Uuids.bytes(UUID.randomUUID()))

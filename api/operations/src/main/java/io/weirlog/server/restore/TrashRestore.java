@@ -132,9 +132,7 @@ final class TrashRestore {
         create();
         if (plan.resetsSource()) {
             calls.propose(plan.reset());
-            // The source may have lost more records since the plan.
-            plan.survey();
-            plan.requireComplete();
+            plan.checkAfterReset();
             calls.propose(plan.begin(plan.lacksRecords()));
         }
         var target = target();
