@@ -4,6 +4,7 @@ import io.weirlog.log.PartitionLog;
 import io.weirlog.metadata.core.TopicConfigs;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 
 /// Changes configs of the main topic. Every log must end with the latest sizes.
@@ -62,18 +63,20 @@ final class SimConfigChanges implements Activity {
         if (!configs().equals(first)) {
             world.tookEffect(Operation.CONFIG_CHANGES);
         }
+    }
+
+    /// A delayed change may be committed at any time, and reaches a log only after the broker has learnt of it.
+    @Override
+    public Optional<String> unrest() {
         var latest = TopicConfigs.effective(configs());
-        for (var replica : SimReplica.ofMainTopic(cluster)) {
-            replica.log()
-                    .map(PartitionLog::config)
-                    .ifPresent(config -> ClusterOracle.check(
-                            config.segmentBytes() == latest.intValue(TopicConfigs.SEGMENT_BYTES)
-                                    && config.indexIntervalBytes()
-                                            == latest.intValue(TopicConfigs.INDEX_INTERVAL_BYTES),
-                            "configs: %s works with %s instead of %s",
-                            replica,
-                            config,
-                            configs()));
-        }
+        return SimReplica.ofMainTopic(cluster).stream()
+                .flatMap(replica -> replica
+                        .log()
+                        .map(PartitionLog::config)
+                        .filter(config -> config.segmentBytes() != latest.intValue(TopicConfigs.SEGMENT_BYTES)
+                                || config.indexIntervalBytes() != latest.intValue(TopicConfigs.INDEX_INTERVAL_BYTES))
+                        .map(config -> "configs: %s works with %s instead of %s".formatted(replica, config, configs()))
+                        .stream())
+                .findFirst();
     }
 }
