@@ -8,10 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
+import io.weirlog.log.DeletedLog;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -53,6 +56,36 @@ class TrashCrashTest {
             assertEquals(offsets(0, restarted.log().logStartOffset().value()), restarted.read());
             assertEquals(new Offset(30), restarted.log().logEndOffset());
         }
+    }
+
+    @Test
+    void aSegmentThatLeavesAfterItsSuccessorIsReadToItsOwnEnd() throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        one.deleteBefore(25);
+        var first = one.trash.items(TrashedLog.ID).segments().getFirst().batches();
+        disk.rename(first.file(), ROOT.resolve("orders-0/00000000000000000000.log"));
+        one.log().close();
+
+        var restarted = new TrashedLog(disk, ROOT);
+        restarted.nowMillis = one.nowMillis + 1;
+
+        var read = restarted.open().holdings.read(TrashedLog.ID, 0, 24, 1 << 20, OptionalLong.empty());
+        assertEquals(12, read.batches().size());
+        assertEquals(offsets(0, 25), restarted.read());
+    }
+
+    @Test
+    void aReplicaThatLeavesUnopenedGivesItsDeletedRecordsToTheTrash() throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        one.deleteBefore(25);
+        one.log().close();
+        var directory = ROOT.resolve("orders-0");
+
+        var restarted = new TrashedLog(disk, ROOT);
+        new DeletedLog(disk, directory, OptionalLong.empty())
+                .offerFront(TrashedLog.IDENTITY, restarted.trash.of(TrashedLog.ID, directory, () -> false));
+
+        assertEquals(offsets(0, 25), restarted.read());
     }
 
     @ParameterizedTest
