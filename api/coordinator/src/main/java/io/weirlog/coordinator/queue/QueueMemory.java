@@ -26,6 +26,9 @@ final class QueueMemory {
     static final int RECORDS_MIN = 8;
     static final int LOOKAHEAD_BYTES_MIN = 1024;
 
+    /// Offers only save time, and an idle queue never returns them. So they leave the end of the heap to other state.
+    private static final long HEAP_LEFT_BY_LOOKAHEAD_BYTES = 8 << 20;
+
     private static final int QUEUE_BYTES = 4096;
     private static final int SOURCE_BYTES = 1280;
     private static final int TEXT_BYTES = 96;
@@ -131,7 +134,8 @@ final class QueueMemory {
     }
 
     long lookaheadRoomBytes() {
-        return inHeap(leavesRoom.getAsBoolean() ? growthBytes(lookaheadBytes, 1) : roomBytes(4));
+        long bytes = leavesRoom.getAsBoolean() ? growthBytes(lookaheadBytes, 1) : roomBytes(4);
+        return Math.clamp(shares.heapFreeBytes() - HEAP_LEFT_BY_LOOKAHEAD_BYTES, 0, bytes);
     }
 
     boolean admits(long moreBytes) {

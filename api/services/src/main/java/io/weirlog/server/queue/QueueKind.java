@@ -27,6 +27,7 @@ public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply
     private static final Subject SUBJECT = new Subject("queue", "queues", "queue");
 
     private final long memoryBytes;
+    private final long heapBytes;
     private final Function<Demand, CompletableFuture<Offer>> leaders;
     private final CompletableFuture<Mover> mover;
     private final FollowedTopics topics = new FollowedTopics(QueuesTopic.TOPIC);
@@ -39,8 +40,12 @@ public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply
 
     /// @param leaders answers a demand; it neither blocks nor fails
     public QueueKind(
-            long memoryBytes, Function<Demand, CompletableFuture<Offer>> leaders, CompletableFuture<Mover> mover) {
+            long memoryBytes,
+            long heapBytes,
+            Function<Demand, CompletableFuture<Offer>> leaders,
+            CompletableFuture<Mover> mover) {
         this.memoryBytes = memoryBytes;
+        this.heapBytes = heapBytes;
         this.leaders = leaders;
         this.mover = mover;
     }
@@ -67,7 +72,7 @@ public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply
 
     @Override
     public CoordinatorMachine<QueueRequest, QueueReply> newMachine(MemoryBudget memory) {
-        return new QueueMachineAdapter(new QueueMachine(memory), topics::get, leaders);
+        return new QueueMachineAdapter(new QueueMachine(memory), topics::get, leaders, new OfferWindow(heapBytes));
     }
 
     @Override

@@ -23,15 +23,20 @@ final class QueueMachineAdapter implements CoordinatorMachine<QueueRequest, Queu
     private final QueueMachine machine;
     private final Supplier<Topics> topics;
     private final Function<Demand, CompletableFuture<Offer>> leaders;
+    private final OfferWindow window;
     /// The coordinator's inbox, available once it has loaded. Offers wait for it, because a loading coordinator refuses
     /// requests.
     private final CompletableFuture<Consumer<QueueRequest>> coordinator = new CompletableFuture<>();
 
     QueueMachineAdapter(
-            QueueMachine machine, Supplier<Topics> topics, Function<Demand, CompletableFuture<Offer>> leaders) {
+            QueueMachine machine,
+            Supplier<Topics> topics,
+            Function<Demand, CompletableFuture<Offer>> leaders,
+            OfferWindow window) {
         this.machine = machine;
         this.topics = topics;
         this.leaders = leaders;
+        this.window = window;
     }
 
     @Override
@@ -46,9 +51,12 @@ final class QueueMachineAdapter implements CoordinatorMachine<QueueRequest, Queu
 
     @Override
     public Decision<QueueReply> step(CoordinatorEvent<QueueRequest> event) {
+        if (event instanceof CoordinatorEvent.Requested<QueueRequest>(var _, var _, QueueRequest.Offered offered)) {
+            window.release(offered.demand());
+        }
         var result = machine.step(queueEvent(event));
         for (var demand : result.demands()) {
-            var _ = leaders.apply(demand)
+            var _ = leaders.apply(window.admit(demand))
                     .thenAcceptBoth(
                             coordinator, (offer, inbox) -> inbox.accept(new QueueRequest.Offered(demand, offer)));
         }

@@ -31,4 +31,9 @@ public record Demand(
     public static final long ANSWER_MILLIS_MAX = 30_000;
     /// This many records that share a hash count as one for `recordsMax`. They cost only the time of the scan.
     public static final int JOINED_RECORDS_PER_RECORD = 32;
+
+    public Demand withRecordsMax(int records) {
+        return new Demand(
+                queue, partition, ticket, from, epoch, records, waits, keys, joinsKeys, committedOnly, lettersOnly);
+    }
 }

@@ -93,7 +93,10 @@ public final class QueueServices implements AutoCloseable {
         var executor = broker.executor();
         this.localOffers = new LocalOffers(topics, partitions, executor);
         var kind = new QueueKind(
-                config.coordination().memoryBytesPerKind(), new Offers(topics, localOffers, relay)::ask, mover);
+                config.coordination().memoryBytesPerKind(),
+                partitions.account().heapBytes(),
+                new Offers(topics, localOffers, relay)::ask,
+                mover);
         this.coordinators = new Coordinators<>(
                 topics.self(),
                 kind,
