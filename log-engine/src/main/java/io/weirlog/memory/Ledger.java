@@ -19,6 +19,8 @@ public final class Ledger {
     /// The sum of all holders but the caches.
     private final AtomicLong firm = new AtomicLong();
 
+    private volatile long replicasNeed;
+
     enum Resource {
         HEAP,
         FILES
@@ -70,6 +72,12 @@ public final class Ledger {
         charge(holder, -amount);
     }
 
+    /// Sets how much the replicas would take if all were written to. Their logs take turns at the files before the
+    /// ledger is full, so only this number shows the shortage in health and in the metrics. It refuses nothing.
+    public void replicasNeed(long amount) {
+        replicasNeed = amount;
+    }
+
     /// Returns the amount at which the ledger is full.
     public long room() {
         return room;
@@ -115,20 +123,29 @@ public final class Ledger {
             case HEAP -> HeapAccount.Use.HEAP_KEY;
             case FILES -> HeapAccount.Use.FILES_KEY;
         };
-        return new HeapAccount.Use(largest(), key, (double) firm.get() / Math.max(1, room), advice());
+        long need = replicasNeed;
+        double ratio = (double) (firm.get() + Math.max(0, need - used(Holder.REPLICAS))) / Math.max(1, room);
+        var largest = largest();
+        return need > used(largest)
+                ? new HeapAccount.Use(Holder.REPLICAS, key, ratio, advice(Holder.REPLICAS, " need ", need))
+                : new HeapAccount.Use(largest, key, ratio, advice());
     }
 
     /// Names the largest holder, and the actions that give room.
     public String advice() {
         var largest = largest();
+        return advice(largest, " take ", used(largest));
+    }
+
+    private String advice(Holder holder, String verb, long amount) {
         var use = switch (resource) {
-            case HEAP -> (used(largest) >> 20) + " of the " + (room >> 20) + " MiB that it may fill of its heap";
-            case FILES -> used(largest) + " of the " + room + " files that it may keep open";
+            case HEAP -> (amount >> 20) + " of the " + (room >> 20) + " MiB that it may fill of its heap";
+            case FILES -> amount + " of the " + room + " files that it may keep open";
         };
         var more = switch (resource) {
             case HEAP -> "raise the heap (-Xmx)";
             case FILES -> "raise the limit of open files (LimitNOFILE, ulimit -n)";
         };
-        return "its " + largest.label() + " take " + use + "; " + largest.remedy() + ", or " + more;
+        return "its " + holder.label() + verb + use + "; " + holder.remedy() + ", or " + more;
     }
 }

@@ -140,6 +140,18 @@ class HeapAccountTest {
     }
 
     @Test
+    void replicasThatTakeTurnsAtTheFilesCountAsIfAllWereOpen() {
+        var files = account.files();
+        files.charge(Holder.REPLICAS, 100);
+        files.charge(Holder.CONNECTIONS, 150);
+        files.replicasNeed(700);
+        assertEquals(1.0, files.use().ratio());
+        assertEquals(Holder.REPLICAS, files.use().holder());
+        assertTrue(files.use().advice().contains("its replicas need 700 of the 850 files"), files.use()::advice);
+        assertEquals(600, files.free());
+    }
+
+    @Test
     void aHoldersOwnLimitCanBeNearlyFullInAnEmptyHeap() {
         try (var _ = account.reportOwnLimit(Holder.GROUPS, () -> new HeapAccount.OwnLimit(95, 100, "some.key"))) {
             var full = account.uses().stream()

@@ -52,6 +52,7 @@ public final class HostedPartitions {
     private final Set<PartitionHost> retaining = ConcurrentHashMap.newKeySet();
 
     private final Ledger heap;
+    private final Ledger files;
     /// The partitions of a start are charged in advance, so that the first logs leave room for all of them.
     private int expected;
 
@@ -68,6 +69,7 @@ public final class HostedPartitions {
             Consumer<Throwable> onDeath) {
         this.hosts = hosts;
         this.heap = config.account().heap();
+        this.files = config.account().files();
         var folders = config.dataDirectories();
         var ofEach = Math.ceilDiv(config.shards(), folders.size());
         for (var folder : folders) {
@@ -192,6 +194,7 @@ public final class HostedPartitions {
     private synchronized void charge() {
         int count = Math.max(expected, hosts.size());
         heap.charge(Holder.REPLICAS, (count - charged) * REPLICA_BYTES);
+        files.replicasNeed(count);
         charged = count;
     }
 
