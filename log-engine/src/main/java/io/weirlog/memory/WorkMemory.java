@@ -137,8 +137,10 @@ public final class WorkMemory {
                 : bytesInUse <= leftBytes && passingBytes + first.bytes <= leftBytes;
     }
 
-    /// An overdrawn account leaves a little room too, so that its requests still count.
-    private long roomBytes() {
+    /// Returns the heap that the state leaves to requests. An overdrawn account leaves a little too, so that its
+    /// requests
+    /// still count.
+    public long roomBytes() {
         return Math.clamp(usableBytes - state.usedWithoutCaches(), bytesMax / 16, bytesMax);
     }
 

@@ -6,6 +6,7 @@ import io.weirlog.log.BatchCheckResult;
 import io.weirlog.log.BatchLimits;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.TimestampBounds;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.TopicImage;
@@ -336,6 +337,10 @@ public final class BatchAppends {
 
     public StorageQuotas quotas() {
         return quotas;
+    }
+
+    public HeapAccount account() {
+        return partitions.account();
     }
 
     public RequestMemory memory() {

@@ -57,7 +57,7 @@ public final class FetchReader {
     CompletableFuture<List<FetchedEntry>> read(
             List<FetchPartition> wanted, long bytesMax, IntFunction<Optional<FetchedEntry>> known) {
         List<CompletableFuture<FetchedEntry>> entries = new ArrayList<>(wanted.size());
-        var bytesLeft = bytesMax;
+        var bytesLeft = wantsRecords() ? reader.decodedBytesMax(bytesMax) : bytesMax;
         for (int i = 0; i < wanted.size(); i++) {
             var unchanged = known.apply(i);
             var entry = unchanged.isPresent()
@@ -213,7 +213,8 @@ public final class FetchReader {
         try (entry) {
             var aborted = AbortedBatches.of(entry.partition().getAbortedTransactionsList());
             var decoded = entry.partition().toBuilder().clearAbortedTransactions();
-            var room = new BatchDecoder.Room(recordsMax(wanted), bytesMax(wanted, bytesMax), false);
+            var room = new BatchDecoder.Room(
+                    recordsMax(wanted), bytesMax(wanted, reader.decodedBytesMax(bytesMax)), false);
             var source =
                     new BatchDecoder.Source(batches.buffer(), aborted, wanted.getOffset(), decoded.getNextOffset());
             var records = new RecordMessages();

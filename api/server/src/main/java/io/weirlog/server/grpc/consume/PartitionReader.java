@@ -7,6 +7,7 @@ import io.weirlog.log.OffsetRange;
 import io.weirlog.log.storage.CachedReads;
 import io.weirlog.log.storage.ColdReadException;
 import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.record.CheckedBatches;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.server.LogRateLimiter;
@@ -43,6 +44,7 @@ public final class PartitionReader {
     private final Executor executor;
     private final ReadProblems problems;
     private final BatchUnpacker unpacker;
+    private final WorkMemory work;
     /// Limits the log lines, because clients retry the read of a damaged batch endlessly.
     private final LogRateLimiter logLimiter =
             new LogRateLimiter(FAILURES_LOGGED_PER_MINUTE_MAX, java.time.Duration.ofMinutes(1));
@@ -58,6 +60,13 @@ public final class PartitionReader {
         this.reads = reads;
         this.problems = new ReadProblems(topics, reads);
         this.unpacker = new BatchUnpacker(account, decompressedBytesMax);
+        this.work = account.work();
+    }
+
+    /// Lowers the limit of a response whose records are decoded. Several such responses are on the heap at once, and
+    /// without a lease, so each gets an eighth of the heap that the node's state leaves.
+    long decodedBytesMax(long bytesMax) {
+        return Math.min(bytesMax, work.roomBytes() / 8);
     }
 
     /// The parameters of a read from one partition.

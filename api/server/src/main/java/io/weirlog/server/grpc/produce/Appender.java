@@ -1,6 +1,7 @@
 package io.weirlog.server.grpc.produce;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
@@ -23,6 +24,7 @@ import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.RecordList;
 import io.weirlog.wire.ReceivedPayload;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,7 @@ import org.slf4j.LoggerFactory;
 /// Converts a gRPC client's append into batches, and their outcomes into protobuf results.
 final class Appender {
     private static final Logger LOG = LoggerFactory.getLogger(Appender.class);
+    private static final int HEAP_COPIES = 2;
 
     private final TopicLookup topics;
     private final TopicSettings settings;
@@ -176,22 +179,40 @@ final class Appender {
     private Prepared encodeInMemory(ClientAppend order, TopicImage topic, RecordList records) {
         var taker = peer.get();
         var sizeBytes = order.sizeBytes();
+        var heap = leaseHeap(sizeBytes);
+        if (heap.isEmpty()) {
+            var advice = appends.account().heap().advice();
+            return new Prepared.Refused(ServerProblems.overloaded("heap for requests (" + advice + ")"));
+        }
         var full = memory.tryAcquire(taker, sizeBytes).limit();
         if (full.isPresent()) {
+            heap.get().close();
             return new Prepared.Refused(ServerProblems.overloaded(full.get()));
         }
         Prepared prepared;
         try {
             var indexes = indexes(order, topic, records);
-            prepared = encode(order, topic, indexes, new MemoryShare(memory, taker, sizeBytes, indexes.size()));
+            prepared = encode(
+                    order, topic, indexes, new MemoryShare(memory, taker, sizeBytes, indexes.size(), heap.get()));
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("an append to topic '{}' could not be prepared", order.topic(), e);
             prepared = new Prepared.Refused(ServerProblems.internal("the append failed: see the broker's log"));
         }
         if (prepared instanceof Prepared.Refused) {
             memory.release(taker, sizeBytes);
+            heap.get().close();
         }
         return prepared;
+    }
+
+    /// Unlike encoded batches, plain records are on the heap, once parsed and once encoded. So they share the heap that
+    /// the node's state leaves. Small appends take no lease, and count only through their sum. It never waits.
+    private Optional<WorkMemory.Lease> leaseHeap(long sizeBytes) {
+        var work = appends.account().work();
+        long others = memory.bytesInUse();
+        return others > 0 && HEAP_COPIES * (others + sizeBytes) > work.roomBytes()
+                ? Optional.empty()
+                : work.take(HEAP_COPIES * sizeBytes, Duration.ZERO);
     }
 
     /// Returns the record indexes for each partition. An empty list means all records.
