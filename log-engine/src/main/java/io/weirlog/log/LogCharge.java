@@ -4,15 +4,27 @@ import io.weirlog.memory.Holder;
 
 /// The heap that one open log has charged to its node's account. Owner thread only.
 final class LogCharge {
+    /// Paths and names contain the topic's name. The estimates of [LogRoom] include names of up to this length.
+    private static final int USUAL_NAME_CHARS = 16;
+
+    private static final long LOG_NAME_COPIES = 6;
+    private static final long SEGMENT_NAME_COPIES = 3;
+
     private final LogRoom room;
+    private final int moreNameChars;
     private int segments;
     private int found;
     private volatile long producerBytes;
     private boolean isReleased;
 
-    LogCharge(LogRoom room) {
+    LogCharge(LogRoom room, String topic) {
         this.room = room;
-        room.heap().charge(Holder.REPLICAS, LogRoom.LOG_BYTES);
+        this.moreNameChars = Math.max(0, topic.length() - USUAL_NAME_CHARS);
+        room.heap().charge(Holder.REPLICAS, logBytes());
+    }
+
+    private long logBytes() {
+        return LogRoom.LOG_BYTES + LOG_NAME_COPIES * moreNameChars;
     }
 
     /// The first call gives the segments that the log has found. Deletions take those first, because they are older.
@@ -27,7 +39,9 @@ final class LogCharge {
 
     /// The active segment counts as a part of the replica, because no retention removes it.
     private long segmentBytes() {
-        return found * LogRoom.FOUND_SEGMENT_BYTES + Math.max(0, segments - 1 - found) * LogRoom.WRITTEN_SEGMENT_BYTES;
+        return found * LogRoom.FOUND_SEGMENT_BYTES
+                + Math.max(0, segments - 1 - found) * LogRoom.WRITTEN_SEGMENT_BYTES
+                + Math.max(0, segments - 1) * SEGMENT_NAME_COPIES * moreNameChars;
     }
 
     void producers(long bytes) {
@@ -46,7 +60,7 @@ final class LogCharge {
         if (!isReleased) {
             segments(0);
             producers(0);
-            room.heap().release(Holder.REPLICAS, LogRoom.LOG_BYTES);
+            room.heap().release(Holder.REPLICAS, logBytes());
             isReleased = true;
         }
     }

@@ -32,7 +32,7 @@ final class LogProducers {
         this.snapshots = snapshots;
         this.checksums = checksums;
         this.table = table;
-        this.charge = new LogCharge(context.room());
+        this.charge = new LogCharge(context.room(), context.identity().topic());
         table.markReplayed();
         chargeReplayed();
     }

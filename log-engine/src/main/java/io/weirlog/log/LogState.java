@@ -19,7 +19,7 @@ final class LogState {
 
     /// Creates the state of a log that is not in service, and charges no node.
     LogState(PartitionIdentity identity, LogView view) {
-        this(identity, view, new LogCharge(LogRoom.UNLIMITED));
+        this(identity, view, new LogCharge(LogRoom.UNLIMITED, identity.topic()));
     }
 
     LogState(PartitionIdentity identity, LogView view, LogCharge charge) {

@@ -36,7 +36,8 @@ public final class TopicTable {
             BrokerLoads.EMPTY,
             0,
             TreePVector.empty(),
-            TreePSet.empty());
+            TreePSet.empty(),
+            0);
 
     private final HashPMap<TopicId, TopicImage> topics;
     private final TreePMap<String, TopicId> ids;
@@ -45,6 +46,8 @@ public final class TopicTable {
     private final int partitionCount;
     private final TreePVector<TopicId> deleted;
     private final TreePSet<TopicPartition> leaderless;
+    /// The sum of [MetadataSize#ofTexts].
+    private final long textBytes;
 
     private TopicTable(
             HashPMap<TopicId, TopicImage> topics,
@@ -53,7 +56,9 @@ public final class TopicTable {
             BrokerLoads loads,
             int partitionCount,
             TreePVector<TopicId> deleted,
-            TreePSet<TopicPartition> leaderless) {
+            TreePSet<TopicPartition> leaderless,
+            long textBytes) {
+        this.textBytes = textBytes;
         this.topics = topics;
         this.ids = ids;
         this.namesByCollisionKey = namesByCollisionKey;
@@ -89,7 +94,7 @@ public final class TopicTable {
     }
 
     long heapBytes() {
-        return MetadataSize.ofTopics(ids.size(), partitionCount, loads.replicas());
+        return MetadataSize.ofTopics(ids.size(), partitionCount, loads.replicas()) + textBytes;
     }
 
     /// Returns the partitions without a leader, in order and without visiting the others.
@@ -147,7 +152,8 @@ public final class TopicTable {
                 loads.plus(topic.partitions()),
                 partitionCount + topic.partitions().size(),
                 deleted,
-                leaderless.plusAll(withoutLeader(topic.id(), topic.partitions())));
+                leaderless.plusAll(withoutLeader(topic.id(), topic.partitions())),
+                textBytes + MetadataSize.ofTexts(topic));
     }
 
     TopicTable minus(TopicId id) {
@@ -159,7 +165,8 @@ public final class TopicTable {
                 loads.minus(topic.partitions()),
                 partitionCount - topic.partitions().size(),
                 deleted,
-                leaderless.minusAll(withoutLeader(id, topic.partitions())));
+                leaderless.minusAll(withoutLeader(id, topic.partitions())),
+                textBytes - MetadataSize.ofTexts(topic));
     }
 
     /// The ids of the topics that were deleted last, oldest first: at most [MetadataLimits#DELETED_TOPICS_MAX].
@@ -172,7 +179,7 @@ public final class TopicTable {
         while (kept.size() > MetadataLimits.DELETED_TOPICS_MAX) {
             kept = kept.minus(0);
         }
-        return new TopicTable(topics, ids, namesByCollisionKey, loads, partitionCount, kept, leaderless);
+        return new TopicTable(topics, ids, namesByCollisionKey, loads, partitionCount, kept, leaderless, textBytes);
     }
 
     TopicTable with(TopicId id, List<PartitionImage> changes) {
@@ -235,7 +242,9 @@ public final class TopicTable {
         if (!TopicConfigs.effective(configs).booleanValue(TopicConfigs.IMPORTING)) {
             topic = topic.withArchive(topic.archive().withRestoreFinished());
         }
-        return with(topic, loads, partitionCount, leaderless);
+        long bytes = textBytes + MetadataSize.ofTexts(topic) - MetadataSize.ofTexts(existing(id));
+        return new TopicTable(
+                topics.plus(id, topic), ids, namesByCollisionKey, loads, partitionCount, deleted, leaderless, bytes);
     }
 
     TopicTable restored(TopicId id) {
@@ -255,7 +264,14 @@ public final class TopicTable {
     private TopicTable with(
             TopicImage topic, BrokerLoads changedLoads, int count, TreePSet<TopicPartition> nowLeaderless) {
         return new TopicTable(
-                topics.plus(topic.id(), topic), ids, namesByCollisionKey, changedLoads, count, deleted, nowLeaderless);
+                topics.plus(topic.id(), topic),
+                ids,
+                namesByCollisionKey,
+                changedLoads,
+                count,
+                deleted,
+                nowLeaderless,
+                textBytes);
     }
 
     TopicImage existing(TopicId id) {

@@ -87,9 +87,16 @@ public final class ClusterRoom {
                 .map(message -> new MetadataReply.Rejected(RejectReason.NO_ROOM, message));
     }
 
+    /// Returns the heap that these events take on a broker, or 0 if they give it no replica that may be refused.
+    public long addedBytes(BrokerId broker, long replicaBytes, List<MetadataEvent> events) {
+        var growth = new Growth();
+        events.forEach(event -> add(event, growth));
+        return growth.replicas(broker) == 0 ? 0 : growth.replicas(broker) * replicaBytes + growth.metadataBytes();
+    }
+
     private void add(MetadataEvent event, Growth growth) {
         if (event instanceof MetadataEvent.TopicCreated(var topic) && !ReservedTopics.contains(topic.name())) {
-            growth.addPartitions(1, topic.partitions());
+            growth.addTopic(topic);
         } else if (event instanceof MetadataEvent.PartitionsCreated(var _, var topic, var added)
                 && !ReservedTopics.contains(topic)) {
             growth.addPartitions(0, added);

@@ -2,6 +2,7 @@ package io.weirlog.metadata.room;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,11 @@ import java.util.Map;
 final class Growth {
     private final Map<BrokerId, Integer> replicas = new HashMap<>();
     private long metadataBytes;
+
+    void addTopic(TopicImage topic) {
+        addPartitions(1, topic.partitions());
+        metadataBytes += MetadataSize.ofTexts(topic);
+    }
 
     void addPartitions(int topics, List<PartitionImage> partitions) {
         long count = 0;

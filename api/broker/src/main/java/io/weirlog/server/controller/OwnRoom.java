@@ -11,6 +11,7 @@ import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.TrashRequest;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.MetadataMachine;
@@ -111,17 +112,28 @@ public final class OwnRoom implements MetadataListener {
                 .orElseGet(() -> requests.propose(command));
     }
 
-    /// Returns the refusal of a command whose result this node cannot hold, unless the state machine checks that.
+    /// Returns the refusal of a command whose result this node cannot hold.
     public Optional<MetadataReply.Rejected> refusal(MetadataCommand command) {
         var image = feed.image();
-        if (!mayAddReplicas(command) || isKnownIn(image)) {
+        if (!mayAddReplicas(command)) {
             return Optional.empty();
         }
         // This refusal changes no metadata. With the present room, the state machine can place a retry elsewhere.
         registerIfDue(image);
         var state = image.state();
         var events = MetadataMachine.apply(state, state.index() + 1, command).events();
-        return state.room().ofOnly(self, of(account)).refusal(events);
+        var own = state.room().ofOnly(self, of(account));
+        var refusal = isKnownIn(image) ? Optional.<MetadataReply.Rejected>empty() : own.refusal(events);
+        return refusal.or(() -> lackOfHeap(own.addedBytes(self, REPLICA_BYTES, events)));
+    }
+
+    /// The registered room omits producers and connections. While they fill the heap, new logs would stay offline.
+    private Optional<MetadataReply.Rejected> lackOfHeap(long bytes) {
+        var heap = account.heap();
+        return bytes <= heap.free()
+                ? Optional.empty()
+                : Optional.of(new MetadataReply.Rejected(
+                        RejectReason.NO_ROOM, "node " + self + " has no room for more replicas: " + heap.advice()));
     }
 
     private static boolean mayAddReplicas(MetadataCommand command) {

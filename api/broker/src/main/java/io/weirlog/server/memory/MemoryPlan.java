@@ -30,7 +30,7 @@ public final class MemoryPlan {
     /// Dashboards may ask for these pools, which are parts of the pool `work`.
     private static final List<String> PARTS_OF_WORK = List.of("recompression", "decoding", "repeated_batches");
 
-    private static final long IDLE_NODE_BYTES = 24 << 20;
+    private static final long IDLE_NODE_BYTES = 27 << 20;
     /// Two thirds of them are the jars.
     private static final long IDLE_NODE_FILES = 208;
 

@@ -13,6 +13,7 @@ import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.QuotaProblems;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.request.ClientIdentity;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -140,6 +141,10 @@ final class PendingProduce {
                                     : KafkaErrors.of(refusal));
                     if (refusal instanceof AppendRefusal.Importing) {
                         response.setErrorMessage("the topic is closed to writers while records are copied into it");
+                    }
+                    if (refusal instanceof AppendRefusal.Overloaded(var limit)) {
+                        response.setErrorMessage(
+                                ServerProblems.overloaded(limit).getMessage());
                     }
                 }
                 case AppendResult.Unknown unknown -> failed(KafkaErrors.of(unknown.cause()));

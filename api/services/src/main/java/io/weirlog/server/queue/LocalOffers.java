@@ -7,6 +7,7 @@ import io.weirlog.internal.v1.OfferRecordsRequest;
 import io.weirlog.internal.v1.OfferRecordsResponse;
 import io.weirlog.log.LogClosedException;
 import io.weirlog.log.OffsetRange;
+import io.weirlog.memory.Holder;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.ServerProblems;
@@ -33,6 +34,9 @@ import java.util.concurrent.TimeUnit;
 /// for the partition to wake it. Thread-safe.
 public final class LocalOffers {
     static final long WAIT_MILLIS = 10_000;
+    /// The heap of a request that waits. Each partition of an idle queue has one.
+    private static final long WAITING_BYTES = 900;
+
     private static final int SLICE_BYTES = 8 << 20;
     /// A scan may hold one unpacked batch, so this bounds their memory.
     private static final int SCANS_MAX = 8;
@@ -164,8 +168,13 @@ public final class LocalOffers {
         var at = new Offset(Math.max(from, seen.value()));
         Runnable wake = () -> woken.complete(true);
         var watch = request.getCommittedOnly() ? partitions.watchStable(id, at, wake) : partitions.watch(id, at, wake);
+        var heap = partitions.account().heap();
+        heap.charge(Holder.QUEUES, WAITING_BYTES);
         return Timers.completeOnTimeout(woken, false, WAIT_MILLIS, TimeUnit.MILLISECONDS)
-                .whenComplete((_, _) -> watch.close());
+                .whenComplete((_, _) -> {
+                    heap.release(Holder.QUEUES, WAITING_BYTES);
+                    watch.close();
+                });
     }
 
     private static CompletableFuture<OfferRecordsResponse> truncated(Offset end, Optional<LeaderEpoch> epoch) {

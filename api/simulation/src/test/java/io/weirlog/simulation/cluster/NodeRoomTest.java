@@ -53,8 +53,8 @@ class NodeRoomTest {
 
     @ParameterizedTest
     @CsvSource({
-        "5, 32, 1000000, 600, -Xmx",
-        "6, 32, 1000000, 600, -Xmx",
+        "5, 36, 1000000, 600, -Xmx",
+        "6, 36, 1000000, 600, -Xmx",
         "5, 512, 300, 200, ulimit",
         "6, 512, 300, 200, ulimit"
     })
@@ -98,7 +98,7 @@ class NodeRoomTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"5, 40, 1000000, 7", "6, 40, 1000000, 7", "6, 32, 1000000, 0", "6, 512, 300, 0"})
+    @CsvSource({"5, 44, 1000000, 7", "6, 44, 1000000, 7", "6, 36, 1000000, 0", "6, 512, 300, 0"})
     void whatIsAdmittedOpensAndGrowsAlsoAfterAKill(int level, long heapMib, long files, long groupsMib) {
         var cluster = new VirtualCluster(1, 1).withFeatureLevel(level).withLimits(1, heapMib * MIB, files);
         var account = cluster.startAll().ballast(1).account();
