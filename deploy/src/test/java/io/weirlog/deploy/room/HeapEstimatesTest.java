@@ -1,0 +1,60 @@
+package io.weirlog.deploy.room;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Compares the estimates of a node's account with the heap that survives a full collection. It prints the figures of
+/// the page on sizing.
+@Tag("long")
+@Timeout(1800)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "it needs thousands of open files")
+class HeapEstimatesTest {
+    private static final long SAMPLE_BYTES = 6 << 20;
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void noHolderTakesMuchMoreThanItsEstimate() throws Exception {
+        var tooLow = new ArrayList<Filling>();
+        try (var node = new SmallNode(folder, 512)) {
+            node.start(List.of());
+            try (var clients = new Clients(node)) {
+                System.out.printf(
+                        "at first: %d KiB live, %d KiB charged%n", node.liveBytes() >> 10, node.chargedBytes() >> 10);
+                for (var filling : Filling.values()) {
+                    assertEquals(Optional.empty(), clients.add(filling, warmUpBytes(filling)));
+                    long charged = node.chargedBytes();
+                    long live = node.liveBytes();
+                    assertEquals(Optional.empty(), clients.add(filling, SAMPLE_BYTES));
+                    long moreCharged = node.chargedBytes() - charged;
+                    long moreLive = node.liveBytes() - live;
+                    long units = (long) filling.stepsFor(SAMPLE_BYTES) * filling.unitsPerStep;
+                    System.out.printf(
+                            "%s: each of %d takes %d bytes, and is charged %d%n",
+                            filling, units, moreLive / units, moreCharged / units);
+                    if (moreLive > moreCharged * 1.1) {
+                        tooLow.add(filling);
+                    }
+                }
+            }
+        }
+        assertEquals(List.of(), tooLow);
+    }
+
+    /// The first use of each kind loads classes, and creates internal topics. Some also fill a small pool that the
+    /// account omits: the metrics of 1,000 topics, and the copies of the newest writes.
+    private static long warmUpBytes(Filling filling) {
+        return filling == Filling.TOPICS || filling == Filling.PRODUCERS ? 2 * SAMPLE_BYTES : 1;
+    }
+}
