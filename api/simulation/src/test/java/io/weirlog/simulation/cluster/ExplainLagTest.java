@@ -44,6 +44,7 @@ class ExplainLagTest {
         cluster.cut(FOLLOWER, LEADER);
         // The answer comes when the follower has left the in-sync set.
         assertTrue(leader.append("orders", 0, "b", "c", "d").getFirst().hasAppended());
+        assertEquals(1, leader.describe("orders").getPartitions(0).getInSyncReplicasCount());
         var found = findings(leader);
         assertEquals(
                 List.of(FindingKind.FINDING_KIND_REPLICA_OUT_OF_SYNC),
