@@ -16,7 +16,8 @@ import java.util.Optional;
 /// R13: a copy is needless if all its records are committed, and no election has given any up.
 ///
 /// The product keeps such a copy where a replica cannot know that: while it may be elected itself, in a
-/// recovery, if its leader has forgotten its last epoch, and if the store does not confirm the records.
+/// recovery, after a forced election, if its leader has forgotten its last epoch, and if the store does not confirm the
+/// records.
 record KeptAsideCheck(ClusterSim cluster) {
     void keptAside(SimLife life, PartitionLog log, Offset from) {
         cluster.world.count("records kept aside");
@@ -27,6 +28,9 @@ record KeptAsideCheck(ClusterSim cluster) {
         if (cluster.isTiered(id)
                 || cluster.metadata.lost().isPresent()
                 || truth.hadUncleanElection()
+                || log.latestEpoch()
+                        .filter(epoch -> epoch.value() < truth.forcedEpoch)
+                        .isPresent()
                 || !leaderKnowsEpoch(id, log.latestEpoch())
                 || copy.assignments(_ -> true).anyMatch(image -> mayLead(life.id(), image))
                 // Below level 4 the metadata do not tell a follower whether an election was clean.

@@ -62,9 +62,13 @@ final class MetadataWatch {
                     if (!state.history().recovery().open() && isOfEligibleReplica(partition)) {
                         world.count("election of an eligible replica outside of the in-sync set");
                     }
-                    if (!election.clean() && mayLoseRecords(partition)) {
-                        cluster.oracle.elections.uncleanElection(
-                                new TopicPartition(ClusterSim.TOPIC, partition.partition()), partition.leaderEpoch());
+                    if (!election.clean()) {
+                        var id = new TopicPartition(ClusterSim.TOPIC, partition.partition());
+                        cluster.oracle.truth(id).forcedEpoch =
+                                partition.leaderEpoch().value();
+                        if (mayLoseRecords(partition)) {
+                            cluster.oracle.elections.uncleanElection(id, partition.leaderEpoch());
+                        }
                     }
                 });
                 if (!partition.eligibleLeaderReplicas().isEmpty()) {

@@ -23,6 +23,9 @@ final class PartitionTruth {
     int uncleanElections;
     boolean uncleanTakenOver = true;
 
+    /// Of the last election that the metadata call unclean, also if its leader had all records.
+    int forcedEpoch = -1;
+
     /// The end of the last unclean leader's log at its election.
     long takenOverEnd;
 
