@@ -16,7 +16,7 @@ import java.util.Optional;
 /// | 2 or less | Idle producers are forgotten, and leaders refuse new producers. |
 /// | -2 or less | Leaders also refuse forgotten producers that continue their sequence. |
 /// | -3 or less | The largest tables forget producers that they know from a leader or a replay. |
-/// | less than -4 | No log opens or grows. |
+/// | less than -4 | No log opens or grows. In a small heap, leaders' segments stop at -1. |
 /// | less than -7 | No follower and no replay lets its table grow. |
 public final class LogRoom {
     /// The heap of an open log with its role and its active segment, without producers.
@@ -33,10 +33,13 @@ public final class LogRoom {
 
     private static final int STEPS = 128;
     private static final int FILES_RESERVED_MAX = 1024;
+    /// The collector and a few requests need this much beside the state, however small the heap is.
+    private static final long REST_BYTES_MIN = 19 << 20;
 
     private final Ledger heap;
     private final Ledger files;
     private final long step;
+    private final long leaderOverdraftBytes;
     private final long filesReserved;
 
     /// The uses of the heap, in the order in which they lose their room. Growth stops first, so that a node can open
@@ -63,6 +66,7 @@ public final class LogRoom {
         this.heap = account.heap();
         this.files = account.files();
         this.step = heap.room() / STEPS;
+        this.leaderOverdraftBytes = Math.clamp(account.heapBytes() - heap.room() - REST_BYTES_MIN, step, 4 * step);
         this.filesReserved = Math.min(files.room() / 8, FILES_RESERVED_MAX);
     }
 
@@ -85,7 +89,8 @@ public final class LogRoom {
 
     /// Whether the heap has room for these bytes now.
     public boolean fits(Use use, long bytes) {
-        return fitsWithoutProducers(use, bytes) && freeBytes() - bytes >= -4 * step;
+        long overdraft = use == Use.LEADER_SEGMENT ? leaderOverdraftBytes : 4 * step;
+        return fitsWithoutProducers(use, bytes) && freeBytes() - bytes >= -overdraft;
     }
 
     /// Whether the heap would have room for these bytes if all producers were forgotten.

@@ -262,7 +262,7 @@ class SmallHeapTest {
         try (var operator = node.client()) {
             clients.delete(filling, node.heapBytes / 32, operator);
         }
-        var next = filling == Filling.PARTITIONS ? filling : Filling.OFFSETS;
+        var next = filling == Filling.PARTITIONS ? filling : Filling.TRANSACTIONAL_IDS;
         await(
                 () -> "there is room again",
                 SmallNode.PATIENCE,
