@@ -188,19 +188,26 @@ final class TrashPlan {
         source.target()
                 .ifPresent(target -> positions = ClusterCalls.concurrently(
                         numbers().toList(), partition -> new PartitionCopy(calls, target, partition).logEnd()));
-        if (leaveOutServed()) {
-            requireRecords();
+        boolean leavesOut = leaveOutServed();
+        if (leavesOut) {
             notes.accept("the copy leaves out records that only followers have deleted, because topic %s still has them"
                     .formatted(source.topic().name()));
         }
         checkName();
         checkReset();
+        if (leavesOut) {
+            requireRecords();
+        }
         noteArchive();
         decideTransactions();
         requireComplete();
         var shortage = place();
         checkCreation();
         shortage.ifPresent(this::refuse);
+        noteFreeing();
+    }
+
+    private void noteFreeing() {
         if (freesSource) {
             notes.accept(("the disks lack the room for a whole copy, so the restore frees the entry's segments as it"
                             + " copies them. Until it has ended, erasing topic %s or its records loses them for good")
@@ -219,7 +226,11 @@ final class TrashPlan {
         survey();
         requireComplete();
         if (remainingBytes() > plannedBytes) {
+            boolean wasNoted = freesSource;
             place().ifPresent(this::refuse);
+            if (!wasNoted) {
+                noteFreeing();
+            }
         }
     }
 
@@ -238,7 +249,7 @@ final class TrashPlan {
         var lostEnds = starts.entrySet().stream()
                         .anyMatch(start ->
                                 start.getValue() < whole.get(start.getKey()).end())
-                ? TrashReaders.lostJobsEnds(calls, source.topic().id())
+                ? lostJobsEnds()
                 : Map.<Integer, Long>of();
         starts.forEach((number, start) -> {
             long needed = Math.max(position(number), lostEnds.getOrDefault(number, 0L));
@@ -248,9 +259,23 @@ final class TrashPlan {
         return !deleted.equals(whole);
     }
 
+    /// A restore without offsets gives no queue its jobs back, so it must not depend on their coordinators.
+    private Map<Integer, Long> lostJobsEnds() {
+        if (request.getWithoutOffsets()) {
+            return Map.of();
+        }
+        try {
+            return TrashReaders.lostJobsEnds(calls, source.topic().id());
+        } catch (ProblemException e) {
+            throw RestoreProblems.refused("the queues cannot tell which jobs they have lost (%s). Repeat the restore,"
+                            .formatted(e.problem().getMessage())
+                    + " or restore without offsets");
+        }
+    }
+
     /// A restore without records is still worth its while if it ends the deletions, or opens a copy that has begun.
     private void requireRecords() {
-        if (!wantsReset()
+        if (!resetsSource()
                 && source.target().isEmpty()
                 && numbers()
                         .allMatch(one ->
