@@ -10,14 +10,18 @@ import java.util.function.Supplier;
 /// Limits how many closed segments have their indexes mapped. A process may usually have 65,530 mappings
 /// (`vm.max_map_count`), and appends need some of them. The oldest mapping is released first.
 public final class MappedIndexes {
-    static final MappedIndexes OF_PROCESS = new MappedIndexes(8192, Arena::ofShared);
+    private static final int SEGMENTS_MAX = 8192;
+    /// Mapped indexes take about 2 KiB of heap, which the node's account omits. So they get a 32nd of it.
+    private static final int HEAP_BYTES_PER_SEGMENT = 64 << 10;
+
+    static final MappedIndexes OF_PROCESS = new MappedIndexes(SEGMENTS_MAX, Arena::ofShared);
 
     /// A segment whose indexes are mapped.
     public interface Owner {
         void unmapIndexes();
     }
 
-    private final int segmentsMax;
+    private volatile int segmentsMax;
     private final Supplier<Arena> arenas;
     private final SequencedSet<Owner> mapped = new LinkedHashSet<>();
 
@@ -25,6 +29,11 @@ public final class MappedIndexes {
     public MappedIndexes(int segmentsMax, Supplier<Arena> arenas) {
         this.segmentsMax = segmentsMax;
         this.arenas = arenas;
+    }
+
+    /// Lowers the limit of this process if its heap is small.
+    public static void limitForHeap(long heapBytes) {
+        OF_PROCESS.segmentsMax = (int) Math.min(heapBytes / HEAP_BYTES_PER_SEGMENT, SEGMENTS_MAX);
     }
 
     public Arena newArena() {

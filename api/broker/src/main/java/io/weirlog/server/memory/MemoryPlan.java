@@ -2,6 +2,7 @@ package io.weirlog.server.memory;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.log.storage.MappedIndexes;
 import io.weirlog.memory.FixedPool;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.memory.Holder;
@@ -52,6 +53,7 @@ public final class MemoryPlan {
         this(config, account, FixedPool.HEAP_BYTES);
         // The codecs cannot look up their pool's size, because the client's jar has them but not FixedPool.
         UnpackedBatch.limitPool(FixedPool.UNPACKING.bytesMax());
+        MappedIndexes.limitForHeap(FixedPool.HEAP_BYTES);
     }
 
     MemoryPlan(NodeConfig config, HeapAccount account, long heapBytes) {
