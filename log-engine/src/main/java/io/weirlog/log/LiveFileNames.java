@@ -5,6 +5,7 @@ import io.weirlog.log.storage.Storage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// The two names of the live files that older versions must discard. The *legacy* name ends like that of a leftover,
@@ -58,6 +59,17 @@ final class LiveFileNames {
             return legacy;
         }
         return createsPlain || storage.exists(plain) ? plain : legacy;
+    }
+
+    /// Returns the name that a text file's copy should have, if a crash has kept the renaming of only one of the two.
+    static Optional<String> ofPartedCopy(String name, List<String> names) {
+        var file = name.replace(SmallFiles.TEMPORARY, "");
+        var other = plain(file).equals(file) ? legacy(file) : plain(file);
+        var isParted = name.endsWith(SmallFiles.TEMPORARY)
+                && LogFileNames.isText(file)
+                && !names.contains(file)
+                && names.contains(other);
+        return Optional.of(other + SmallFiles.TEMPORARY).filter(copy -> isParted && !names.contains(copy));
     }
 
     /// Whether this is a file with a plain name, or its copy, although `names` also has the legacy one.

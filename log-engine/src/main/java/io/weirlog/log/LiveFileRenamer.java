@@ -65,7 +65,13 @@ final class LiveFileRenamer {
         }
         storage.rename(from, to);
         if (storage.exists(SmallFiles.temporary(from))) {
-            storage.rename(SmallFiles.temporary(from), SmallFiles.temporary(to));
+            try {
+                storage.rename(SmallFiles.temporary(from), SmallFiles.temporary(to));
+            } catch (IOException e) {
+                // Empty the copy: it would grow old under its former name, where recovery may look for it.
+                SmallFiles.writeUnsynced(storage, SmallFiles.temporary(from), "");
+                throw e;
+            }
         }
     }
 }

@@ -173,7 +173,10 @@ final class LogRecovery {
         }
         snapshots = new ProducerSnapshots(context, names);
         for (var name : names) {
-            if (LiveFileNames.isShadowed(name, names)) {
+            var rejoined = LiveFileNames.ofPartedCopy(name, names);
+            if (rejoined.isPresent()) {
+                storage.rename(context.file(name), context.file(rejoined.get()));
+            } else if (LiveFileNames.isShadowed(name, names)) {
                 storage.delete(context.file(name));
             } else if (LogFileNames.isOurs(name)) {
                 if (isOrphanIndex(name, bases)) {

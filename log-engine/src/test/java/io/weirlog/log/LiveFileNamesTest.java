@@ -104,6 +104,16 @@ class LiveFileNamesTest {
     }
 
     @Test
+    void aCopyThatACrashPartedFromItsFileStillMendsIt() throws Exception {
+        var run = written();
+        var file = DIRECTORY.resolve(LogFileNames.DROPPED_DELETES);
+        run.disk.rename(SmallFiles.temporary(file), DIRECTORY.resolve("dropped-deletes.tmp"));
+        SmallFiles.writeUnsynced(run.disk, file, "4\n1\n");
+        run.steps(CrashRun.reopen());
+        assertEquals(new Offset(1), run.log().compaction().deletes().end());
+    }
+
+    @Test
     void aFailedRenameBringsNoOldContentBack() throws Exception {
         for (var nth = legacyNames(written().disk).size(); nth > 0; nth--) {
             var run = written();
