@@ -27,8 +27,9 @@ final class SubscribedTopics {
 
     private long foundBytes;
 
-    /// The topics and the cache before the last change. They spare a costly pattern from matching all names again.
-    private Topics formerTopics = Topics.NONE;
+    /// The last change, and the cache before it. They spare a costly pattern from matching all names again. The former
+    /// topics are not kept, because each coordinator would then hold another copy of them all.
+    private Topics.Change lastChange = Topics.NONE.since(Topics.NONE);
 
     private Map<Query, NavigableSet<TopicId>> formerlyFound = Map.of();
 
@@ -40,7 +41,7 @@ final class SubscribedTopics {
 
     Topics.Change changed(Topics now) {
         var change = now.since(topics);
-        formerTopics = topics;
+        lastChange = change;
         formerlyFound = found;
         topics = now;
         found = new HashMap<>(found);
@@ -116,7 +117,7 @@ final class SubscribedTopics {
             if (query.isKafka() ? topic.isInternal() : name.startsWith(INTERNAL_PREFIX)) {
                 return;
             }
-            var isMatch = (former != null && topic.equals(formerTopics.byName().get(name)))
+            var isMatch = (former != null && !lastChange.concernsName(name))
                     ? former.contains(topic.id())
                     : pattern.matches(name);
             if (isMatch) {

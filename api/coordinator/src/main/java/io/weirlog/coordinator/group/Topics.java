@@ -87,13 +87,21 @@ public final class Topics {
 
     /// @param recovering whether the cluster is recovering from rolled-back metadata; no offset may expire meanwhile
     public Topics(long metadataIndex, Map<String, Topic> byName, boolean recovering) {
+        this(metadataIndex, Collections.unmodifiableNavigableMap(new TreeMap<>(byName)), new HashMap<>(), recovering);
+        this.byName.forEach((name, topic) -> names.put(topic.id(), name));
+    }
+
+    /// Keeps the maps without copying them, so that views can share their entries. They must never change.
+    ///
+    /// @param names the name of each topic in `byName`
+    public Topics(
+            long metadataIndex, NavigableMap<String, Topic> byName, Map<TopicId, String> names, boolean recovering) {
         this.recovering = recovering;
         this.features = Set.of();
         this.trash = TrashedTopics.NONE;
         this.metadataIndex = metadataIndex;
-        this.byName = Collections.unmodifiableNavigableMap(new TreeMap<>(byName));
-        this.names = new HashMap<>();
-        this.byName.forEach((name, topic) -> names.put(topic.id(), name));
+        this.byName = byName;
+        this.names = names;
     }
 
     private Topics(long metadataIndex, Topics same, Set<Feature> features, TrashedTopics trash) {
@@ -158,6 +166,12 @@ public final class Topics {
     /// @param former [#NONE] if the coordinator has followed no topics yet
     public Change since(Topics former) {
         return new Change(former, this);
+    }
+
+    /// A coordinator that lags behind a burst of changes gets the same view many times, and need not compare it.
+    @SuppressWarnings("ReferenceEquality")
+    private boolean sharesTopicsWith(Topics other) {
+        return byName == other.byName;
     }
 
     boolean isRecovering() {
@@ -237,12 +251,14 @@ public final class Topics {
 
         /// Adds what `one` has, and `other` lacks or has in another form.
         private void addChanged(Topics one, Topics other) {
-            one.byName().forEach((name, topic) -> {
-                if (!topic.equals(other.byName().get(name))) {
-                    names.add(name);
-                    ids.add(topic.id());
-                }
-            });
+            if (!one.sharesTopicsWith(other)) {
+                one.byName().forEach((name, topic) -> {
+                    if (!topic.equals(other.byName().get(name))) {
+                        names.add(name);
+                        ids.add(topic.id());
+                    }
+                });
+            }
             for (var id : one.trash().deleted().keySet()) {
                 if (!other.trash().deleted().containsKey(id)) {
                     ids.add(id);
@@ -258,6 +274,10 @@ public final class Topics {
 
         public boolean concernsNames(Collection<String> topics) {
             return concernsAll || topics.stream().anyMatch(names::contains);
+        }
+
+        boolean concernsName(String topic) {
+            return concernsAll || names.contains(topic);
         }
 
         boolean concerns(Subscription subscription) {

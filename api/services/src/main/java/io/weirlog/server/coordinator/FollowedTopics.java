@@ -16,6 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.pcollections.HashPMap;
+import org.pcollections.HashTreePMap;
+import org.pcollections.TreePMap;
 
 /// The cluster's topics in the form that machines take, built once for all machines of a kind. One thread updates them;
 /// any thread reads.
@@ -26,6 +29,10 @@ public final class FollowedTopics {
     private volatile Newest newest = new Newest(MetadataImage.EMPTY, 0);
     private Topics topics = Topics.NONE;
     private long builtChanges;
+    /// While topics change quickly, each machine holds another view. These maps let the views share their entries.
+    private TreePMap<String, Topics.Topic> byName = TreePMap.empty();
+
+    private HashPMap<TopicId, String> names = HashTreePMap.empty();
 
     /// @param changes how often the topics have changed
     private record Newest(MetadataImage image, long changes) {}
@@ -60,19 +67,30 @@ public final class FollowedTopics {
                         partition -> partition.lineage().forks()));
     }
 
-    private static Topics all(MetadataImage image) {
-        var byName = new HashMap<String, Topics.Topic>();
-        image.topics()
-                .forEach(topic -> byName.put(
-                        topic.name(),
-                        new Topics.Topic(
-                                topic.id(),
-                                topic.partitions().size(),
-                                InternalTopics.isInternal(topic.name(), image.featureLevel()),
-                                SafeDefaults.growths(topic),
-                                forks(topic),
-                                RestoredTopics.isImporting(topic))));
-        return new Topics(image.index(), byName, image.isRecovering())
+    private Topics all(MetadataImage image) {
+        for (var former : byName.entrySet()) {
+            var id = former.getValue().id();
+            if (image.topic(former.getKey())
+                    .filter(topic -> topic.id().equals(id))
+                    .isEmpty()) {
+                byName = byName.minus(former.getKey());
+                names = names.minus(id);
+            }
+        }
+        image.topics().forEach(topic -> {
+            var now = new Topics.Topic(
+                    topic.id(),
+                    topic.partitions().size(),
+                    InternalTopics.isInternal(topic.name(), image.featureLevel()),
+                    SafeDefaults.growths(topic),
+                    forks(topic),
+                    RestoredTopics.isImporting(topic));
+            if (!now.equals(byName.get(topic.name()))) {
+                byName = byName.plus(topic.name(), now);
+                names = names.plus(topic.id(), topic.name());
+            }
+        });
+        return new Topics(image.index(), byName, names, image.isRecovering())
                 .withTrash(trash(image))
                 .withKafkaGroups(Feature.KAFKA_GROUPS.isIn(image.featureLevel()))
                 .withStoredMembers(Feature.STORED_MEMBERS.isIn(image.featureLevel()))
