@@ -24,7 +24,7 @@ public final class LogRoom {
     /// The heap of a further segment that a log has found at its opening.
     public static final long FOUND_SEGMENT_BYTES = 500;
     /// A segment that was written keeps more objects.
-    static final long WRITTEN_SEGMENT_BYTES = 1_300;
+    static final long WRITTEN_SEGMENT_BYTES = 1_400;
     /// Clients have given up their retries by then, unless their delivery timeout was raised.
     static final long IDLE_MILLIS = 15 * 60_000;
 

@@ -10,7 +10,7 @@ enum Filling {
     TOPICS(Holder.REPLICAS, 50, 12_000, 1),
     /// A producer writes once to each partition of a topic, and never again. The unit is one producer in one partition.
     PRODUCERS(Holder.PRODUCERS, Clients.WIDE_PARTITIONS, 230, 16),
-    SEGMENTS(Holder.SEGMENTS, Clients.WIDE_PARTITIONS, 1_300, 2),
+    SEGMENTS(Holder.SEGMENTS, Clients.WIDE_PARTITIONS, 1_400, 2),
     /// Groups without members, which commit an offset for each partition of a topic.
     OFFSETS(Holder.GROUPS, Clients.WIDE_PARTITIONS, 280, 8),
     /// Transactional ids of the greatest length.

@@ -55,6 +55,10 @@ class HeapEstimatesTest {
     /// The first use of each kind loads classes, and creates internal topics. Some also fill a small pool that the
     /// account omits: the metrics of 1,000 topics, and the copies of the newest writes.
     private static long warmUpBytes(Filling filling) {
-        return filling == Filling.TOPICS || filling == Filling.PRODUCERS ? 2 * SAMPLE_BYTES : 1;
+        return switch (filling) {
+            case TOPICS, PRODUCERS -> 2 * SAMPLE_BYTES;
+            case TRANSACTIONAL_IDS -> SAMPLE_BYTES;
+            case PARTITIONS, SEGMENTS, OFFSETS, QUEUES, SCHEMAS, CONNECTIONS, FETCH_SESSIONS -> 1;
+        };
     }
 }

@@ -8,8 +8,8 @@ public final class MetadataSize {
     private static final long PARTITION_BYTES = 120;
     private static final long REPLICA_BYTES = 80;
     private static final long RULE_BYTES = 300;
-    private static final long CONFIG_BYTES = 170;
-    private static final long NAME_COPIES = 3;
+    private static final long CONFIG_BYTES = 240;
+    private static final long NAME_COPIES = 5;
 
     private MetadataSize() {}
 
@@ -17,7 +17,8 @@ public final class MetadataSize {
         return topics * TOPIC_BYTES + partitions * PARTITION_BYTES + replicas * REPLICA_BYTES;
     }
 
-    /// Returns what a topic's name and configs take in addition to [#ofTopics].
+    /// Returns what a topic's name and configs take in addition to [#ofTopics]. The cache of the quorum's
+    /// log holds them too.
     public static long ofTexts(TopicImage topic) {
         long bytes = NAME_COPIES * topic.name().length();
         for (var config : topic.configs().entrySet()) {
