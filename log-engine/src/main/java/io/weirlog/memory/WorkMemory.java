@@ -11,7 +11,8 @@ import java.util.function.LongConsumer;
 /// are unpacked, and large answers. Thread-safe.
 ///
 /// A request that is alone always runs. Its estimate is an upper bound, so it may well fit where the estimate does not.
-/// For the same reason no request counts as more than three quarters of the room.
+/// For the same reason no request counts as more than three quarters of the room. While the room [is tight][#isTight],
+/// callers that know a request's real need keep it within [#requestBytesMax].
 ///
 /// Requests wait in order. One may pass the first if both fit together with all others that have passed. So the first
 /// waits only for earlier requests, and a queue of large reads does not hold up scrapes and metadata.
@@ -21,6 +22,11 @@ public final class WorkMemory {
 
     /// Smaller requests are not counted, so they take no lock and never wait.
     private static final long SMALL_BYTES_MAX = 1 << 20;
+
+    /// With less room, a few requests of the default maximum size can exhaust the heap.
+    private static final long TIGHT_BYTES = 64 << 20;
+    /// G1 gives each large array whole regions of at least 1 MiB, so a small heap needs more than a 20th for it.
+    private static final long COLLECTOR_BYTES = 12 << 20;
 
     private final long bytesMax;
     /// The part of the heap that state and work may fill together. The collector needs the rest.
@@ -62,7 +68,7 @@ public final class WorkMemory {
 
     WorkMemory(long heapBytes, Ledger state, LongConsumer shrinkCaches) {
         this.bytesMax = bytesMax(heapBytes);
-        this.usableBytes = heapBytes / 20 * 19;
+        this.usableBytes = heapBytes - Math.clamp(COLLECTOR_BYTES, heapBytes / 20, heapBytes / 10);
         this.state = state;
         this.shrinkCaches = shrinkCaches;
     }
@@ -137,11 +143,25 @@ public final class WorkMemory {
                 : bytesInUse <= leftBytes && passingBytes + first.bytes <= leftBytes;
     }
 
+    /// Whether the state leaves so little heap that requests of a few megabytes must be counted, and may not fit.
+    public boolean isTight() {
+        return roomBytes() < Math.min(bytesMax, TIGHT_BYTES);
+    }
+
+    /// Returns the heap that one request may really fill. Only a tight room sets a limit.
+    public long requestBytesMax() {
+        return isTight() ? roomBytes() / 4 * 3 : Long.MAX_VALUE;
+    }
+
     /// Returns the heap that the state leaves to requests. An overdrawn account leaves a little too, so that its
-    /// requests
-    /// still count.
+    /// requests still count.
     public long roomBytes() {
         return Math.clamp(usableBytes - state.usedWithoutCaches(), bytesMax / 16, bytesMax);
+    }
+
+    /// Names the largest holder of the state, and the actions that give room.
+    public String advice() {
+        return state.advice();
     }
 
     private synchronized void release(Claim claim) {

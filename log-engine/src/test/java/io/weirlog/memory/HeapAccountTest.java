@@ -84,7 +84,7 @@ class HeapAccountTest {
     @Test
     void largeRequestsShareWhatTheStateLeavesAndOneAloneAlwaysRuns() {
         var _ = cacheOf(20);
-        heap.charge(Holder.REPLICAS, 55 * MIB);
+        heap.charge(Holder.REPLICAS, 50 * MIB);
         try (var _ = work.take(20 * MIB, Duration.ZERO).orElseThrow();
                 var _ = work.take(20 * MIB, Duration.ZERO).orElseThrow()) {
             assertEquals(2 * MIB, heap.used(Holder.CACHES));

@@ -31,32 +31,47 @@ final class LargeRequests {
     private static final int BULK_PARTITIONS = 7;
     private static final int OF_EACH_KIND = 8;
 
+    /// The records of 1,000 bytes in one append. The last size nearly fills the default of `max.request.bytes`.
+    private static final List<Integer> SIZES = List.of(1_000, 2_000, 4_000, 8_000);
+
     private final Clients clients;
-    private final int records;
+    private final long servedRecordsMax;
 
     private interface Request {
         void send() throws IOException;
     }
 
-    /// Stores a small batch that unpacks to a 128th of the heap, as the page on sizing allows, but at most to 4 MB.
-    /// With twice as much, an overdrawn heap of 128 MiB runs out, because G1 gives each large array whole regions.
+    /// Stores a small batch that unpacks to each of the sizes.
     LargeRequests(Clients clients, long heapBytes) throws IOException {
-        this.records = (int) Math.min(4_000, heapBytes / 128 / 1_000);
+        this.servedRecordsMax = heapBytes / 128 / 1_000;
         this.clients = clients;
-        clients.createTopic(PACKED, 1, Map.of());
         clients.createTopic(BULK, BULK_PARTITIONS, Map.of("durability", "page-cache"));
-        appendPacked();
+        for (int records : SIZES) {
+            clients.createTopic(PACKED + records, 1, Map.of());
+            appendPacked(records);
+        }
         produce(clients.socket());
     }
 
-    /// Sends them all at once. Each gets its answer or a retriable refusal. Returns the number of refusals.
-    int sendTogether() throws Exception {
+    /// Sends all kinds at once, for each size. Each gets its answer or a retriable refusal. Counts the refusals.
+    List<Integer> sendTogether() throws Exception {
+        var refused = new ArrayList<Integer>();
+        for (int records : SIZES) {
+            refused.add(sendTogether(records));
+        }
+        return refused;
+    }
+
+    private int sendTogether(int records) throws Exception {
         var requests = new ArrayList<Request>();
         for (int i = 0; i < OF_EACH_KIND; i++) {
             var writing = clients.sockets().get(i);
             var asking = clients.sockets().get(OF_EACH_KIND + i);
-            requests.addAll(
-                    List.of(() -> produce(writing), () -> askForAll(asking), this::appendPacked, this::readPacked));
+            requests.addAll(List.of(
+                    () -> produce(writing),
+                    () -> askForAll(asking),
+                    () -> appendPacked(records),
+                    () -> readPacked(records)));
         }
         int refused = 0;
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -68,12 +83,20 @@ final class LargeRequests {
         return refused;
     }
 
-    /// Sends one of each kind, one after the other. None may be refused.
-    void sendAlone() throws IOException {
+    /// Sends one of each kind, one after the other. A full node serves up to a 128th of its heap, as the page on
+    /// sizing says, and may refuse more.
+    void sendAlone() throws Exception {
         produce(clients.socket());
         askForAll(clients.socket());
-        appendPacked();
-        readPacked();
+        for (int records : SIZES) {
+            for (var request : List.<Request>of(() -> appendPacked(records), () -> readPacked(records))) {
+                if (records <= servedRecordsMax) {
+                    request.send();
+                } else {
+                    var _ = isRefused(request).call();
+                }
+            }
+        }
     }
 
     private static Callable<Boolean> isRefused(Request request) {
@@ -96,10 +119,10 @@ final class LargeRequests {
         assertFalse(answer.topics().isEmpty());
     }
 
-    private void appendPacked() {
+    private void appendPacked(int records) {
         var record = Record.newBuilder().setValue(ByteString.copyFrom(new byte[1_000]));
         var request = AppendRequest.newBuilder()
-                .setTopic(PACKED)
+                .setTopic(PACKED + records)
                 .setPartition(0)
                 .setCompression(Compression.COMPRESSION_ZSTD)
                 .setRecords(RecordList.newBuilder().addAllRecords(Collections.nCopies(records, record.build())))
@@ -115,10 +138,11 @@ final class LargeRequests {
         });
     }
 
-    private void readPacked() {
+    private void readPacked(int records) {
         var request = FetchRequest.newBuilder()
                 .setMaxBytes(16 << 20)
-                .addPartitions(FetchPartition.newBuilder().setTopic(PACKED).setMaxBytes(16 << 20))
+                .addPartitions(
+                        FetchPartition.newBuilder().setTopic(PACKED + records).setMaxBytes(16 << 20))
                 .build();
         var fetched = orAnswer(() -> {
             var answer = ConsumerServiceGrpc.newBlockingStub(clients.channel())

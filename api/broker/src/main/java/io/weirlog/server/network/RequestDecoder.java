@@ -14,6 +14,8 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.WriteRequest;
@@ -21,12 +23,18 @@ import io.weirlog.wire.Framed;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Parses requests, and refuses unreadable ones with a reason. gRPC itself would return a generic error and log it.
 ///
 /// It also refuses requests that would be far larger as objects than on the wire: an empty nested message takes two
 /// bytes there, and thirty times as much on the heap. Large requests are scanned for this before they are parsed.
+///
+/// If the node's state leaves little heap, a large request is parsed only if its objects fit. It cannot wait for room,
+/// because appends are parsed on the network's threads.
 public final class RequestDecoder {
     /// Smaller uncompressed requests are harmless and are not scanned.
     private static final int LOOKED_THROUGH_BYTES_MIN = 64 * 1024;
@@ -39,10 +47,28 @@ public final class RequestDecoder {
     /// Programs of version 0.3.0 may add this many receipts to a `Write` that has as many records as the limit allows.
     private static final int WRITE_RECEIPTS_MAX = 10_000;
 
-    private final long messagesMax;
+    /// The parser's input, its result, and the copy that a service makes or that a list of appends needs.
+    private static final int HEAP_COPIES = 3;
 
+    private static final int OBJECT_BYTES = 100;
+    /// An append's encoded batch stays outside the heap.
+    private static final String PAYLOAD_FIELD = "batch";
+
+    private final long messagesMax;
+    private final WorkMemory work;
+
+    /// @param heapBytes the heap that parsing takes, or 0 for a small request
+    private record Scanned(InputStream stream, long heapBytes) {}
+
+    /// Creates a decoder that refuses no request for lack of heap.
+    ///
     /// @param heapBytesMax the maximum heap of this process
     public RequestDecoder(long heapBytesMax) {
+        this(heapBytesMax, HeapAccount.unlimited().work());
+    }
+
+    public RequestDecoder(long heapBytesMax, WorkMemory work) {
+        this.work = work;
         this.messagesMax = Math.max(MESSAGES_MIN, heapBytesMax / HEAP_BYTES_PER_MESSAGE);
     }
 
@@ -74,7 +100,7 @@ public final class RequestDecoder {
                             @Override
                             public @Nullable Q parse(InputStream stream) {
                                 try {
-                                    return inner.parse(lookedThrough(stream, request));
+                                    return parseIfItFits(inner, lookedThrough(stream, request));
                                 } catch (StatusRuntimeException e) {
                                     refuse(e);
                                     return null;
@@ -86,6 +112,23 @@ public final class RequestDecoder {
                         },
                         method.getResponseMarshaller())
                 .build();
+    }
+
+    private <Q> @Nullable Q parseIfItFits(Marshaller<Q> parser, Scanned request) {
+        long bytes = request.heapBytes();
+        var call = bytes > 0 && work.isTight() ? InboundRequest.KEY.get() : null;
+        if (call == null) {
+            return parser.parse(request.stream());
+        }
+        var lease =
+                bytes > work.requestBytesMax() ? Optional.<WorkMemory.Lease>empty() : work.take(bytes, Duration.ZERO);
+        if (lease.isEmpty()) {
+            call.refuse(ServerProblems.overloaded("heap for large requests (" + work.advice() + ")"));
+            return null;
+        }
+        try (var _ = lease.get()) {
+            return parser.parse(request.stream());
+        }
     }
 
     /// Ends the current call asynchronously.
@@ -136,28 +179,32 @@ public final class RequestDecoder {
         };
     }
 
-    private InputStream lookedThrough(InputStream stream, Descriptor type) {
+    private Scanned lookedThrough(InputStream stream, Descriptor type) {
         try {
             boolean plain = stream instanceof KnownLength;
             if (plain && stream.available() < LOOKED_THROUGH_BYTES_MIN) {
-                return stream;
+                return new Scanned(stream, 0);
             }
             var call = InboundRequest.KEY.get();
             if (call != null && call.isOpen()) {
-                return small(stream);
+                return new Scanned(small(stream), 0);
             }
             // A compressed request is decompressed here; gRPC limits the resulting size.
             var bytes = plain && stream.markSupported() ? stream : new ByteArrayInputStream(stream.readAllBytes());
             bytes.mark(Integer.MAX_VALUE);
             long allowance = type.equals(WriteRequest.getDescriptor()) ? WRITE_RECEIPTS_MAX : 0;
-            if (count(CodedInputStream.newInstance(bytes), type, -allowance, 0) > messagesMax) {
+            var input = CodedInputStream.newInstance(bytes);
+            var payloadBytes = new AtomicLong();
+            long found = count(input, type, -allowance, 0, payloadBytes);
+            if (found > messagesMax) {
                 throw Status.RESOURCE_EXHAUSTED
                         .withDescription("it has more than " + messagesMax
                                 + " messages within it, too many for the broker's heap: send less at once")
                         .asRuntimeException();
             }
             bytes.reset();
-            return bytes;
+            long plainBytes = input.getTotalBytesRead() - payloadBytes.get();
+            return new Scanned(bytes, HEAP_COPIES * plainBytes + OBJECT_BYTES * (found + allowance));
         } catch (IOException e) {
             throw Status.INVALID_ARGUMENT.withCause(e).asRuntimeException();
         }
@@ -176,7 +223,10 @@ public final class RequestDecoder {
 
     /// Counts the objects that parsing creates: nested messages, the strings and bytes of lists, and unknown fields,
     /// which protobuf retains. Lists of numbers become arrays. Stops once the limit is exceeded.
-    private long count(CodedInputStream input, Descriptor type, long before, int depth) throws IOException {
+    ///
+    /// @param payloadBytes gets the size of the encoded batches
+    private long count(CodedInputStream input, Descriptor type, long before, int depth, AtomicLong payloadBytes)
+            throws IOException {
         long found = before;
         int openGroups = 0;
         for (int tag = input.readTag(); tag != 0 && found <= messagesMax; tag = input.readTag()) {
@@ -192,12 +242,16 @@ public final class RequestDecoder {
                 input.skipField(tag);
             } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && depth < DEPTH_MAX) {
                 int outer = input.pushLimit(input.readRawVarint32());
-                found = count(input, field.getMessageType(), found + 1, depth + 1);
+                found = count(input, field.getMessageType(), found + 1, depth + 1, payloadBytes);
                 input.skipRawBytes(Math.max(0, input.getBytesUntilLimit()));
                 input.popLimit(outer);
             } else {
                 found += field.isRepeated() && !field.isPackable() ? 1 : 0;
+                int start = input.getTotalBytesRead();
                 input.skipField(tag);
+                if (field.getName().equals(PAYLOAD_FIELD)) {
+                    payloadBytes.addAndGet(input.getTotalBytesRead() - start);
+                }
             }
         }
         return found;

@@ -65,13 +65,18 @@ final class BatchChecks {
                 within -> BatchValidator.validate(batch, within, bounds, observer);
         var usualBytes = Math.max(UNPACKED_BYTES_MIN, (long) batch.remaining() * RATIO);
         var exceedingMax = shortage == Shortage.EXCEED ? usualBytes : 0;
-        for (var bytes = usualBytes; bytes < limits.decompressedBytesMax(); bytes *= RATIO) {
+        // A buffer needs twice its size while it grows.
+        long fitting = Math.max(UNPACKED_BYTES_MIN, work.requestBytesMax() / 2);
+        for (var bytes = usualBytes; bytes < Math.min(fitting, limits.decompressedBytesMax()); bytes *= RATIO) {
             var verdict = unpack(peer, validator, limits.unpackedTo((int) bytes), exceedingMax);
             if (verdict.isEmpty() || !isTooLarge(verdict.get())) {
                 return verdict;
             }
         }
-        return unpack(peer, validator, limits, exceedingMax);
+        return fitting < limits.decompressedBytesMax()
+                ? unpack(peer, validator, limits.unpackedTo((int) fitting), exceedingMax)
+                        .filter(verdict -> !isTooLarge(verdict))
+                : unpack(peer, validator, limits, exceedingMax);
     }
 
     private static boolean isCompressed(ByteBuffer batch) {
@@ -91,8 +96,9 @@ final class BatchChecks {
             BatchLimits limits,
             long exceedingMax) {
         long bytes = limits.decompressedBytesMax();
-        // A buffer needs twice its size while it grows. The caller is a network thread, which must not wait.
-        long heapBytes = bytes <= Math.max(exceedingMax, UNCOUNTED_BYTES_MAX) ? 0 : 2 * bytes;
+        long uncountedMax = work.isTight() ? UNPACKED_BYTES_MIN : UNCOUNTED_BYTES_MAX;
+        // The caller is a network thread, which must not wait.
+        long heapBytes = bytes <= Math.max(exceedingMax, uncountedMax) ? 0 : 2 * bytes;
         if (takeRoom(peer, bytes, bytes <= exceedingMax)) {
             try {
                 return work.run(heapBytes, Duration.ZERO, () -> validator.apply(limits));

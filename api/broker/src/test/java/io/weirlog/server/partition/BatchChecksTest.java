@@ -8,6 +8,7 @@ import io.weirlog.log.BatchCheckResult;
 import io.weirlog.log.BatchLimits;
 import io.weirlog.log.TimestampBounds;
 import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.Holder;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.server.partition.BatchChecks.Shortage;
@@ -48,6 +49,23 @@ class BatchChecksTest {
                 BatchCheckResult.Reason.DECOMPRESSED_TOO_LARGE,
                 assertInstanceOf(BatchCheckResult.Invalid.class, refused).reason());
         assertEquals(0, memory.bytesInUse());
+    }
+
+    @Test
+    void aFullNodePutsOffABatchThatCannotFitAndChecksOthers() {
+        var account = new HeapAccount(128 * MIB, 1_000, Runnable::run);
+        var checks = new BatchChecks(account, new RequestMemory(100 * MIB, 100 * MIB));
+        var usual = new RecordBatchBuilder(Compression.ZSTD, 1024);
+        usual.append(1_000, null, new byte[2 * MIB], List.of());
+        account.heap().charge(Holder.REPLICAS, account.heap().room());
+        assertEquals(Optional.empty(), check(checks, batch(), LIMITS, Shortage.REFUSE));
+        assertInstanceOf(
+                BatchCheckResult.Valid.class,
+                check(checks, usual.build(), LIMITS, Shortage.REFUSE).orElseThrow());
+        account.heap().release(Holder.REPLICAS, account.heap().room());
+        assertInstanceOf(
+                BatchCheckResult.Valid.class,
+                check(checks, batch(), LIMITS, Shortage.REFUSE).orElseThrow());
     }
 
     /// There is never enough for it, and yet it gets through: alone.

@@ -16,7 +16,6 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.weirlog.memory.FixedPool;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.listener.ClientListener;
@@ -62,6 +61,7 @@ public final class GrpcListener implements ClientListener {
             InetSocketAddress address,
             ServerCredentials security,
             InboundRequestLimiter limiter,
+            RequestDecoder readable,
             NodeConfig.Limits limits,
             List<ServerTransportFilter> filters,
             List<ServerInterceptor> guards,
@@ -90,7 +90,6 @@ public final class GrpcListener implements ClientListener {
                 .keepAliveTime(silenceMillis / 3, TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(silenceMillis - silenceMillis / 3, TimeUnit.MILLISECONDS);
         filters.forEach(builder::addTransportFilter);
-        var readable = new RequestDecoder(FixedPool.HEAP_BYTES);
         for (var service :
                 List.of(health.getHealthService(), ProtoReflectionServiceV1.newInstance(), olderReflection())) {
             var ending = ServerInterceptors.intercept(readable.guarded(service.bindService()), endless);

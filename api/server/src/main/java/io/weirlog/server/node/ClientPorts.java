@@ -4,6 +4,7 @@ import io.grpc.Channel;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.memory.FixedPool;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeFacts;
@@ -29,6 +30,7 @@ import io.weirlog.server.metrics.RequestMonitor;
 import io.weirlog.server.network.ClientConnections;
 import io.weirlog.server.network.ClientThreads;
 import io.weirlog.server.network.InboundRequestLimiter;
+import io.weirlog.server.network.RequestDecoder;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.quota.ConnectionQuotas;
 import io.weirlog.server.quota.Quotas;
@@ -153,6 +155,8 @@ final class ClientPorts implements AutoCloseable {
                         address,
                         dependencies.tls().clientPort(connections, limiter),
                         limiter,
+                        new RequestDecoder(
+                                FixedPool.HEAP_BYTES, limits.memory().account().work()),
                         config.limits(),
                         filters,
                         guards,

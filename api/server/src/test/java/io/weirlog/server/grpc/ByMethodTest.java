@@ -17,6 +17,7 @@ import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.network.ClientConnections;
 import io.weirlog.server.network.ClientThreads;
 import io.weirlog.server.network.InboundRequestLimiter;
+import io.weirlog.server.network.RequestDecoder;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.v1.AppendRequest;
@@ -112,6 +113,7 @@ class ByMethodTest {
                                         HeapAccount.unlimited(), limits.clients(), registry, InstantSource.system())),
                                 limiter),
                 limiter,
+                new RequestDecoder(1),
                 limits,
                 List.of(),
                 List.of(),

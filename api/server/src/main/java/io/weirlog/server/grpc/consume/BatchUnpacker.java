@@ -20,6 +20,8 @@ final class BatchUnpacker {
     private static final int COPIES = 3;
 
     private static final int GROWTH = 8;
+    /// Many reads run at once, so each gets only this part of a tight room without a lease.
+    private static final int UNCOUNTED_READS = 64;
 
     private final int bytesMax;
     private final WorkMemory work;
@@ -41,6 +43,9 @@ final class BatchUnpacker {
                         (long) COMMON_RATIO * source.batches().remaining(),
                         SMALL_BYTES,
                         Math.max(SMALL_BYTES, bytesMax / 4)));
+        if (work.isTight()) {
+            common = Math.clamp(work.roomBytes() / UNCOUNTED_READS, 1, common);
+        }
         try {
             return Optional.of(
                     BatchDecoder.decode(source, room, sink, new BatchDecoder.Unpacking(common, partlyRead, false)));
@@ -49,15 +54,24 @@ final class BatchUnpacker {
                 throw e;
             }
         }
+        // A buffer needs twice its size while it grows.
+        int fitting = (int) Math.min(bytesMax, work.requestBytesMax() / 2);
         // The size is not known in advance, and a lease for the largest batch would keep most other work waiting.
-        for (long bytes = (long) GROWTH * common; bytes < bytesMax; bytes *= GROWTH) {
+        for (long bytes = (long) GROWTH * common; bytes < fitting; bytes *= GROWTH) {
             try {
                 return decodeLarge(source, room, sink, (int) bytes);
             } catch (DecompressedTooLargeException e) {
                 // The next attempt allows more.
             }
         }
-        return decodeLarge(source, room, sink, bytesMax);
+        try {
+            return decodeLarge(source, room, sink, fitting);
+        } catch (DecompressedTooLargeException e) {
+            if (fitting == bytesMax) {
+                throw e;
+            }
+            return Optional.empty();
+        }
     }
 
     private Optional<BatchDecoder.Progress> decodeLarge(

@@ -64,9 +64,9 @@ public final class PartitionReader {
     }
 
     /// Lowers the limit of a response whose records are decoded. Several such responses are on the heap at once, and
-    /// without a lease, so each gets an eighth of the heap that the node's state leaves.
+    /// without a lease, so each gets only a part of the heap that the node's state leaves.
     long decodedBytesMax(long bytesMax) {
-        return Math.min(bytesMax, work.roomBytes() / 8);
+        return Math.min(bytesMax, work.roomBytes() / (work.isTight() ? 16 : 8));
     }
 
     /// The parameters of a read from one partition.

@@ -41,6 +41,8 @@ import org.slf4j.LoggerFactory;
 final class Appender {
     private static final Logger LOG = LoggerFactory.getLogger(Appender.class);
     private static final int HEAP_COPIES = 2;
+    /// The output of a compression is a third copy, for a moment.
+    private static final int HEAP_COPIES_MAX = 3;
 
     private final TopicLookup topics;
     private final TopicSettings settings;
@@ -212,7 +214,7 @@ final class Appender {
         long others = memory.bytesInUse();
         return others > 0 && HEAP_COPIES * (others + sizeBytes) > work.roomBytes()
                 ? Optional.empty()
-                : work.take(HEAP_COPIES * sizeBytes, Duration.ZERO);
+                : work.take((work.isTight() ? HEAP_COPIES_MAX : HEAP_COPIES) * sizeBytes, Duration.ZERO);
     }
 
     /// Returns the record indexes for each partition. An empty list means all records.

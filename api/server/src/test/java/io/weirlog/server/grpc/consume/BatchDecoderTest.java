@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.Holder;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;
 import io.weirlog.record.DecompressedTooLargeException;
@@ -77,6 +78,17 @@ class BatchDecoderTest {
         try (var _ = account.work().take(100 << 20, Duration.ZERO).orElseThrow()) {
             assertEquals(written, read(false, Integer.MAX_VALUE));
         }
+    }
+
+    @Test
+    void aFullNodePutsOffABatchThatCannotFit() throws Exception {
+        append(Compression.ZSTD, 0, false, 10 << 20);
+        account.heap().charge(Holder.REPLICAS, account.heap().room());
+        var source = new BatchDecoder.Source(log.duplicate().flip(), ABORTED, 0, end);
+        var room = new BatchDecoder.Room(1, 1 << 20, true);
+        assertEquals(Optional.empty(), new BatchUnpacker(account, 64 << 20).decode(source, room, new RecordMessages()));
+        account.heap().release(Holder.REPLICAS, account.heap().room());
+        assertEquals(written, read(false, Integer.MAX_VALUE));
     }
 
     @Test
