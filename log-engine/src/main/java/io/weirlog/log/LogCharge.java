@@ -20,11 +20,14 @@ final class LogCharge {
     LogCharge(LogRoom room, String topic) {
         this.room = room;
         this.moreNameChars = Math.max(0, topic.length() - USUAL_NAME_CHARS);
-        room.heap().charge(Holder.REPLICAS, logBytes());
+        room.heap().charge(Holder.REPLICAS, LogRoom.LOG_BYTES);
+        room.heap().charge(Holder.SEGMENTS, nameBytes());
     }
 
-    private long logBytes() {
-        return LogRoom.LOG_BYTES + LOG_NAME_COPIES * moreNameChars;
+    /// A long name counts with the segments, whose use a node registers. The registered heap of a replica is a
+    /// constant, so the cluster would otherwise admit more replicas than can open.
+    private long nameBytes() {
+        return LOG_NAME_COPIES * moreNameChars;
     }
 
     /// The first call gives the segments that the log has found. Deletions take those first, because they are older.
@@ -60,7 +63,8 @@ final class LogCharge {
         if (!isReleased) {
             segments(0);
             producers(0);
-            room.heap().release(Holder.REPLICAS, logBytes());
+            room.heap().release(Holder.REPLICAS, LogRoom.LOG_BYTES);
+            room.heap().release(Holder.SEGMENTS, nameBytes());
             isReleased = true;
         }
     }
