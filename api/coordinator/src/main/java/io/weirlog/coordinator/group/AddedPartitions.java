@@ -26,9 +26,7 @@ final class AddedPartitions {
     }
 
     void topicsChanged(Set<GroupId> groups) {
-        boolean hasGrown = topics.topics().byName().values().stream()
-                .anyMatch(topic -> !topic.growths().isEmpty());
-        unchecked = new HashSet<>(hasGrown ? groups : Set.of());
+        unchecked = new HashSet<>(topics.topics().hasGrowths() ? groups : Set.of());
     }
 
     boolean isUnchecked(GroupId group) {

@@ -26,9 +26,7 @@ final class ForkedOffsets {
     }
 
     void topicsChanged(Set<GroupId> groups) {
-        boolean hasForked = topics.topics().byName().values().stream()
-                .anyMatch(topic -> !topic.forks().isEmpty());
-        unchecked = new HashSet<>(hasForked ? groups : Set.of());
+        unchecked = new HashSet<>(topics.topics().hasForks() ? groups : Set.of());
     }
 
     boolean isUnchecked(GroupId group) {

@@ -29,6 +29,10 @@ public final class Topics {
     private final TrashedTopics trash;
     private final NavigableMap<String, Topic> byName;
     private final Map<TopicId, String> names;
+    /// Each coordinator asks for these two at each change, which must not visit all topics.
+    private final boolean hasGrowths;
+
+    private final boolean hasForks;
 
     /// The features of the cluster's level that coordinators ask for, named as in the metadata.
     private enum Feature {
@@ -102,6 +106,10 @@ public final class Topics {
         this.metadataIndex = metadataIndex;
         this.byName = byName;
         this.names = names;
+        this.hasGrowths =
+                byName.values().stream().anyMatch(topic -> !topic.growths().isEmpty());
+        this.hasForks =
+                byName.values().stream().anyMatch(topic -> !topic.forks().isEmpty());
     }
 
     private Topics(long metadataIndex, Topics same, Set<Feature> features, TrashedTopics trash) {
@@ -111,6 +119,8 @@ public final class Topics {
         this.byName = same.byName;
         this.recovering = same.recovering;
         this.names = same.names;
+        this.hasGrowths = same.hasGrowths;
+        this.hasForks = same.hasForks;
     }
 
     /// Returns a copy for a later metadata index at which no topic has changed.
@@ -172,6 +182,14 @@ public final class Topics {
     @SuppressWarnings("ReferenceEquality")
     private boolean sharesTopicsWith(Topics other) {
         return byName == other.byName;
+    }
+
+    boolean hasGrowths() {
+        return hasGrowths;
+    }
+
+    boolean hasForks() {
+        return hasForks;
     }
 
     boolean isRecovering() {
