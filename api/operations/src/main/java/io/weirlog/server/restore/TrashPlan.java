@@ -280,8 +280,10 @@ final class TrashPlan {
                 && numbers()
                         .allMatch(one ->
                                 partition(one).offsets() == 0 && !partition(one).losesFrom(0))) {
-            throw RestoreProblems.refused("only followers have deleted the entry's records: topic %s still has them all"
-                    .formatted(source.topic().name()));
+            throw RestoreProblems.refused(
+                    "only followers have deleted the entry's records: topic %s still has them all."
+                                    .formatted(source.topic().name())
+                            + " Read them there, or repeat the restore once its leader has deleted them too");
         }
     }
 
