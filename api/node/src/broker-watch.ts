@@ -15,6 +15,8 @@ const PATIENCE_MS = { usual: 3000, atBalancer: 1000 };
 const HASTY_TRIES = 3;
 /** The pause of a candidate doubles with each failure. A tunnel never gives a second broker, and each try may log in. */
 const PAUSE_MS = { min: 100, max: 300_000, refused: 60_000 };
+/** While no broker answers, only this many failures lengthen a pause. Nobody could report the brokers' return. */
+const UNHEARD_FAILURES_MAX = 4;
 /** A watch that has lasted this long clears its candidate's failures. */
 const STEADY_MS = 10_000;
 const TICK_MS = 100;
@@ -48,7 +50,8 @@ interface Watch {
 }
 
 /**
- * Keeps a `WatchBrokers` stream at two different brokers, so that one of them reports when the other hangs.
+ * Keeps a `WatchBrokers` stream at two different brokers, so that one of them reports when the other hangs. While
+ * both are in one rack, it looks for a broker in another.
  *
  * Watches are opened only while a call is slow, so short programs send nothing. They hold no process, and their
  * failures stay in this class.
@@ -91,6 +94,8 @@ export class BrokerWatch {
   }
 
   get #isComplete(): boolean {
+    const { far } = this.verdict;
+    if (far.size > 0) return this.#messages.some(({ brokerId }) => far.has(brokerId));
     return this.#messages.length >= (this.verdict.brokers.length === 1 ? 1 : 2);
   }
 
@@ -125,7 +130,7 @@ export class BrokerWatch {
     const opening = new Set(watches.filter(({ key, connection, last }) =>
       !last && (connection.isSpare || !(connection.answered || this.#pauses.has(key)))).map(({ connection }) => connection.address));
     const start = Math.floor(this.#turn * known.length);
-    return [
+    const found: Candidate[] = [
       ...inUse.filter((one) => !watches.some(({ connection }) => connection === one) && !isWatched([...one.seen]))
         .map((one) => ({ key: one.address, address: one.address, inUse: one })),
       ...[...known.slice(start), ...known.slice(0, start)]
@@ -134,6 +139,14 @@ export class BrokerWatch {
       ...known.filter((address) => taken.has(address) && !opening.has(address) && verdict.at(address).length !== 1)
         .map((address) => ({ key: `another at ${address}`, address, atBalancer: true })),
     ].filter(({ address }) => !verdict.isFencedAt(address));
+    const far = found.filter((one) => this.#mayBeFar(one));
+    return watched.length > 1 ? far : [...new Set([...far, ...found])];
+  }
+
+  #mayBeFar({ address, inUse }: Candidate): boolean {
+    const { far } = this.verdict;
+    const there = inUse?.seen.size ? [...inUse.seen] : this.verdict.at(address);
+    return far.size === 0 || there.length === 0 || there.some((id) => far.has(id));
   }
 
   #openNext(now: number): void {
@@ -160,8 +173,17 @@ export class BrokerWatch {
 
   #receive(watch: Watch, message: WatchBrokersResponse): void {
     if (!this.#watches.has(watch)) return;
+    if (this.#messages.length === 0) {
+      for (const pause of this.#pauses.values()) pause.failures = Math.min(pause.failures, UNHEARD_FAILURES_MAX);
+    }
     if (!watch.last && this.#messages.some(({ brokerId }) => brokerId === message.brokerId)) this.#giveUp(watch);
     else watch.last = message;
+    const messages = this.#messages;
+    if (messages.length > 2) {
+      const { far } = new Verdict(messages);
+      const isBetter = !far.has(messages[1].brokerId) && far.has(messages[2].brokerId);
+      this.#giveUp([...this.#watches].filter(({ last }) => last)[isBetter ? 1 : 2]);
+    }
     this.#judge(true);
   }
 
@@ -171,10 +193,10 @@ export class BrokerWatch {
     if (this.verdict.isNewsAfter(before)) this.#pauses.clear();
     this.client.judged(before, byMessage);
     // Behind a proxy, other calls keep the connection of such a watch open.
-    const stale = [...this.#watches].find(({ last }) =>
+    const stale = [...this.#watches].filter(({ last }) =>
       last && this.verdict.fenced.has(last.brokerId) && !before.fenced.has(last.brokerId));
-    if (!stale) return this.#update();
-    this.#giveUp(stale);
+    if (stale.length === 0) return this.#update();
+    for (const watch of stale) this.#giveUp(watch);
     this.#judge(false);
   }
 
@@ -184,7 +206,8 @@ export class BrokerWatch {
     // Addresses come and go, so old pauses are forgotten.
     for (const [key, { until }] of this.#pauses) if (now - until > IDLE_MS) this.#pauses.delete(key);
     const failures = now - watch.began < STEADY_MS ? this.#pauses.get(watch.key)?.failures ?? 0 : 0;
-    const pauseMs = refused ? PAUSE_MS.refused : Math.min(PAUSE_MS.max, PAUSE_MS.min * 2 ** failures);
+    const doublings = this.#messages.length > 0 ? failures : Math.min(failures, UNHEARD_FAILURES_MAX);
+    const pauseMs = refused ? PAUSE_MS.refused : Math.min(PAUSE_MS.max, PAUSE_MS.min * 2 ** doublings);
     this.#pauses.set(watch.key, { failures: failures + 1, until: now + pauseMs });
   }
 

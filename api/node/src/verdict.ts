@@ -16,6 +16,8 @@ export class Verdict {
   readonly fenced: ReadonlySet<number>;
   /** These brokers are demoted or cut off. They serve what they lead, but should not relay. */
   readonly shunned: ReadonlySet<number>;
+  /** These brokers are in service, and in another rack than the sender of the first message. */
+  readonly far: ReadonlySet<number>;
   readonly #byAddress = new Map<string, number[]>();
 
   constructor(messages: readonly WatchBrokersResponse[] = []) {
@@ -33,6 +35,10 @@ export class Verdict {
     const hasChoice = messages.some(({ brokerId }) => !this.fenced.has(brokerId) && !shunned.has(brokerId));
     this.shunned = hasChoice ? shunned : new Set();
     this.brokers = (newest ?? messages.at(0))?.brokers ?? [];
+    // A broker before 0.6.0 names no racks, but the other message may.
+    const racked = messages.flatMap(({ brokers }) => brokers).filter(({ rack }) => rack);
+    const home = racked.find(({ brokerId }) => brokerId === messages[0].brokerId);
+    this.far = new Set(racked.filter(({ rack, fenced }) => home && rack !== home.rack && !fenced).map(({ brokerId }) => brokerId));
     for (const { brokerId, address } of this.brokers) this.#byAddress.set(address, [...this.at(address), brokerId]);
   }
 

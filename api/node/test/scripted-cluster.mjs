@@ -41,6 +41,7 @@ class ScriptedCluster {
   /** The ids of the brokers with each standing. */
   fenced = [];
   demoted = [];
+  racks = [];
   /** Older brokers have neither the watch nor the header that names them. */
   isOld = false;
   refusedWatches = 0;
@@ -60,7 +61,7 @@ class ScriptedCluster {
     }
   }
 
-  /** Sets `fenced` or `demoted`, and tells the watches. */
+  /** Sets `fenced`, `demoted` or `racks`, and tells the watches. */
   judge(fields) {
     Object.assign(this, fields);
     this.#metadataIndex++;
@@ -134,8 +135,9 @@ class ScriptedCluster {
   }
 
   #tell({ id, call }) {
-    const brokers = this.addresses.map((address, brokerId) =>
-      ({ brokerId, address, fenced: this.fenced.includes(brokerId), demoted: this.demoted.includes(brokerId) }));
+    const brokers = this.addresses.map((address, brokerId) => ({
+      brokerId, address, rack: this.racks[brokerId], fenced: this.fenced.includes(brokerId), demoted: this.demoted.includes(brokerId),
+    }));
     call.write({ brokerId: id, metadataIndex: this.#metadataIndex, brokers });
   }
 

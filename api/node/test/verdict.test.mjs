@@ -157,6 +157,23 @@ describe('a cluster that judges its brokers', { concurrency: true }, () => {
     });
   }
 
+  for (const standing of ['fenced', 'demoted']) {
+    judged(`a watch in another rack leads out of a ${standing} rack`, async ({ cluster, fronts, open }) => {
+      void open(false).work('q', () => {});
+      const watched = () => [...cluster.watches].map(({ id }) => id);
+      await eventually(() => watched().length === 2 && watched().includes(0));
+      // The bootstrap address and both watches are in the rack at first.
+      const rack = watched();
+      const far = [1, 2].find((id) => !rack.includes(id));
+      cluster.judge({ racks: [0, 1, 2].map((id) => (id === far ? 'b' : 'a')) });
+      await eventually(() => watched().length === 2 && watched().includes(far));
+      if (standing === 'fenced') rack.forEach((id) => fronts[id].freeze());
+      cluster.judge({ [standing]: rack, leader: far });
+      await eventually(() => cluster.workers.length === 2);
+      assert.equal(cluster.workers[1].id, far);
+    });
+  }
+
   for (const when of ['during', 'after']) {
     judged(`a commit ${when} the move from a demoted broker only warns`, async ({ cluster, open, warnings }) => {
       cluster.change({ log: [0], mute: 0 });

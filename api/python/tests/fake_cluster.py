@@ -106,6 +106,8 @@ class Node(FakeBroker):
         return found
 
     def _watch(self, _request: bytes, call: grpc.ServicerContext) -> Iterator[bytes]:
+        if self._cluster.watch_calls <= self._cluster.failing_watches:
+            call.abort(grpc.StatusCode.UNAVAILABLE, "the broker starts")
         messages: queue.SimpleQueue[cluster_pb2.WatchBrokersResponse | None] = queue.SimpleQueue()
         if not call.add_callback(lambda: messages.put(None)):
             return
@@ -142,6 +144,9 @@ class FakeCluster:
         # Brokers before 0.5.0 have neither the watch nor the header.
         self.is_old = False
         self.watch_calls = 0
+        # This many watches fail at first.
+        self.failing_watches = 0
+        self.racks = ["", "", ""]
         self._standings: dict[int, dict[str, bool]] = {}
         self._index = 0
         self.nodes = [Node(self, number) for number in range(3)]
@@ -152,21 +157,22 @@ class FakeCluster:
         for node in self.nodes:
             node.close()
 
-    def judge(self, number: int, **standing: bool) -> None:
+    def judge(self, *numbers: int, **standing: bool) -> None:
         with self.lock:
-            self._standings[number] = standing
+            self._standings.update(dict.fromkeys(numbers, standing))
             self._index += 1
             for node in self.nodes:
                 for watch in list(node.watches):
                     watch.put(self.message(node.number))
 
-    def freeze(self, number: int) -> None:
-        self.nodes[number].front.running.clear()
-        self.judge(number, fenced=True)
+    def freeze(self, *numbers: int) -> None:
+        for number in numbers:
+            self.nodes[number].front.running.clear()
+        self.judge(*numbers, fenced=True)
 
     def message(self, sender: int) -> cluster_pb2.WatchBrokersResponse:
         message = cluster_pb2.WatchBrokersResponse(broker_id=sender, metadata_index=self._index)
         for node in self.nodes:
-            standing = self._standings.get(node.number, {})
-            message.brokers.add(broker_id=node.number, address=node.front.address, **standing)
+            standing, rack = self._standings.get(node.number, {}), self.racks[node.number]
+            message.brokers.add(broker_id=node.number, address=node.front.address, rack=rack, **standing)
         return message

@@ -131,6 +131,35 @@ class VerdictTest(LoggingTest):
         members = [one.group.member_id for node in self.others for one in node.reader.initials if one.HasField("group")]
         self.assertEqual((["lost"], ["m"], ["a"]), (changes, members, self.first.values))
 
+    def work_in_a_rack(self) -> tuple[int, int]:
+        """Puts the bootstrap address and both watches into one rack. Returns its other broker, and the one outside."""
+        self.enterContext(patch("weirlog._call.MOVE_SECONDS", 0.1))
+        self.enterContext(patch("weirlog._watch._STAGGER_SECONDS", 600))
+        self.threads.submit(self.client().work, "q", print)
+        until(lambda: "Work" in self.first.calls and len(self.watched()) == 2)
+        near = self.watched()[1]
+        self.cluster.racks = ["a" if number in (0, near) else "b" for number in range(3)]
+        self.cluster.judge()
+        until(lambda: self.watched() == [0, 3 - near])
+        return near, 3 - near
+
+    def test_a_watch_in_another_rack_reports_an_unplugged_rack(self) -> None:
+        near, far = self.work_in_a_rack()
+        self.cluster.freeze(0, near)
+        until(lambda: "Work" in self.cluster.nodes[far].calls)
+
+    def test_a_watch_in_another_rack_leads_out_of_a_demoted_rack(self) -> None:
+        near, far = self.work_in_a_rack()
+        self.cluster.judge(0, near, demoted=True)
+        until(lambda: "Work" in self.cluster.nodes[far].calls)
+        self.assertNotIn("Work", self.cluster.nodes[near].calls)
+
+    def test_the_pauses_stay_short_while_no_broker_answers_a_watch(self) -> None:
+        self.enterContext(patch("weirlog._watch._PAUSE_SECONDS_MIN", 0.001))
+        self.cluster.failing_watches = 60
+        self.threads.submit(self.client().work, "q", print)
+        until(lambda: len(self.watched()) == 2)
+
     def test_a_commit_that_meets_the_move_from_a_demoted_broker_only_warns(self) -> None:
         self.enterContext(patch("weirlog._call.MOVE_SECONDS", 0.1))
         self.first.answers_commits = False

@@ -24,6 +24,11 @@ class Verdict:
         if not any(self.is_sound(one.broker_id) for one in messages):
             self.shunned.clear()
         self.brokers = list((current or messages)[0].brokers) if messages else []
+        # A broker before 0.6.0 names no racks, but the other message may.
+        racked = [one for message in messages for one in message.brokers if one.rack]
+        home = next((one.rack for one in racked if one.broker_id == messages[0].broker_id), None)
+        # These brokers are in service, and in another rack than the sender of the first message.
+        self.far = {one.broker_id for one in racked if home and one.rack != home and not one.fenced}
         self._by_address: dict[str, set[int]] = {}
         for one in self.brokers:
             self._by_address.setdefault(one.address, set()).add(one.broker_id)

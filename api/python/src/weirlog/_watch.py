@@ -1,5 +1,7 @@
 """Keeps a WatchBrokers stream at two different brokers, so that one of them reports when the other hangs.
 
+While both are in one rack, it looks for a broker in another.
+
 Watches are opened only while a call is slow, so short programs send nothing. Their failures stay in this module.
 """
 
@@ -31,6 +33,8 @@ _HASTY_TRIES = 3
 _PAUSE_SECONDS_MIN = 0.1
 _PAUSE_SECONDS_MAX = 300.0
 _REFUSED_SECONDS = 60.0
+# While no broker answers, only this many failures lengthen a pause. Nobody could report the brokers' return.
+_UNHEARD_FAILURES_MAX = 4
 # A watch that has lasted this long clears its candidate's failures.
 _STEADY_SECONDS = 10.0
 _TICK_SECONDS = 0.1
@@ -110,13 +114,20 @@ class BrokerWatch:
     def _silent(self) -> list[_Watch]:
         return [one for one in self._watches if not one.last]
 
+    @property
+    def _is_complete(self) -> bool:
+        messages, far = self._messages, self.verdict.far
+        if far:
+            return any(one.broker_id in far for one in messages)
+        return len(messages) >= (1 if len(self.verdict.brokers) == 1 else 2)
+
     def _update(self) -> None:
         now, slow_at = monotonic(), self._client.oldest_call_at() + SLOW_SECONDS
         if now >= slow_at:
             self._needed_at = now
         elif now - self._needed_at >= _IDLE_SECONDS:
             self.reset()
-        complete = len(self._messages) >= (1 if len(self.verdict.brokers) == 1 else 2)
+        complete = self._is_complete
         for watch in self._silent:
             if complete:
                 self._drop(watch)
@@ -151,7 +162,14 @@ class BrokerWatch:
             if one.connection.is_spare or not (one.connection.answered or one.candidate in self._pauses)
         }
         found += [_Candidate(one, True) for one in known if one in taken and len(verdict.at(one)) != 1]
-        return [one for one in found if now >= self._pause(one).until and not verdict.is_fenced_at(one.address)]
+        found = [one for one in found if now >= self._pause(one).until and not verdict.is_fenced_at(one.address)]
+        far = [one for one in found if self._may_be_far(one)]
+        return far if len(watched) > 1 else far + [one for one in found if one not in far]
+
+    def _may_be_far(self, candidate: _Candidate) -> bool:
+        in_use = None if candidate.at_balancer else self._client.in_use.get(candidate.address)
+        there = in_use.seen if in_use and in_use.seen else self.verdict.at(candidate.address)
+        return not (there and self.verdict.far and there.isdisjoint(self.verdict.far))
 
     def _pause(self, candidate: _Candidate) -> _Pause:
         return self._pauses.get(candidate, _Pause())
@@ -187,10 +205,19 @@ class BrokerWatch:
                 self._judge(by_message=False)
 
     def _receive(self, watch: _Watch, message: cluster_pb2.WatchBrokersResponse) -> None:
+        if not self._messages:
+            self._pauses = {
+                key: _Pause(min(failures, _UNHEARD_FAILURES_MAX), until)
+                for key, (failures, until) in self._pauses.items()
+            }
         if not watch.last and any(one.broker_id == message.broker_id for one in self._messages):
             self._give_up(watch)
         else:
             watch.last = message
+        if len(messages := self._messages) > 2:
+            far = Verdict(messages).far
+            is_better = messages[1].broker_id not in far and messages[2].broker_id in far
+            self._give_up([one for one in self._watches if one.last][1 if is_better else 2])
         self._judge(by_message=True)
 
     def _judge(self, *, by_message: bool) -> None:
@@ -206,7 +233,8 @@ class BrokerWatch:
         # Addresses come and go, so old pauses are forgotten.
         self._pauses = {key: pause for key, pause in self._pauses.items() if now - pause.until <= _IDLE_SECONDS}
         failures = self._pause(watch.candidate).failures if now - watch.began < _STEADY_SECONDS else 0
-        seconds = _REFUSED_SECONDS if refused else min(_PAUSE_SECONDS_MAX, _PAUSE_SECONDS_MIN * 2 ** min(failures, 16))
+        doublings = min(failures, 16 if self._messages else _UNHEARD_FAILURES_MAX)
+        seconds = _REFUSED_SECONDS if refused else min(_PAUSE_SECONDS_MAX, _PAUSE_SECONDS_MIN * 2**doublings)
         self._pauses[watch.candidate] = _Pause(failures + 1, now + seconds)
 
     def _drop(self, watch: _Watch) -> None:

@@ -501,10 +501,12 @@ class SkipLostRecordsRequest(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., first_offset: _Optional[int] = ..., last_offset: _Optional[int] = ...) -> None: ...
 
 class SkipLostRecordsResponse(_message.Message):
-    __slots__ = ["skipped"]
+    __slots__ = ["silent_brokers", "skipped"]
+    SILENT_BROKERS_FIELD_NUMBER: _ClassVar[int]
     SKIPPED_FIELD_NUMBER: _ClassVar[int]
+    silent_brokers: _containers.RepeatedScalarFieldContainer[int]
     skipped: _containers.RepeatedCompositeFieldContainer[SkippedRecords]
-    def __init__(self, skipped: _Optional[_Iterable[_Union[SkippedRecords, _Mapping]]] = ...) -> None: ...
+    def __init__(self, skipped: _Optional[_Iterable[_Union[SkippedRecords, _Mapping]]] = ..., silent_brokers: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class SkippedRecords(_message.Message):
     __slots__ = ["broker_id", "first_offset", "last_offset"]

@@ -31,6 +31,7 @@ HEALTH_PROBLEM_KIND_SEPARATE_CLUSTERS: HealthProblemKind
 HEALTH_PROBLEM_KIND_SILENT_BROKERS: HealthProblemKind
 HEALTH_PROBLEM_KIND_SILENT_CONTROLLERS: HealthProblemKind
 HEALTH_PROBLEM_KIND_UNDER_REPLICATED_PARTITIONS: HealthProblemKind
+HEALTH_PROBLEM_KIND_UNREADABLE_PARTITIONS: HealthProblemKind
 HEALTH_PROBLEM_KIND_UNSPECIFIED: HealthProblemKind
 PRODUCTION_STATUS_FAIL: ProductionStatus
 PRODUCTION_STATUS_PASS: ProductionStatus
@@ -192,16 +193,18 @@ class BrokerScrub(_message.Message):
     def __init__(self, broker_id: _Optional[int] = ..., replicas_left: _Optional[int] = ..., read_bytes: _Optional[int] = ..., damage: _Optional[_Iterable[_Union[ScrubDamage, _Mapping]]] = ..., damage_total: _Optional[int] = ..., unread_partitions: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class BrokerStanding(_message.Message):
-    __slots__ = ["address", "broker_id", "demoted", "fenced"]
+    __slots__ = ["address", "broker_id", "demoted", "fenced", "rack"]
     ADDRESS_FIELD_NUMBER: _ClassVar[int]
     BROKER_ID_FIELD_NUMBER: _ClassVar[int]
     DEMOTED_FIELD_NUMBER: _ClassVar[int]
     FENCED_FIELD_NUMBER: _ClassVar[int]
+    RACK_FIELD_NUMBER: _ClassVar[int]
     address: str
     broker_id: int
     demoted: bool
     fenced: bool
-    def __init__(self, broker_id: _Optional[int] = ..., address: _Optional[str] = ..., fenced: bool = ..., demoted: bool = ...) -> None: ...
+    rack: str
+    def __init__(self, broker_id: _Optional[int] = ..., address: _Optional[str] = ..., fenced: bool = ..., demoted: bool = ..., rack: _Optional[str] = ...) -> None: ...
 
 class CheckHealthRequest(_message.Message):
     __slots__ = ["production"]
@@ -320,7 +323,7 @@ class DescribeArchiveRequest(_message.Message):
     def __init__(self, topic: _Optional[str] = ...) -> None: ...
 
 class DescribeArchiveResponse(_message.Message):
-    __slots__ = ["at_risk_delayed_jobs", "at_risk_records", "at_risk_unknown_partitions", "brokers", "folder", "omitted_topics", "topics"]
+    __slots__ = ["at_risk_delayed_jobs", "at_risk_records", "at_risk_unknown_partitions", "brokers", "folder", "omitted_topics", "topics", "unarchived_topics"]
     AT_RISK_DELAYED_JOBS_FIELD_NUMBER: _ClassVar[int]
     AT_RISK_RECORDS_FIELD_NUMBER: _ClassVar[int]
     AT_RISK_UNKNOWN_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
@@ -328,6 +331,7 @@ class DescribeArchiveResponse(_message.Message):
     FOLDER_FIELD_NUMBER: _ClassVar[int]
     OMITTED_TOPICS_FIELD_NUMBER: _ClassVar[int]
     TOPICS_FIELD_NUMBER: _ClassVar[int]
+    UNARCHIVED_TOPICS_FIELD_NUMBER: _ClassVar[int]
     at_risk_delayed_jobs: int
     at_risk_records: int
     at_risk_unknown_partitions: int
@@ -335,7 +339,8 @@ class DescribeArchiveResponse(_message.Message):
     folder: str
     omitted_topics: int
     topics: _containers.RepeatedCompositeFieldContainer[TopicArchiveStatus]
-    def __init__(self, folder: _Optional[str] = ..., brokers: _Optional[_Iterable[_Union[BrokerArchiveStatus, _Mapping]]] = ..., topics: _Optional[_Iterable[_Union[TopicArchiveStatus, _Mapping]]] = ..., omitted_topics: _Optional[int] = ..., at_risk_records: _Optional[int] = ..., at_risk_unknown_partitions: _Optional[int] = ..., at_risk_delayed_jobs: _Optional[int] = ...) -> None: ...
+    unarchived_topics: int
+    def __init__(self, folder: _Optional[str] = ..., brokers: _Optional[_Iterable[_Union[BrokerArchiveStatus, _Mapping]]] = ..., topics: _Optional[_Iterable[_Union[TopicArchiveStatus, _Mapping]]] = ..., omitted_topics: _Optional[int] = ..., at_risk_records: _Optional[int] = ..., at_risk_unknown_partitions: _Optional[int] = ..., at_risk_delayed_jobs: _Optional[int] = ..., unarchived_topics: _Optional[int] = ...) -> None: ...
 
 class DescribeClusterRequest(_message.Message):
     __slots__ = ["topics", "with_versions"]
@@ -542,16 +547,18 @@ class PartitionLeader(_message.Message):
     def __init__(self, partition: _Optional[int] = ..., leader: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
 
 class ProductionCheck(_message.Message):
-    __slots__ = ["message", "name", "remedy", "status"]
+    __slots__ = ["message", "name", "notices", "remedy", "status"]
     MESSAGE_FIELD_NUMBER: _ClassVar[int]
     NAME_FIELD_NUMBER: _ClassVar[int]
+    NOTICES_FIELD_NUMBER: _ClassVar[int]
     REMEDY_FIELD_NUMBER: _ClassVar[int]
     STATUS_FIELD_NUMBER: _ClassVar[int]
     message: str
     name: str
+    notices: _containers.RepeatedScalarFieldContainer[str]
     remedy: str
     status: ProductionStatus
-    def __init__(self, name: _Optional[str] = ..., status: _Optional[_Union[ProductionStatus, str]] = ..., message: _Optional[str] = ..., remedy: _Optional[str] = ...) -> None: ...
+    def __init__(self, name: _Optional[str] = ..., status: _Optional[_Union[ProductionStatus, str]] = ..., message: _Optional[str] = ..., remedy: _Optional[str] = ..., notices: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class RepairArchiveRequest(_message.Message):
     __slots__ = ["give_up", "offsets", "partition", "request_id", "topic"]

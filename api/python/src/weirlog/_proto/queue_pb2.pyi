@@ -16,6 +16,13 @@ JOB_OUTCOME_EXTEND: JobOutcome
 JOB_OUTCOME_RELEASE: JobOutcome
 JOB_OUTCOME_RETRY: JobOutcome
 JOB_OUTCOME_UNSPECIFIED: JobOutcome
+JOB_STATE_BLOCKED: JobState
+JOB_STATE_DYING: JobState
+JOB_STATE_LEASED: JobState
+JOB_STATE_PENDING: JobState
+JOB_STATE_READY: JobState
+JOB_STATE_UNSPECIFIED: JobState
+JOB_STATE_WAITING: JobState
 
 class AlterQueueRequest(_message.Message):
     __slots__ = ["queue", "remove_topics", "set_topics", "settings"]
@@ -133,15 +140,18 @@ class DeleteQueueResponse(_message.Message):
     def __init__(self, coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
 
 class DescribeQueueRequest(_message.Message):
-    __slots__ = ["queue"]
+    __slots__ = ["jobs", "queue"]
+    JOBS_FIELD_NUMBER: _ClassVar[int]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
+    jobs: JobQuery
     queue: str
-    def __init__(self, queue: _Optional[str] = ...) -> None: ...
+    def __init__(self, queue: _Optional[str] = ..., jobs: _Optional[_Union[JobQuery, _Mapping]] = ...) -> None: ...
 
 class DescribeQueueResponse(_message.Message):
-    __slots__ = ["blocking_job", "full", "letter_obstacles", "memory_bytes", "memory_full", "missing_topics", "partitions", "settings", "summary", "workers"]
+    __slots__ = ["blocking_job", "full", "jobs", "letter_obstacles", "memory_bytes", "memory_full", "missing_topics", "partitions", "settings", "summary", "workers"]
     BLOCKING_JOB_FIELD_NUMBER: _ClassVar[int]
     FULL_FIELD_NUMBER: _ClassVar[int]
+    JOBS_FIELD_NUMBER: _ClassVar[int]
     LETTER_OBSTACLES_FIELD_NUMBER: _ClassVar[int]
     MEMORY_BYTES_FIELD_NUMBER: _ClassVar[int]
     MEMORY_FULL_FIELD_NUMBER: _ClassVar[int]
@@ -152,6 +162,7 @@ class DescribeQueueResponse(_message.Message):
     WORKERS_FIELD_NUMBER: _ClassVar[int]
     blocking_job: BlockingJob
     full: bool
+    jobs: JobPage
     letter_obstacles: _containers.RepeatedCompositeFieldContainer[LetterObstacle]
     memory_bytes: int
     memory_full: bool
@@ -160,7 +171,7 @@ class DescribeQueueResponse(_message.Message):
     settings: QueueSettings
     summary: QueueSummary
     workers: _containers.RepeatedCompositeFieldContainer[QueueWorker]
-    def __init__(self, summary: _Optional[_Union[QueueSummary, _Mapping]] = ..., settings: _Optional[_Union[QueueSettings, _Mapping]] = ..., partitions: _Optional[_Iterable[_Union[QueuePartition, _Mapping]]] = ..., full: bool = ..., blocking_job: _Optional[_Union[BlockingJob, _Mapping]] = ..., memory_full: bool = ..., memory_bytes: _Optional[int] = ..., missing_topics: _Optional[_Iterable[str]] = ..., workers: _Optional[_Iterable[_Union[QueueWorker, _Mapping]]] = ..., letter_obstacles: _Optional[_Iterable[_Union[LetterObstacle, _Mapping]]] = ...) -> None: ...
+    def __init__(self, summary: _Optional[_Union[QueueSummary, _Mapping]] = ..., settings: _Optional[_Union[QueueSettings, _Mapping]] = ..., partitions: _Optional[_Iterable[_Union[QueuePartition, _Mapping]]] = ..., full: bool = ..., blocking_job: _Optional[_Union[BlockingJob, _Mapping]] = ..., memory_full: bool = ..., memory_bytes: _Optional[int] = ..., missing_topics: _Optional[_Iterable[str]] = ..., workers: _Optional[_Iterable[_Union[QueueWorker, _Mapping]]] = ..., jobs: _Optional[_Union[JobPage, _Mapping]] = ..., letter_obstacles: _Optional[_Iterable[_Union[LetterObstacle, _Mapping]]] = ...) -> None: ...
 
 class GoneJobs(_message.Message):
     __slots__ = ["compaction", "deletion", "operator", "retention", "seek", "truncation"]
@@ -193,6 +204,32 @@ class Job(_message.Message):
     suspect: bool
     topic: str
     def __init__(self, receipt: _Optional[bytes] = ..., topic: _Optional[str] = ..., partition: _Optional[int] = ..., record: _Optional[_Union[_common_pb2.ConsumedRecord, _Mapping]] = ..., attempt: _Optional[int] = ..., suspect: bool = ...) -> None: ...
+
+class JobPage(_message.Message):
+    __slots__ = ["jobs", "letter_offsets"]
+    class LetterOffsetsEntry(_message.Message):
+        __slots__ = ["key", "value"]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: int
+        value: int
+        def __init__(self, key: _Optional[int] = ..., value: _Optional[int] = ...) -> None: ...
+    JOBS_FIELD_NUMBER: _ClassVar[int]
+    LETTER_OFFSETS_FIELD_NUMBER: _ClassVar[int]
+    jobs: _containers.RepeatedCompositeFieldContainer[ListedJob]
+    letter_offsets: _containers.ScalarMap[int, int]
+    def __init__(self, jobs: _Optional[_Iterable[_Union[ListedJob, _Mapping]]] = ..., letter_offsets: _Optional[_Mapping[int, int]] = ...) -> None: ...
+
+class JobQuery(_message.Message):
+    __slots__ = ["max_jobs", "states", "topics"]
+    FROM_FIELD_NUMBER: _ClassVar[int]
+    MAX_JOBS_FIELD_NUMBER: _ClassVar[int]
+    STATES_FIELD_NUMBER: _ClassVar[int]
+    TOPICS_FIELD_NUMBER: _ClassVar[int]
+    max_jobs: int
+    states: _containers.RepeatedScalarFieldContainer[JobState]
+    topics: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, topics: _Optional[_Iterable[str]] = ..., states: _Optional[_Iterable[_Union[JobState, str]]] = ..., max_jobs: _Optional[int] = ..., **kwargs) -> None: ...
 
 class KickQueueRequest(_message.Message):
     __slots__ = ["max_jobs", "queue", "request_id"]
@@ -256,6 +293,20 @@ class ListQueuesResponse(_message.Message):
     problems: _containers.RepeatedCompositeFieldContainer[_common_pb2.Problem]
     queues: _containers.RepeatedCompositeFieldContainer[QueueSummary]
     def __init__(self, queues: _Optional[_Iterable[_Union[QueueSummary, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., problems: _Optional[_Iterable[_Union[_common_pb2.Problem, _Mapping]]] = ...) -> None: ...
+
+class ListedJob(_message.Message):
+    __slots__ = ["attempts", "position", "retry_time", "state", "worker"]
+    ATTEMPTS_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    RETRY_TIME_FIELD_NUMBER: _ClassVar[int]
+    STATE_FIELD_NUMBER: _ClassVar[int]
+    WORKER_FIELD_NUMBER: _ClassVar[int]
+    attempts: int
+    position: QueuePosition
+    retry_time: _timestamp_pb2.Timestamp
+    state: JobState
+    worker: str
+    def __init__(self, position: _Optional[_Union[QueuePosition, _Mapping]] = ..., state: _Optional[_Union[JobState, str]] = ..., attempts: _Optional[int] = ..., worker: _Optional[str] = ..., retry_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ...) -> None: ...
 
 class PutRecords(_message.Message):
     __slots__ = ["base_offset", "partition", "record_count"]
@@ -675,4 +726,7 @@ class WorkUpdate(_message.Message):
     def __init__(self, done: _Optional[_Iterable[bytes]] = ..., settlements: _Optional[_Iterable[_Union[Settlement, _Mapping]]] = ..., credit: _Optional[int] = ..., update_id: _Optional[int] = ..., cancel_credit: bool = ..., done_ranges: _Optional[_Iterable[_Union[ReceiptRange, _Mapping]]] = ...) -> None: ...
 
 class JobOutcome(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
+
+class JobState(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = []

@@ -8,13 +8,27 @@ import java.util.Map;
 /// Tracks recently unreachable brokers. Their requests go through other brokers for a period that doubles with each
 /// failure. Thread-safe, and has no clock or I/O.
 final class AvoidedAddresses {
-    private static final Backoff AVOIDED = new Backoff(5_000, 320_000);
+    private static final long FIRST_MILLIS = 5_000;
     /// The size at which expired entries are evicted, because broker addresses can keep changing.
     private static final int ADDRESSES_MAX = 10_000;
 
     private final Map<Address, Failures> failures = new HashMap<>();
+    private final Backoff period;
 
     private record Failures(int count, long untilNanos) {}
+
+    private AvoidedAddresses(long millisMax) {
+        this.period = new Backoff(FIRST_MILLIS, millisMax);
+    }
+
+    static AvoidedAddresses unreachable() {
+        return new AvoidedAddresses(30_000);
+    }
+
+    /// An address that leads to another cluster rarely changes, and each new attempt logs a warning.
+    static AvoidedAddresses foreign() {
+        return new AvoidedAddresses(320_000);
+    }
 
     synchronized void failed(Address address, long nowNanos) {
         if (failures.size() >= ADDRESSES_MAX) {
@@ -26,7 +40,7 @@ final class AvoidedAddresses {
                 address,
                 new Failures(
                         count,
-                        nowNanos + Duration.ofMillis(AVOIDED.millis(count - 1)).toNanos()));
+                        nowNanos + Duration.ofMillis(period.millis(count - 1)).toNanos()));
     }
 
     synchronized void reached(Address address) {

@@ -11,7 +11,7 @@ final class ClusterIdentity {
     private static final DeferredLog LOG = new DeferredLog(ClusterIdentity.class);
 
     private final boolean pinned;
-    private final AvoidedAddresses foreign = new AvoidedAddresses();
+    private final AvoidedAddresses foreign = AvoidedAddresses.foreign();
     private volatile Cluster known = new Cluster("", "");
     /// The last identity that was not empty. A broker that learns the feature level late reports none.
     private String lastIdentity = "";

@@ -49,7 +49,7 @@ final class Connections implements AutoCloseable {
     /// because a broker's limits may allow this client only one connection.
     private final ConcurrentMap<Address, Connection> offered = new ConcurrentHashMap<>();
 
-    private final AvoidedAddresses avoided = new AvoidedAddresses();
+    private final AvoidedAddresses avoided = AvoidedAddresses.unreachable();
     private final ClusterIdentity identity;
     private final Counters counters = new Counters();
     private final KnownBrokers brokers;

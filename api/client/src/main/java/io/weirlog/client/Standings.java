@@ -51,6 +51,22 @@ record Standings(List<BrokerStanding> brokers, Set<Integer> fenced, Set<Integer>
                 .collect(Collectors.toCollection(HashSet::new));
     }
 
+    /// Returns the brokers in service whose rack differs from that of the first message's sender.
+    static Set<Integer> inOtherRacks(List<WatchBrokersResponse> messages) {
+        // A broker before 0.6.0 names no racks, but the other message may.
+        var racked = messages.stream()
+                .flatMap(message -> message.getBrokersList().stream())
+                .filter(broker -> !broker.getRack().isEmpty())
+                .toList();
+        return racked.stream()
+                .filter(home -> home.getBrokerId() == messages.get(0).getBrokerId())
+                .limit(1)
+                .flatMap(home -> racked.stream()
+                        .filter(other -> !other.getFenced() && !other.getRack().equals(home.getRack())))
+                .map(BrokerStanding::getBrokerId)
+                .collect(Collectors.toSet());
+    }
+
     static List<Address> addresses(List<BrokerStanding> brokers) {
         return brokers.stream()
                 .flatMap(broker -> Address.tryParse(broker.getAddress()).stream())
@@ -72,6 +88,10 @@ record Standings(List<BrokerStanding> brokers, Set<Integer> fenced, Set<Integer>
     }
 
     private List<Integer> advertisers(Address address) {
+        return advertisers(brokers, address);
+    }
+
+    static List<Integer> advertisers(List<BrokerStanding> brokers, Address address) {
         return brokers.stream()
                 .filter(one -> Address.tryParse(one.getAddress()).equals(Optional.of(address)))
                 .map(BrokerStanding::getBrokerId)

@@ -24,9 +24,9 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps `WatchBrokers` streams at two different brokers, so that one can report the other's silence. A watch uses a
-/// connection that the client has anyway, or else a *spare* one. Its failure affects nothing else. Only the thread of
-/// [BrokerWatcher] uses this class.
+/// Keeps `WatchBrokers` streams at two different brokers, so that one can report the other's silence. While both
+/// are in one rack, it looks for a broker in another. A watch uses a connection that the client has anyway, or else a
+/// *spare* one. Its failure affects nothing else. Only the thread of [BrokerWatcher] uses this class.
 final class Watches {
     private static final DeferredLog LOG = new DeferredLog(Watches.class);
     private static final int WANTED = 2;
@@ -41,6 +41,9 @@ final class Watches {
 
     /// The pause grows long, because a tunnel or a sticky balancer never leads to a second broker.
     private static final Backoff PAUSE = new Backoff(100, 300_000);
+    /// While no broker answers, only this many tries lengthen a pause. Nobody could report the brokers' return.
+    private static final int UNHEARD_TRIES_MAX = 4;
+
     private static final Set<Status.Code> REFUSALS =
             Set.of(Status.Code.UNIMPLEMENTED, Status.Code.UNAUTHENTICATED, Status.Code.PERMISSION_DENIED);
 
@@ -49,6 +52,7 @@ final class Watches {
     private final List<Watch> open = new ArrayList<>();
     private final Map<Place, Tries> tries = new HashMap<>();
     private long pausedUntilMillis;
+    private boolean hearsNobody;
 
     private record Place(Address address, boolean isSpare) {}
 
@@ -62,6 +66,7 @@ final class Watches {
 
     /// Gives up the useless watches, and returns the last messages of the others.
     List<WatchBrokersResponse> messages(long nowMillis) {
+        var heard = new ArrayList<Watch>();
         var messages = new ArrayList<WatchBrokersResponse>();
         var brokers = new HashSet<Integer>();
         for (var watch : List.copyOf(open)) {
@@ -72,13 +77,27 @@ final class Watches {
                     && watch.cluster.matches(connections.cluster().known())
                     && (last == null
                             ? nowMillis - watch.openedMillis < FIRST_MESSAGE_MILLIS_MAX
-                            : messages.size() < WANTED && !isNeedless(watch) && brokers.add(last.getBrokerId()));
+                            : !isNeedless(watch) && brokers.add(last.getBrokerId()));
             if (!isUseful) {
                 giveUp(watch, nowMillis);
             } else if (last != null) {
+                heard.add(watch);
                 messages.add(last);
+                watch.forgiveOnce(last);
             }
         }
+        while (messages.size() > WANTED) {
+            var far = Standings.inOtherRacks(messages);
+            var isBetter = !far.contains(messages.get(1).getBrokerId())
+                    && far.contains(messages.get(2).getBrokerId());
+            messages.remove(isBetter ? 1 : 2);
+            giveUp(heard.remove(isBetter ? 1 : 2), nowMillis);
+        }
+        if (hearsNobody && !messages.isEmpty()) {
+            tries.replaceAll((place, before) ->
+                    new Tries(Math.min(before.count(), UNHEARD_TRIES_MAX), before.notBeforeMillis()));
+        }
+        hearsNobody = messages.isEmpty();
         return messages;
     }
 
@@ -125,22 +144,41 @@ final class Watches {
     /// Opens another watch if one is missing and due.
     ///
     /// @param messages the result of [#messages]
-    /// @return whether the watches are complete
+    /// @return whether enough brokers are watched, even if in one rack
     boolean complete(List<WatchBrokersResponse> messages, long nowMillis) {
-        if (messages.size() >= WANTED || messages.stream().anyMatch(Watches::isAlone)) {
+        var far = Standings.inOtherRacks(messages);
+        var isEnough = messages.size() >= WANTED;
+        if ((isEnough && (far.isEmpty() || far.contains(messages.get(1).getBrokerId())))
+                || messages.stream().anyMatch(Watches::isAlone)) {
             return true;
         }
         var isWaiting = open.stream()
                 .anyMatch(watch -> watch.last == null && nowMillis - watch.openedMillis < NEXT_AFTER_MILLIS);
         if (!isWaiting && nowMillis >= pausedUntilMillis) {
             var places = places(messages);
+            if (!far.isEmpty()) {
+                var near = places.stream()
+                        .filter(place -> !mayLeadTo(far, place, messages.get(0)))
+                        .toList();
+                places.removeAll(near);
+                places.addAll(isEnough ? List.of() : near);
+            }
             tries.keySet().removeIf(place -> nowMillis - triesAt(place).notBeforeMillis() > REFUSED_MILLIS);
             places.stream()
                     .filter(place -> nowMillis >= triesAt(place).notBeforeMillis())
                     .min(Comparator.comparingInt(place -> triesAt(place).count()))
                     .ifPresent(place -> open(place, nowMillis));
         }
-        return false;
+        return isEnough;
+    }
+
+    private boolean mayLeadTo(Set<Integer> brokers, Place place, WatchBrokersResponse message) {
+        var seen = connections.inUse().stream()
+                .filter(used -> !place.isSpare() && used.address().equals(place.address()))
+                .flatMap(used -> used.seen().stream())
+                .toList();
+        var there = seen.isEmpty() ? Standings.advertisers(message.getBrokersList(), place.address()) : seen;
+        return there.isEmpty() || !Collections.disjoint(there, brokers);
     }
 
     /// Returns whether no other broker is in service. A broker that is cut off cannot know that.
@@ -188,7 +226,7 @@ final class Watches {
         var known = new ArrayList<>(connections.known());
         Collections.shuffle(known);
         known.stream()
-                .filter(address -> !used.contains(address) && connections.isWorthTrying(address))
+                .filter(address -> !used.contains(address))
                 .forEach(address -> places.add(new Place(address, true)));
         // An address that is not a single broker's own may be a balancer, which gives a new connection another broker.
         used.stream()
@@ -201,7 +239,8 @@ final class Watches {
 
     private void open(Place place, long nowMillis) {
         var count = triesAt(place).count();
-        tries.put(place, new Tries(count + 1, nowMillis + PAUSE.millis(count)));
+        var pauseMillis = PAUSE.millis(hearsNobody ? Math.min(count, UNHEARD_TRIES_MAX) : count);
+        tries.put(place, new Tries(count + 1, nowMillis + pauseMillis));
         var connection = place.isSpare() ? connections.spare(place.address()) : connections.connection(place.address());
         var watch = new Watch(place, connection, nowMillis);
         open.add(watch);
@@ -243,6 +282,7 @@ final class Watches {
         private final Cluster cluster = connections.cluster().known();
         private volatile @Nullable WatchBrokersResponse last;
         private volatile @Nullable Problem end;
+        private boolean hasForgiven;
 
         Watch(Place place, Connection connection, long openedMillis) {
             this.place = place;
@@ -256,6 +296,14 @@ final class Watches {
             call.request(1);
             call.sendMessage(WatchBrokersRequest.getDefaultInstance());
             call.halfClose();
+        }
+
+        /// A broker that answers a new watch is reachable, so requests need not avoid it any longer.
+        void forgiveOnce(WatchBrokersResponse message) {
+            if (!hasForgiven && !message.getCutOff()) {
+                hasForgiven = true;
+                connections.forgive(place.address());
+            }
         }
 
         boolean leadsTo(Address address, IntPredicate broker) {

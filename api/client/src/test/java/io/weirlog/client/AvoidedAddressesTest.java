@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class AvoidedAddressesTest {
     private final Address broker = new Address("b", 1);
-    private final AvoidedAddresses avoided = new AvoidedAddresses();
+    private final AvoidedAddresses avoided = AvoidedAddresses.unreachable();
 
     private long avoidedSeconds(long fromSecond) {
         var second = fromSecond;
@@ -21,7 +21,7 @@ class AvoidedAddressesTest {
 
     @Test
     void avoidsForLongerAndLongerUpToABound() {
-        for (var expected : new long[] {5, 10, 20, 40, 80, 160, 320, 320, 320}) {
+        for (var expected : new long[] {5, 10, 20, 30, 30}) {
             avoided.failed(broker, 0);
             assertEquals(expected, avoidedSeconds(0));
         }

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The test brokers announce no heartbeats and all timeouts are long, so only a verdict can end a wait in time.
 @Tag("slow")
@@ -213,6 +215,62 @@ class BrokerWatcherTest {
         cluster.freeze(2);
         cluster.fence(2);
         awaitServing(WATCH, 1, 3);
+    }
+
+    /// The bootstrap address and both watches are in the rack at first.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aWatchInAnotherRackReportsTheFailureOfAWholeRack(boolean isUnplugged) {
+        var first = withTopic(cluster.start(1));
+        withTopic(cluster.start(2));
+        var consumer = consumer(client(first, false));
+        pollUntilServedBy(consumer, 1);
+        awaitServing(WATCH, 1, 2);
+        withTopic(cluster.start(3));
+        cluster.putInRack("a", 1, 2);
+        cluster.putInRack("b", 3);
+        awaitServing(WATCH, 1, 3);
+
+        if (isUnplugged) {
+            cluster.freeze(1);
+            cluster.freeze(2);
+            cluster.fence(1, 2);
+        } else {
+            cluster.demote(1, 2);
+        }
+        pollUntilServedBy(consumer, 3);
+    }
+
+    @Test
+    void anAvoidedBrokerIsWatchedAndItsAnswerEndsTheAvoidance() {
+        var connections = connections(withTopic(cluster.start(1)));
+        var second = Address.parse(withTopic(cluster.start(2)).address());
+        connections.learn(List.of(second));
+        var watches = new Watches(connections, () -> {});
+        opened.push(watches::closeAll);
+        Await.until("a new watch ends the avoidance", () -> {
+            connections.avoid(second);
+            watches.complete(watches.messages(0), 0);
+            return connections.isWorthTrying(second);
+        });
+    }
+
+    @Test
+    void watchesResumeSoonAfterALongOutageOfAllBrokers() {
+        var connections = connections(withTopic(cluster.start(1)));
+        var watches = new Watches(connections, () -> {});
+        opened.push(watches::closeAll);
+        cluster.freeze(1);
+        var nowMillis = 0L;
+        for (; nowMillis < 120_000; nowMillis += 1_000) {
+            watches.complete(watches.messages(nowMillis), nowMillis);
+        }
+        cluster.bringBack(1);
+        var soonMillis = nowMillis + 5_000;
+        Await.until("the broker is watched", () -> {
+            var messages = watches.messages(soonMillis);
+            return watches.complete(messages, soonMillis);
+        });
     }
 
     /// A broker's limits may allow a client only one connection.

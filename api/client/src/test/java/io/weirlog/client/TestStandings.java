@@ -69,22 +69,28 @@ final class TestStandings {
         frozen.add(id);
     }
 
-    synchronized void fence(int id) {
-        change(id, broker -> broker.setFenced(true));
+    synchronized void putInRack(String rack, int... ids) {
+        change(broker -> broker.setRack(rack), ids);
+    }
+
+    synchronized void fence(int... ids) {
+        change(broker -> broker.setFenced(true), ids);
     }
 
     synchronized void bringBack(int id) {
         frozen.remove(id);
-        change(id, broker -> broker.setFenced(false));
+        change(broker -> broker.setFenced(false), id);
     }
 
-    synchronized void demote(int id) {
-        change(id, broker -> broker.setDemoted(true));
+    synchronized void demote(int... ids) {
+        change(broker -> broker.setDemoted(true), ids);
     }
 
-    private void change(int id, UnaryOperator<BrokerStanding.Builder> how) {
-        brokers.computeIfPresent(
-                id, (key, broker) -> how.apply(broker.toBuilder()).build());
+    private void change(UnaryOperator<BrokerStanding.Builder> how, int... ids) {
+        for (var id : ids) {
+            brokers.computeIfPresent(
+                    id, (key, broker) -> how.apply(broker.toBuilder()).build());
+        }
         index++;
         calls.stream().filter(Open::isWatch).forEach(this::tell);
     }

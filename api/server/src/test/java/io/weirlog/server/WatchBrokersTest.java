@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
+import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
@@ -46,6 +47,7 @@ class WatchBrokersTest {
     void aWatchFollowsFencingsAndEndsWhenItsBrokerStops(@TempDir Path folder) {
         try (var cluster = new TestCluster(folder, 2, 1)
                 .with(2, RequestKeys.SHUTDOWN_GRACE, "5m")
+                .with(2, ControllerKeys.BROKER_RACK, "b")
                 .with(1, NodeKeys.HTTP_PORT, "0")
                 .startAll()) {
             var headers = new AtomicReference<Metadata>();
@@ -58,6 +60,7 @@ class WatchBrokersTest {
             var before = awaitFenced(atFirst, List.of());
             assertEquals(1, before.getBrokerId());
             assertEquals(cluster.node(2).clientAddress(), before.getBrokers(1).getAddress());
+            assertEquals("b", before.getBrokers(1).getRack());
             assertEquals(
                     "1", headers.get().get(Metadata.Key.of("weirlog-broker-id", Metadata.ASCII_STRING_MARSHALLER)));
             assertFalse(cluster.node(1).metrics().contains("WatchBrokers"));

@@ -44,7 +44,10 @@ public final class BrokerWatches implements Verdicts.Listener, OpenStreams.OpenS
         call.setOnReadyHandler(watch::send);
         synchronized (this) {
             watches.add(watch);
-            watch.offer(message());
+            // A first message tells the client that this broker serves again.
+            if (!stopping) {
+                watch.offer(message());
+            }
         }
         if (stopping) {
             watch.end();
@@ -80,6 +83,7 @@ public final class BrokerWatches implements Verdicts.Listener, OpenStreams.OpenS
             message.addBrokers(BrokerStanding.newBuilder()
                     .setBrokerId(broker.id().value())
                     .setAddress(TopicLookup.clientAddress(broker))
+                    .setRack(broker.rack().orElse(""))
                     .setFenced(view.fenced().containsKey(broker.id()))
                     .setDemoted(view.demoted().contains(broker.id())));
         }
