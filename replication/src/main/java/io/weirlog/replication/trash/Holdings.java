@@ -37,7 +37,7 @@ public final class Holdings {
     /// @param replica present if the broker had a replica when the topic was deleted
     public record Holding(TopicPartition id, List<Range> ranges, List<Evicted> evicted, Optional<Replica> replica) {}
 
-    public record Evicted(long start, long end, boolean isRoutine) {}
+    public record Evicted(long start, long end, long sinceMillis, boolean isRoutine) {}
 
     /// @param sizeBytes an estimate, in which the records of a segment count as equally large
     /// @param oldestSegmentMillis the lowest of its segments' latest timestamps
@@ -180,7 +180,7 @@ public final class Holdings {
         List<Evicted> evicted() {
             return deleted().stream()
                     .flatMap(span -> PartitionItems.outside(held(span), span.start(), span.end()).stream()
-                            .map(part -> new Evicted(part.start(), part.end(), span.isRoutine())))
+                            .map(part -> new Evicted(part.start(), part.end(), span.sinceMillis(), span.isRoutine())))
                     .toList();
         }
 

@@ -95,8 +95,10 @@ class CopiesTest {
 
         assertEquals(List.of("15-18"), restarted.held());
         assertEquals(
-                List.of(new Holdings.Evicted(12, 15, false)),
-                restarted.holdings.of(ID).orElseThrow().evicted());
+                List.of("12-15 false"),
+                restarted.holdings.of(ID).orElseThrow().evicted().stream()
+                        .map(range -> range.start() + "-" + range.end() + " " + range.isRoutine())
+                        .toList());
     }
 
     @Test

@@ -155,6 +155,7 @@ public final class TrashHoldings {
                 .forEach(range -> holding.addEvictedBuilder()
                         .setStartOffset(range.start())
                         .setEndOffset(range.end())
+                        .setEnteredMillis(range.sinceMillis())
                         .setRoutine(range.isRoutine()));
         for (var range : held.ranges()) {
             var message = HeldRange.newBuilder()

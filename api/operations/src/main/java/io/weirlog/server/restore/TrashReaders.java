@@ -241,7 +241,7 @@ final class TrashReaders implements ReaderRestore.Target {
     /// @param lacksReplica whether a broker with a replica did not answer
     static OffsetHistory.Trim trim(Collection<Holding> held, boolean lacksReplica, long start, long end) {
         var ranges = held.stream()
-                .flatMap(one -> one.getRangesList().stream())
+                .flatMap(TrashReaders::deletions)
                 .filter(range -> range.getStartOffset() < end && range.getEndOffset() > start)
                 .toList();
         // The time is unknown if an earlier attempt has copied the first records, and they were evicted since.
@@ -251,6 +251,17 @@ final class TrashReaders implements ReaderRestore.Target {
                 : 0;
         long firstEnd = ranges.stream().mapToLong(HeldRange::getEndOffset).reduce(end, Math::min);
         return new OffsetHistory.Trim(millis, firstEnd, end);
+    }
+
+    /// Evicted ranges count too, because the broker that saw the first deletion may no longer have its records.
+    private static Stream<HeldRange> deletions(Holding holding) {
+        var evicted = holding.getEvictedList().stream()
+                .map(range -> HeldRange.newBuilder()
+                        .setStartOffset(range.getStartOffset())
+                        .setEndOffset(range.getEndOffset())
+                        .setEnteredMillis(range.getEnteredMillis())
+                        .build());
+        return Stream.concat(holding.getRangesList().stream(), evicted);
     }
 
     /// Returns the queue as a reader of the target, unless it has nothing to do there.

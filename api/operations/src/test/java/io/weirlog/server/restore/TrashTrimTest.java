@@ -17,6 +17,13 @@ class TrashTrimTest {
         assertEquals(new Trim(0, 10, 10), TrashReaders.trim(List.of(lateFollower), true, 0, 10));
     }
 
+    @Test
+    void aFormerLeaderThatHasEvictedTheRecordsStillDatesTheirDeletion() {
+        var former = Holding.newBuilder();
+        former.addEvictedBuilder().setEndOffset(4).setEnteredMillis(1_000);
+        assertEquals(new Trim(1_000, 4, 10), TrashReaders.trim(List.of(former.build(), entered(60_000)), false, 0, 10));
+    }
+
     private static Holding entered(long millis) {
         var holding = Holding.newBuilder();
         holding.addRangesBuilder().setEndOffset(10).setEnteredMillis(millis);
