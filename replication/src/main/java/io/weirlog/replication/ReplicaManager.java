@@ -385,9 +385,19 @@ public final class ReplicaManager implements AutoCloseable {
     /// @return false if another broker leads, or no proof came in time. Completes on the owner thread, or before
     ///     this returns
     public CompletableFuture<Boolean> confirmLeader(TopicPartition id, LeaderEpoch epoch, Duration timeout) {
+        return confirm(id, epoch, false, timeout);
+    }
+
+    /// As [#confirmLeader], and also confirms that every in-sync replica has the log start of the time of the call.
+    public CompletableFuture<Boolean> confirmLogStart(TopicPartition id, LeaderEpoch epoch, Duration timeout) {
+        return confirm(id, epoch, true, timeout);
+    }
+
+    private CompletableFuture<Boolean> confirm(
+            TopicPartition id, LeaderEpoch epoch, boolean needsFollowers, Duration timeout) {
         var deadlineNanos = services.clock().nanoTime() + timeout.toNanos();
         return hosted.find(id)
-                .map(host -> host.confirmLeader(epoch, deadlineNanos))
+                .map(host -> host.confirmLeader(epoch, needsFollowers, deadlineNanos))
                 .orElseGet(() -> CompletableFuture.completedFuture(false));
     }
 

@@ -36,6 +36,16 @@ class LeadershipTest extends ThreeBrokers {
     }
 
     @Test
+    void aDeletionIsConfirmedOnlyWhenEveryInSyncReplicaHasIt() throws Exception {
+        start(LogConfig.defaults(), 2);
+        assertTrue(leads(ONE, 0, PATIENCE));
+        reachable.remove(ONE);
+        transport(THREE).cut(ONE);
+        assertTrue(broker(ONE).confirmLogStart(ID, new LeaderEpoch(0), PATIENCE).get(30, TimeUnit.SECONDS));
+        assertFalse(controller().current().metadata().inSync().contains(THREE));
+    }
+
+    @Test
     void noControllerIsNeededWhileAllFollowersAnswer() throws Exception {
         start(LogConfig.defaults(), 2);
         withoutController.addAll(ALL);

@@ -207,7 +207,9 @@ public class LeaderPartition {
                 inSync.answered(answer);
                 afterChange(effects);
             }
-            case LeaderEvent.ProofWanted(var number) -> proof.asked(number, effects);
+            case LeaderEvent.ProofWanted wanted
+            when wanted.needsFollowers() -> proof.askedOfFollowers(wanted.number(), effects);
+            case LeaderEvent.ProofWanted wanted -> proof.asked(wanted.number(), effects);
             case LeaderEvent.FollowerStillFollows(var follower, var answer) ->
                 onStillFollows(follower, answer, effects);
             case LeaderEvent.ControllerAnswered(var number, var leads) ->

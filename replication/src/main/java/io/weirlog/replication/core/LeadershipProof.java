@@ -26,6 +26,9 @@ import java.util.Set;
 /// With fewer replicas in sync than `min.insync.replicas`, replicas outside of the set can be elected (KIP-966):
 /// then only the controller's word counts. An unclean election can choose any replica; like acknowledgements, the
 /// proof does not cover it.
+///
+/// A follower answers a probe after it has applied the earlier messages. So a round that *needs the followers* also
+/// proves that every in-sync replica has the leader's log start. There the controller's word replaces no answer.
 final class LeadershipProof {
     private static final long NONE = 0;
 
@@ -42,6 +45,9 @@ final class LeadershipProof {
     private boolean ticked;
 
     private boolean controllerAsked;
+    private boolean controllerAgrees;
+    private boolean needsFollowers;
+    private boolean nextNeedsFollowers;
 
     LeadershipProof(BrokerId self, InSyncSet inSync, Map<BrokerId, ReplicaProgress> followers) {
         this.self = self;
@@ -56,8 +62,17 @@ final class LeadershipProof {
         }
     }
 
+    /// As [#asked], but the proof waits until each in-sync follower has answered or has left the set.
+    void askedOfFollowers(long number, List<LeaderEffect> effects) {
+        nextNeedsFollowers = true;
+        asked(number, effects);
+    }
+
     private void begin(List<LeaderEffect> effects) {
         round = newest;
+        needsFollowers = nextNeedsFollowers;
+        nextNeedsFollowers = false;
+        controllerAgrees = false;
         answered.clear();
         ticked = false;
         controllerAsked = false;
@@ -101,9 +116,20 @@ final class LeadershipProof {
     void settle(List<LeaderEffect> effects) {
         boolean byAll =
                 inSync.maximal().stream().allMatch(replica -> replica.equals(self) || answered.contains(replica));
-        if (round != NONE && byAll && !inSync.isBelowMinimum()) {
+        boolean byController = controllerAgrees
+                && (!needsFollowers || inSync.maximal().stream().noneMatch(this::owesAnswer));
+        if (round != NONE && ((byAll && !inSync.isBelowMinimum()) || byController)) {
             proved(effects);
         }
+    }
+
+    /// A follower whose version lacks probes would never answer.
+    private boolean owesAnswer(BrokerId replica) {
+        var progress = followers.get(replica);
+        boolean lacksProbes = progress != null
+                && progress.followingSession().isPresent()
+                && progress.provingSession().isEmpty();
+        return !replica.equals(self) && !answered.contains(replica) && !lacksProbes;
     }
 
     private void proved(List<LeaderEffect> effects) {
@@ -137,10 +163,9 @@ final class LeadershipProof {
     /// @param leads false if the controller has another leader or in-sync set, or has not answered
     void controllerAnswered(long number, boolean leads, List<LeaderEffect> effects) {
         if (round != NONE && number == round) {
-            controllerAsked = false;
-            if (leads) {
-                proved(effects);
-            }
+            controllerAsked = leads;
+            controllerAgrees |= leads;
+            settle(effects);
         }
     }
 }

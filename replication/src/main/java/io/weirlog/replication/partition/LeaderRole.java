@@ -106,9 +106,9 @@ final class LeaderRole implements PartitionRole {
     }
 
     /// See `ReplicaManager.confirmLeader`.
-    void confirm(long deadlineNanos, CompletableFuture<Boolean> answer) {
+    void confirm(boolean needsFollowers, long deadlineNanos, CompletableFuture<Boolean> answer) {
         if (proofRequests.add(deadlineNanos, answer)) {
-            step(new LeaderEvent.ProofWanted(proofRequests.newest()));
+            step(new LeaderEvent.ProofWanted(proofRequests.newest(), needsFollowers));
         }
     }
 

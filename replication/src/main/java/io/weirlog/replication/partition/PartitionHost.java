@@ -218,11 +218,12 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
     }
 
     /// See `ReplicaManager.confirmLeader`.
-    public CompletableFuture<Boolean> confirmLeader(LeaderEpoch epoch, long deadlineNanos) {
+    public CompletableFuture<Boolean> confirmLeader(LeaderEpoch epoch, boolean needsFollowers, long deadlineNanos) {
         var answer = new CompletableFuture<Boolean>();
         var taken = later(() -> roles.leader()
                 .filter(leader -> leader.epoch().equals(epoch))
-                .ifPresentOrElse(leader -> leader.confirm(deadlineNanos, answer), () -> answer.complete(false)));
+                .ifPresentOrElse(
+                        leader -> leader.confirm(needsFollowers, deadlineNanos, answer), () -> answer.complete(false)));
         if (!taken) {
             answer.complete(false);
         }

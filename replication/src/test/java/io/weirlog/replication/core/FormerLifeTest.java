@@ -44,7 +44,7 @@ class FormerLifeTest {
         leader.step(opened(2, new Offset(100)));
         leader.step(acked(100));
         assertEquals(new Offset(10), leader.highWatermark());
-        leader.step(new LeaderEvent.ProofWanted(1));
+        leader.step(new LeaderEvent.ProofWanted(1, false));
         var answer = new LeaderEvent.FollowerStillFollows(FOLLOWER, new FollowerMessage.StillFollows(SESSION, 1));
         assertEquals(List.of(), leader.step(answer));
         leader.step(new LeaderEvent.MetadataChanged(metadata(2)));

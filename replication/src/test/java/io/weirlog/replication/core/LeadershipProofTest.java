@@ -62,6 +62,22 @@ class LeadershipProofTest {
     }
 
     @Test
+    void theControllerReplacesOnlyAFollowerWithoutProbesIfTheFollowersAreNeeded() {
+        follows(TWO);
+        follows(THREE, false);
+        var proof = proof(List.of(SELF, TWO, THREE), 2);
+        var effects = new ArrayList<LeaderEffect>();
+        proof.askedOfFollowers(1, effects);
+        effects.clear();
+        proof.controllerAnswered(1, true, effects);
+        proof.tick(effects);
+        proof.tick(effects);
+        assertEquals(List.of(), effects);
+        proof.answered(TWO, 1, effects);
+        assertEquals(List.of(proved(1)), effects);
+    }
+
+    @Test
     void allInSyncFollowersHaveToAnswerAndWhoAsksMeanwhileSharesTheNextRound() {
         follows(TWO);
         follows(THREE);

@@ -4,6 +4,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Futures;
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.replication.ReplicaManager;
@@ -26,6 +27,7 @@ import io.weirlog.v1.DeletedRecords;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -168,7 +170,9 @@ public final class DeleteRecordsCalls {
                             .thenCompose(moved -> moved
                                     ? delete(id, before, deadlineNanos)
                                     : CompletableFuture.completedFuture(unknown));
-                case DeletionResult.Begins _, DeletionResult.OutOfRange _ ->
+                case DeletionResult.Begins _ ->
+                    isReplicated(id, view.epoch()).thenApply(is -> is ? result : new DeletionResult.NotLeader());
+                case DeletionResult.OutOfRange _ ->
                     leading.in(id, view.epoch()).thenApply(leads -> leads ? result : new DeletionResult.NotLeader());
                 case DeletionResult.OnlyCompacted _,
                         DeletionResult.Held _,
@@ -179,6 +183,15 @@ public final class DeleteRecordsCalls {
                         DeletionResult.ShuttingDown _ -> CompletableFuture.completedFuture(result);
             };
         });
+    }
+
+    /// An in-sync follower without the new start would serve the records again as the next leader, and would hide the
+    /// deletion from a restore. The quick check comes first, so that a deposed leader answers soon.
+    private CompletableFuture<Boolean> isReplicated(TopicPartition id, LeaderEpoch epoch) {
+        return leading.in(id, epoch)
+                .thenCompose(leads -> leads
+                        ? partitions.confirmLogStart(id, epoch, Duration.ofMillis(WAIT_MILLIS_MAX))
+                        : CompletableFuture.completedFuture(false));
     }
 
     /// Whether the watermark has passed `at`, or the role has ended, before the deadline.
@@ -210,7 +223,8 @@ public final class DeleteRecordsCalls {
                 ? Problems.problem(
                         Status.Code.DEADLINE_EXCEEDED,
                         ErrorReason.ERROR_REASON_TIMED_OUT,
-                        "the records were not deleted within " + WAIT_MILLIS_MAX + " ms, and may be later: try again")
+                        "not all in-sync replicas have deleted the records within " + WAIT_MILLIS_MAX
+                                + " ms, and they may do so later: try again")
                 : ServerProblems.internal("the request failed: see the broker's log");
     }
 
