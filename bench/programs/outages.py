@@ -1,23 +1,31 @@
 """The Python clients of bench/failover. Program.java describes the arguments and the output."""
 
+import secrets
 import sys
 import threading
 import time
 from collections.abc import Callable
 from functools import partial
 from itertools import cycle
+from pathlib import Path
 
 import weirlog
 
-ADDRESSES, TOPIC, ROLE = sys.argv[1:4]
+ADDRESSES, TOPIC, ROLE, FOLDER = sys.argv[1:5]
 KEYS = ("f", "a", "b")
-CLIENT = weirlog.Client(ADDRESSES)
+PADDING = secrets.token_urlsafe(3000)
+TOKEN = Path(FOLDER, "admin-token").read_text().strip()
+CLIENT = weirlog.Client(ADDRESSES, tls=weirlog.Tls(ca=Path(FOLDER, "ca.crt")), token=TOKEN)
 hurry_until = 0.0
 
 
 def say(line: str) -> None:
     sys.stdout.write(line.replace("\n", " ") + "\n")
     sys.stdout.flush()
+
+
+def received(kind: str, value: str | None) -> None:
+    say(f"{kind} - {str(value).split()[0]}")
 
 
 def now() -> str:
@@ -43,7 +51,7 @@ def write() -> None:
     producer = CLIENT.producer()
     for key in cycle(KEYS):
         sent = now()
-        producer.send(TOPIC, sent, key=key).add_done_callback(partial(acknowledged, key, sent))
+        producer.send(TOPIC, f"{sent} {PADDING}", key=key).add_done_callback(partial(acknowledged, key, sent))
         rest(6)
 
 
@@ -63,17 +71,17 @@ def transact() -> None:
 
 def read() -> None:
     for record in CLIENT.consumer(TOPIC):
-        say(f"reader - {record.text}")
+        received("reader", record.text)
 
 
 def work() -> None:
-    CLIENT.work(TOPIC, lambda job: say(f"worker - {job.record.text}"))
+    CLIENT.work(TOPIC, lambda job: received("worker", job.record.text))
 
 
 def be_member() -> None:
     with CLIENT.consumer(TOPIC, group=f"{TOPIC}-group") as consumer:
         for record in consumer:
-            say(f"group - {record.text}")
+            received("group", record.text)
 
 
 def start(loop: Callable[[], None]) -> threading.Thread:

@@ -1,11 +1,15 @@
 // The Node clients of bench/failover. Program.java describes the arguments and the output.
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from '../dist/index.js';
 
-const [addresses, topic, role] = process.argv.slice(2);
+const [addresses, topic, role, folder] = process.argv.slice(2);
 const KEYS = ['f', 'a', 'b'];
-const client = new Client(addresses);
+const PADDING = randomBytes(3000).toString('base64');
+const token = readFileSync(`${folder}/admin-token`, 'utf8').trim();
+const client = new Client(addresses, { tls: { caFile: `${folder}/ca.crt` }, token });
 const leaving = new AbortController();
 let hurryUntil = 0;
 
@@ -20,11 +24,19 @@ function failed(error) {
   console.log(`error ${String(error).replaceAll('\n', ' ')}`);
 }
 
+/**
+ * @param {string} kind
+ * @param {unknown} value
+ */
+function received(kind, value) {
+  console.log(`${kind} - ${String(value).split(' ')[0]}`);
+}
+
 async function write() {
   const producer = client.producer();
   for (let turn = 0; ; turn++) {
-    const [key, value] = [KEYS[turn % KEYS.length], String(Date.now())];
-    producer.send(topic, { key, value }).then(() => console.log(`writer ${key} ${value}`), failed);
+    const [key, sent] = [KEYS[turn % KEYS.length], String(Date.now())];
+    producer.send(topic, { key, value: `${sent} ${PADDING}` }).then(() => console.log(`writer ${key} ${sent}`), failed);
     await rest(6);
   }
 }
@@ -44,16 +56,16 @@ async function transact() {
 }
 
 async function read() {
-  for await (const record of client.consumer(topic)) console.log(`reader - ${record.text}`);
+  for await (const record of client.consumer(topic)) received('reader', record.text);
 }
 
 function work() {
-  return client.work(topic, (job) => console.log(`worker - ${job.text}`));
+  return client.work(topic, (job) => received('worker', job.text));
 }
 
 async function beMember() {
   for await (const record of client.consumer(topic, { group: `${topic}-group`, signal: leaving.signal })) {
-    console.log(`group - ${record.text}`);
+    received('group', record.text);
   }
 }
 

@@ -38,6 +38,7 @@ public final class KafkaNodes extends Nodes {
     private final Set<Integer> delayed = new HashSet<>();
 
     private int controllers;
+    private Map<String, Object> login = Map.of();
 
     public KafkaNodes(Path folder, int nodes) throws IOException {
         this(folder, nodes, Map.of());
@@ -56,26 +57,38 @@ public final class KafkaNodes extends Nodes {
         this.controllers = nodes;
     }
 
-    /// Makes node 1 the only controller. This must precede the first start.
-    public KafkaNodes withOneController() {
-        controllers = 1;
+    /// Makes only the first nodes controllers. This must precede the first start.
+    public KafkaNodes withControllers(int count) {
+        controllers = count;
         return this;
     }
 
     /// Returns the settings that encrypt every connection, with certificates like those of Weirlog's nodes.
     public static Map<String, String> tls(Path folder) throws IOException, InterruptedException {
         var _ = WeirlogNodes.tls(folder);
+        return tls(folder, "127.0.0.1");
+    }
+
+    static Map<String, String> tls(Path folder, String host) throws IOException {
         return Map.ofEntries(
                 Map.entry("ssl.keystore.type", "PEM"),
-                Map.entry("ssl.keystore.key", Files.readString(folder.resolve("127.0.0.1.key"))),
-                Map.entry("ssl.keystore.certificate.chain", Files.readString(folder.resolve("127.0.0.1.crt"))),
+                Map.entry("ssl.keystore.key", Files.readString(folder.resolve(host + ".key"))),
+                Map.entry("ssl.keystore.certificate.chain", Files.readString(folder.resolve(host + ".crt"))),
                 Map.entry("ssl.truststore.type", "PEM"),
                 Map.entry(TRUST_STORE, folder.resolve("ca.crt").toString()));
     }
 
     @Override
+    public void secureWith(ClusterFolder cluster) throws IOException {
+        for (int id = 1; id <= count(); id++) {
+            ownSettings(id).putAll(cluster.kafkaNode(host(id)));
+        }
+        login = cluster.kafkaClient(addresses());
+    }
+
+    @Override
     public Map<String, Object> kafkaClientConfig() {
-        return clientConfig(addresses(), Optional.ofNullable(settings.get(TRUST_STORE)));
+        return login.isEmpty() ? clientConfig(addresses(), Optional.ofNullable(settings.get(TRUST_STORE))) : login;
     }
 
     /// @param authority the file with the certificate to trust, if the brokers use TLS

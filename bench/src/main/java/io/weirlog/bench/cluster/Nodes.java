@@ -50,6 +50,11 @@ public abstract class Nodes implements AutoCloseable {
         return network.map(hosts -> hosts.address(id)).orElse("127.0.0.1");
     }
 
+    /// Gives the nodes TLS, logins and racks. This must follow [#placeIn], and precede the first start.
+    public void secureWith(ClusterFolder cluster) throws IOException {
+        throw new UnsupportedOperationException("these nodes have no logins");
+    }
+
     public abstract void startAll() throws IOException, InterruptedException;
 
     /// Starts a node, and does not wait for it.

@@ -91,6 +91,17 @@ public final class WeirlogNodes extends Nodes {
                 System.getenv().getOrDefault("WEIRLOG_TRAIN", "first"));
     }
 
+    /// Each node has the settings of its bundle, except for its ports.
+    @Override
+    public void secureWith(ClusterFolder cluster) throws IOException {
+        for (int id = 1; id <= count(); id++) {
+            var bundle = cluster.weirlogNode(host(id));
+            bundle.keySet().removeAll(List.of("controller.quorum", "kafka.port"));
+            ownSettings(id).putAll(bundle);
+            configure(id, "http.port", "7180");
+        }
+    }
+
     @Override
     public void startAll() throws IOException, InterruptedException {
         for (int id = 1; id <= roles.size(); id++) {

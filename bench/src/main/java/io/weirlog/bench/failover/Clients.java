@@ -1,7 +1,9 @@
 package io.weirlog.bench.failover;
 
 import java.io.IOException;
+import java.util.Base64;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -19,11 +21,20 @@ abstract class Clients {
     private static final int TRANSACTION_TICKS = 18;
     private static final long HURRY_MILLIS = 1_000;
 
+    private static final int PADDING_BYTES = 3_000;
+    private static final String PADDING = padding();
+
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile long hurryUntilMillis;
 
+    private static String padding() {
+        var bytes = new byte[PADDING_BYTES];
+        new Random(0).nextBytes(bytes);
+        return " " + Base64.getEncoder().encodeToString(bytes);
+    }
+
     /// Sends a record, and calls [#succeeded] or [#failed] later.
-    abstract void send(String key, String sent);
+    abstract void send(String key, String value);
 
     /// Writes a record with each key in one transaction.
     abstract void transact(String sent);
@@ -56,7 +67,7 @@ abstract class Clients {
     private void write() {
         for (int turn = 0; isRunning(); turn++) {
             try {
-                send(KEYS.get(turn % KEYS.size()), now());
+                send(KEYS.get(turn % KEYS.size()), now() + PADDING);
             } catch (RuntimeException e) {
                 failed(e);
             }
@@ -108,8 +119,8 @@ abstract class Clients {
         }
     }
 
-    static void succeeded(String kind, String key, String sent) {
-        System.out.println(kind + " " + key + " " + sent);
+    static void succeeded(String kind, String key, String value) {
+        System.out.println(kind + " " + key + " " + value.split(" ", 2)[0]);
     }
 
     static void failed(Exception problem) {

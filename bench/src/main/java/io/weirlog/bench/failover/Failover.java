@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalInt;
 import java.util.Queue;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,8 +32,21 @@ final class Failover extends Benchmark {
     @Option(names = "--at", split = ",", paramLabel = "PRODUCT", description = "Some of: ${COMPLETION-CANDIDATES}.")
     private List<Product> products = List.of(Product.values());
 
-    @Option(names = "--full-seconds", defaultValue = "30", description = "Of FULL_PROCESSORS; default 30.")
-    private int fullSeconds;
+    @Option(
+            names = "--clients",
+            split = ",",
+            paramLabel = "LIBRARY",
+            description = "Some of: ${COMPLETION-CANDIDATES}.")
+    private List<Library> libraries = List.of(Library.values());
+
+    @Option(names = "--cap-seconds", defaultValue = "60", description = "How long a fault lasts at most; default 60.")
+    private int capSeconds;
+
+    @Option(
+            names = "--load-seconds",
+            defaultValue = "30",
+            description = "How long FULL_PROCESSORS, BUSY_PROCESSORS and NARROW_LINK last; default 30.")
+    private int loadSeconds;
 
     @Option(names = "--voters", description = "Instead kill the active one of so many controllers, 3 or 5.")
     private @Nullable Integer voters;
@@ -67,22 +82,34 @@ final class Failover extends Benchmark {
 
     /// One cluster runs at a time, because two would fill a small machine.
     private void measureOutages(Path folder, int times) throws Exception {
-        var network = new Network(folder, Stage.NODES);
+        var network = new Network(folder, Fault.RACK_CABLE.nodes());
         var table = new OutageTable();
         // The hook prints the figures so far also after a failure or an interrupt.
         Runtime.getRuntime().addShutdownHook(new Thread(() -> table.print(System.out)));
-        var measured = faults.stream().map(Fault::measuredWith).distinct().toList();
+        var bySize = faults.stream()
+                .map(Fault::measuredWith)
+                .distinct()
+                .collect(Collectors.groupingBy(Fault::nodes, TreeMap::new, Collectors.toList()));
         for (var product : products) {
-            var turns = new ArrayDeque<Turn>();
-            for (int run = 0; run < times; run++) {
-                for (var fault : measured) {
-                    turns.add(new Turn(run, fault));
-                }
+            var clients =
+                    product.libraries().stream().filter(libraries::contains).toList();
+            if (clients.isEmpty()) {
+                continue;
             }
-            while (!turns.isEmpty()) {
-                try (var stage = new Stage(product, Files.createTempDirectory(folder, product.name()), network)) {
-                    stage.start();
-                    measureUntilFailure(stage, turns, table);
+            for (var size : bySize.entrySet()) {
+                var turns = new ArrayDeque<Turn>();
+                for (int run = 0; run < times; run++) {
+                    for (var fault : size.getValue()) {
+                        turns.add(new Turn(run, fault));
+                    }
+                }
+                while (!turns.isEmpty()) {
+                    var own = Files.createTempDirectory(folder, product.name());
+                    try (var stage = new Stage(product, clients, size.getKey(), own, network)) {
+                        stage.start();
+                        measureUntilFailure(stage, turns, table);
+                    }
+                    network.heal();
                 }
             }
         }
@@ -95,7 +122,8 @@ final class Failover extends Benchmark {
     private void measureUntilFailure(Stage stage, Queue<Turn> turns, OutageTable table) throws IOException {
         for (var turn = turns.poll(); turn != null; turn = turns.poll()) {
             try {
-                new FaultRun(stage, table, turn.run(), Duration.ofSeconds(fullSeconds)).measure(turn.fault());
+                new FaultRun(stage, table, turn.run(), Duration.ofSeconds(capSeconds), Duration.ofSeconds(loadSeconds))
+                        .measure(turn.fault());
             } catch (Exception e) {
                 table.addFailure("%s at %s, run %d: %s".formatted(turn.fault(), stage.product, turn.run() + 1, e));
                 stage.printLogs(System.err);

@@ -1,5 +1,6 @@
 package io.weirlog.bench.failover;
 
+import io.weirlog.bench.cluster.ClusterFolder;
 import io.weirlog.client.Consumer;
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.ConsumerRecord;
@@ -10,6 +11,7 @@ import io.weirlog.client.StartAt;
 import io.weirlog.client.TransactionalProducer;
 import io.weirlog.client.WeirlogClient;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +25,8 @@ final class JavaClients extends Clients {
     private final Producer producer;
     private @Nullable TransactionalProducer transactions;
 
-    private JavaClients(String addresses, String topic) {
-        this.client = WeirlogClient.connect(addresses.split(",", -1));
+    private JavaClients(String addresses, String topic, ClusterFolder folder) throws IOException {
+        this.client = folder.client(addresses).build();
         this.topic = topic;
         this.producer = client.producer();
         // The time until a member's first record does not include loading the library.
@@ -34,14 +36,14 @@ final class JavaClients extends Clients {
     }
 
     public static void main(String[] arguments) throws IOException {
-        new JavaClients(arguments[0], arguments[1]).run(arguments[2]);
+        new JavaClients(arguments[0], arguments[1], new ClusterFolder(Path.of(arguments[3]))).run(arguments[2]);
     }
 
     @Override
-    void send(String key, String sent) {
-        var _ = producer.send(topic, key, sent).whenComplete((_, problem) -> {
+    void send(String key, String value) {
+        var _ = producer.send(topic, key, value).whenComplete((_, problem) -> {
             if (problem == null) {
-                succeeded(Waits.WRITER, key, sent);
+                succeeded(Waits.WRITER, key, value);
             } else {
                 failed(new IllegalStateException(problem));
             }

@@ -1,6 +1,8 @@
 package io.weirlog.bench.failover;
 
+import io.weirlog.bench.cluster.ClusterFolder;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -25,8 +27,10 @@ final class KafkaClients extends Clients {
     private final KafkaProducer<String, String> producer;
     private @Nullable KafkaProducer<String, String> transactions;
 
-    private KafkaClients(String requestTimeoutMillis, String addresses, String topic) {
-        this.common = Map.of("bootstrap.servers", addresses, "request.timeout.ms", requestTimeoutMillis);
+    private KafkaClients(String requestTimeoutMillis, String addresses, String topic, ClusterFolder folder)
+            throws IOException {
+        this.common = folder.kafkaClient(addresses);
+        common.put("request.timeout.ms", requestTimeoutMillis);
         this.topic = topic;
         this.producer = producer(Map.of());
         // The time until a member's first record does not include loading the library.
@@ -36,7 +40,8 @@ final class KafkaClients extends Clients {
     }
 
     public static void main(String[] arguments) throws IOException {
-        new KafkaClients(arguments[0], arguments[1], arguments[2]).run(arguments[3]);
+        new KafkaClients(arguments[0], arguments[1], arguments[2], new ClusterFolder(Path.of(arguments[4])))
+                .run(arguments[3]);
     }
 
     private Map<String, Object> config(Map<String, Object> more) {
@@ -56,10 +61,10 @@ final class KafkaClients extends Clients {
     }
 
     @Override
-    void send(String key, String sent) {
-        var _ = producer.send(new ProducerRecord<>(topic, key, sent), (_, problem) -> {
+    void send(String key, String value) {
+        var _ = producer.send(new ProducerRecord<>(topic, key, value), (_, problem) -> {
             if (problem == null) {
-                succeeded(Waits.WRITER, key, sent);
+                succeeded(Waits.WRITER, key, value);
             } else {
                 failed(problem);
             }

@@ -1,53 +1,61 @@
 package io.weirlog.bench.failover;
 
-import java.io.DataInputStream;
+import io.weirlog.bench.cluster.ClusterFolder;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ElectLeadersOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.MetadataRequest;
-import org.apache.kafka.common.requests.MetadataResponse;
-import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.utils.Utils;
 
 /// Administers either product through Kafka's protocol.
 ///
 /// A fault's victim may still have the metadata from before the fault. Kafka's `Admin` asks any node, so this class
 /// sends its own requests for metadata.
 final class Operator implements AutoCloseable {
-    private static final short METADATA_VERSION = 12;
-    private static final int ANSWER_MILLIS_MAX = 30_000;
     private static final int ELECTION_MILLIS_MAX = 5_000;
 
-    private final List<String> addresses;
+    private final List<KafkaConnection> nodes = new ArrayList<>();
     private final Admin admin;
 
     /// @param addresses those of all nodes in the order of their ids, separated by commas
-    Operator(String addresses) {
-        this.addresses = List.of(addresses.split(",", -1));
-        admin = Admin.create(Map.of("bootstrap.servers", addresses));
+    Operator(String addresses, ClusterFolder folder) throws IOException {
+        for (var address : addresses.split(",", -1)) {
+            nodes.add(new KafkaConnection(address, folder));
+        }
+        admin = Admin.create(folder.kafkaClient(addresses));
     }
 
-    void createTopic(String name) throws ExecutionException, InterruptedException {
-        var replicas = Map.of(0, List.of(1, 2, 3), 1, List.of(2, 3, 1), 2, List.of(3, 1, 2));
+    /// Each rack leads one partition. Of six brokers, one half leads and the other follows. Then two pairs of brokers
+    /// copy records over each cable between racks, and the demotion of one broker cannot relieve it.
+    void createTopic(String name, boolean firstHalfLeads) throws ExecutionException, InterruptedException {
+        int secondHalf = nodes.size() - Stage.RACKS;
+        int leaders = 1 + (firstHalfLeads ? 0 : secondHalf);
+        int followers = 1 + (firstHalfLeads ? secondHalf : 0);
+        var replicas = new HashMap<Integer, List<Integer>>();
+        for (int rack = 0; rack < Stage.RACKS; rack++) {
+            replicas.put(
+                    rack,
+                    List.of(
+                            leaders + rack,
+                            followers + (rack + 1) % Stage.RACKS,
+                            followers + (rack + 2) % Stage.RACKS));
+        }
         admin.createTopics(List.of(new NewTopic(name, replicas).configs(Map.of("min.insync.replicas", "2"))))
                 .all()
                 .get();
@@ -72,6 +80,11 @@ final class Operator implements AutoCloseable {
         return leaders;
     }
 
+    /// Returns the brokers that this node knows to be in service.
+    Set<Integer> brokers(int node) throws IOException {
+        return nodes.get(node - 1).metadata().brokers().stream().map(Node::id).collect(Collectors.toSet());
+    }
+
     /// Returns why the replicas are not all in sync, if any node says so.
     Optional<String> outOfSync() {
         return find(
@@ -86,7 +99,7 @@ final class Operator implements AutoCloseable {
     }
 
     private Optional<String> find(String flaw, Predicate<MetadataResponsePartition> hasFlaw) {
-        for (int node = 1; node <= addresses.size(); node++) {
+        for (int node = 1; node <= nodes.size(); node++) {
             try {
                 for (var partition : partitions(node).entrySet()) {
                     if (hasFlaw.test(partition.getValue())) {
@@ -113,31 +126,18 @@ final class Operator implements AutoCloseable {
 
     private Map<TopicPartition, MetadataResponsePartition> partitions(int node) throws IOException {
         var partitions = new HashMap<TopicPartition, MetadataResponsePartition>();
-        for (var topic : metadata(addresses.get(node - 1)).data().topics()) {
+        for (var topic : nodes.get(node - 1).metadata().data().topics()) {
             topic.partitions()
                     .forEach(each -> partitions.put(new TopicPartition(topic.name(), each.partitionIndex()), each));
         }
         return partitions;
     }
 
-    private static MetadataResponse metadata(String address) throws IOException {
-        var header = new RequestHeader(ApiKeys.METADATA, METADATA_VERSION, "operator", 1);
-        var body = MetadataRequest.Builder.allTopics().build(METADATA_VERSION).serializeWithHeader(header);
-        var request = ByteBuffer.allocate(Integer.BYTES + body.remaining());
-        request.putInt(body.remaining()).put(body);
-        try (var socket = new Socket()) {
-            socket.connect(new InetSocketAddress(Utils.getHost(address), Utils.getPort(address)), ANSWER_MILLIS_MAX);
-            socket.setSoTimeout(ANSWER_MILLIS_MAX);
-            socket.getOutputStream().write(request.array());
-            var input = new DataInputStream(socket.getInputStream());
-            var response = new byte[input.readInt()];
-            input.readFully(response);
-            return (MetadataResponse) AbstractResponse.parseResponse(ByteBuffer.wrap(response), header);
-        }
-    }
-
     @Override
-    public void close() {
+    public void close() throws IOException {
         admin.close(Duration.ZERO);
+        for (var node : nodes) {
+            node.close();
+        }
     }
 }

@@ -21,7 +21,10 @@ final class OutageTable {
 
     private record Cell(Fault fault, Product product, Library library, String kind) {}
 
+    private record Row(Fault fault, Product product) {}
+
     private final Map<Cell, List<Double>> cells = new HashMap<>();
+    private final Map<Row, List<Verdicts.Summary>> verdicts = new HashMap<>();
     private final Set<Fault> faults = EnumSet.noneOf(Fault.class);
     private final List<String> failures = new ArrayList<>();
 
@@ -41,6 +44,13 @@ final class OutageTable {
     synchronized void add(Fault fault, Product product, double figure) {
         System.err.println(fault + " at " + product + ": " + text(figure));
         product.libraries().forEach(library -> add(new Cell(fault, product, library, WORST), figure));
+    }
+
+    synchronized void add(Fault fault, Product product, Verdicts.Summary summary) {
+        System.err.println(fault + " at " + product + ": " + summary);
+        faults.add(fault);
+        verdicts.computeIfAbsent(new Row(fault, product), _ -> new ArrayList<>())
+                .add(summary);
     }
 
     synchronized void addFailure(String failure) {
@@ -79,9 +89,32 @@ final class OutageTable {
             }
             out.println("| " + String.join(" | ", row) + " |");
         }
+        printVerdicts(out);
         if (hasFailures()) {
             out.println("\nThese runs have failed, so their longest waits may be missing above\n");
             failures.forEach(failure -> out.println("- " + failure));
+        }
+    }
+
+    private void printVerdicts(PrintStream out) {
+        out.println("\nWhat the cluster made of each fault, in how many runs\n");
+        header(out, "Fault", "At", "Runs", "Health named a victim", "Somebody was demoted", "Somebody was fenced");
+        for (var fault : faults) {
+            for (var product : Product.values()) {
+                var runs = verdicts.getOrDefault(new Row(fault, product), List.of());
+                if (!runs.isEmpty()) {
+                    out.printf(
+                            "| %s | %s | %d | %d | %d | %d |%n",
+                            fault.label(),
+                            product == Product.WEIRLOG ? "Weirlog" : "Kafka",
+                            runs.size(),
+                            runs.stream().filter(run -> !run.named().isEmpty()).count(),
+                            runs.stream()
+                                    .filter(run -> !run.demoted().isEmpty())
+                                    .count(),
+                            runs.stream().filter(run -> !run.fenced().isEmpty()).count());
+                }
+            }
         }
     }
 
@@ -124,6 +157,9 @@ final class OutageTable {
     }
 
     private static String text(double figure) {
+        if (figure == Waits.WHOLE_FAULT) {
+            return "whole fault";
+        }
         return String.format(Locale.ROOT, figure == 0 || figure >= 10 ? "%.0f" : "%.1f", figure);
     }
 }

@@ -2,6 +2,7 @@ package io.weirlog.bench.failover;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.weirlog.bench.cluster.ClusterFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,14 +15,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
-/// A process with clients of one library. Its arguments are the addresses, the name of its topic, and a role.
+/// A process with clients of one library. Its arguments are the addresses, the name of its topic, a role, and the
+/// folder of `cluster init`.
 ///
 /// - With `all` it runs a writer, a reader, a member of a group, a worker and a loop of transactions. It sends
 ///   two records a second. For a second after each line of its input it sends and commits twelve times a second.
 /// - With `member` it runs only a further member, from the first line of its input until the input ends.
 ///
 /// It prints `ready` once it is loaded, `KIND KEY SENT` for each success, and `error TEXT` for each failure. `SENT` is
-/// the record's value: the time of its send in milliseconds. A program ends with its input.
+/// the time of the send in milliseconds. A writer's value is that time, a space, and 4 kB of random text.
+/// A program ends with its input.
 final class Program implements AutoCloseable {
     private static final long ANSWER_SECONDS_MAX = 120;
 
@@ -32,10 +35,10 @@ final class Program implements AutoCloseable {
     private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
     private final Map<String, Long> firstMillis = new ConcurrentHashMap<>();
 
-    Program(Library library, String addresses, String role, Waits waits) throws IOException {
+    Program(Library library, String addresses, ClusterFolder cluster, String role, Waits waits) throws IOException {
         this.library = library;
         var command = new ArrayList<>(library.command());
-        command.addAll(List.of(addresses, library.topic(), role));
+        command.addAll(List.of(addresses, library.topic(), role, cluster.path().toString()));
         var root = Path.of(System.getProperty("weirlog.launcher", "weirlog")).resolveSibling(".");
         process = new ProcessBuilder(command)
                 .directory(root.toFile())

@@ -19,6 +19,12 @@ final class Waits {
     /// The number of failures that the library has passed to the program stands beside the waits, under this name.
     static final String ERRORS = "errors";
 
+    /// The figure of a client that has waited until its fault was ended.
+    static final double WHOLE_FAULT = Double.POSITIVE_INFINITY;
+
+    /// A longer wait is no steady progress.
+    private static final long STEADY_MILLIS_MAX = 2_000;
+
     private record Wait(String kind, long sentMillis, double seconds) {}
 
     /// The acknowledged records of each key.
@@ -27,6 +33,7 @@ final class Waits {
     private final Map<String, Set<Long>> received = new HashMap<>();
     private final List<Wait> ended = new ArrayList<>();
     private long lastTransactionMillis;
+    private long troubledMillis;
     private int errors;
 
     Waits(List<String> receivers) {
@@ -42,6 +49,19 @@ final class Waits {
             return;
         }
         ended.add(new Wait(kind, sentMillis, (nowMillis - sentMillis) / 1e3));
+        if (nowMillis - sentMillis > STEADY_MILLIS_MAX) {
+            troubledMillis = nowMillis;
+        }
+    }
+
+    /// Returns when the last long wait has ended.
+    synchronized long troubledMillis() {
+        return troubledMillis;
+    }
+
+    /// Gives [#WHOLE_FAULT] to the kinds of clients that are [#behind] this time.
+    synchronized void giveUpOn(long millis) {
+        behind(millis).forEach(kind -> ended.add(new Wait(kind, millis, WHOLE_FAULT)));
     }
 
     synchronized void failed() {

@@ -56,7 +56,7 @@ final class Side implements AutoCloseable {
             var settings = KafkaContender.brokerSettings(count);
             settings.put("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector");
             settings.putAll(KafkaContender.settingsIn(options));
-            nodes = new KafkaNodes(folder.path(), count, settings).withOneController();
+            nodes = new KafkaNodes(folder.path(), count, settings).withControllers(1);
         } else {
             var roles = new ArrayList<>(Collections.nCopies(count, "broker"));
             roles.set(0, "controller,broker");

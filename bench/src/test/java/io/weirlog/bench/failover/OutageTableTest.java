@@ -35,6 +35,16 @@ class OutageTableTest {
         assertTrue(text.contains("- KILL at KAFKA, run 2: node 1 has ended"), text);
     }
 
+    @Test
+    void aWholeFaultOutranksEveryFigure() {
+        var table = new OutageTable();
+        for (double seconds : new double[] {Waits.WHOLE_FAULT, 3.0, 70.0}) {
+            table.add(Fault.KILL, Product.WEIRLOG, Map.of(Library.JAVA, Map.of(Waits.WRITER, seconds)));
+        }
+
+        assertTrue(text(table).contains("| a node is killed | 1.5 | 70 / whole fault |"), text(table));
+    }
+
     private static String text(OutageTable table) {
         var bytes = new ByteArrayOutputStream();
         table.print(new PrintStream(bytes, true, UTF_8));

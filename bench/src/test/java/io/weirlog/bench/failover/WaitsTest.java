@@ -36,6 +36,16 @@ class WaitsTest {
     }
 
     @Test
+    void onlyAClientThatStillWaitsHasWaitedForTheWholeFault() {
+        waits.succeeded(Waits.TRANSACTION, "-", 1_000, 4_000);
+        waits.giveUpOn(1_000);
+        waits.succeeded(Waits.WRITER, "a", 900, 2_000);
+
+        assertEquals(4_000, waits.troubledMillis());
+        assertEquals(Map.of(Waits.TRANSACTION, 3.0, Waits.WRITER, Waits.WHOLE_FAULT), waits.take(5_000));
+    }
+
+    @Test
     void aRepeatedRecordIsNoWait() {
         waits.succeeded("reader", "-", 1_000, 1_500);
         waits.succeeded("reader", "-", 1_000, 31_000);
