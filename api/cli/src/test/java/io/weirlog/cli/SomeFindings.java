@@ -46,6 +46,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -81,12 +82,22 @@ final class SomeFindings {
                 new ClusterFinding.NoActiveController(CONTACTS),
                 new RecoveryFinding(Optional.empty(), List.of(BROKER), 1, Optional.empty()),
                 new ClusterFinding.SilentControllers(List.of(1), 3, CONTACTS),
-                new ClusterFinding.OutOfService(BROKER, Optional.empty(), 5, CONTACTS),
+                new ClusterFinding.OutOfService(BROKER, Optional.empty(), 5, CONTACTS, Optional.of("a")),
                 new ClusterFinding.Silent(BROKER, CONTACTS),
-                new ClusterFinding.LinkLate(new BrokerId(7), BROKER, "node-1:7172", true, 9_000, "Connection refused"),
-                new ClusterFinding.Demoted(BROKER),
+                new ClusterFinding.LinkLate(
+                        new BrokerId(7), BROKER, "node-1:7172", true, 9_000, "Connection refused", Optional.empty()),
+                new ClusterFinding.LinkLate(
+                        new BrokerId(7),
+                        BROKER,
+                        "node-1:7172",
+                        true,
+                        9_000,
+                        "",
+                        Optional.of(new ClusterFinding.LinkLate.Racks("a", "b", Set.of(BROKER)))),
+                new ClusterFinding.Demoted(BROKER, false),
+                new ClusterFinding.Demoted(BROKER, true),
                 new ClusterFinding.OutOfService(
-                        BROKER, Optional.empty(), 5, List.of(new Contact(BROKER, "n:1", "", true))),
+                        BROKER, Optional.empty(), 5, List.of(new Contact(BROKER, "n:1", "", true)), Optional.empty()),
                 new ClusterFinding.CertificateEnds(Optional.empty(), false, List.of(BROKER), Instant.EPOCH, false),
                 new ClusterFinding.ReadsFail(
                         BROKER, List.of(partition), "java.io.IOException: Operation not permitted"),

@@ -12,7 +12,6 @@ import io.weirlog.metadata.controller.BrokerLiveness.Event;
 import io.weirlog.metadata.controller.DiskDelay;
 import io.weirlog.metadata.controller.FullLeaders;
 import io.weirlog.metadata.controller.LateReplicas;
-import io.weirlog.metadata.controller.LinkReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -111,7 +110,7 @@ final class SimController {
                     life,
                     epoch,
                     disks.slowDirectories(),
-                    links.flatMap(LinkReport::demotion).isPresent());
+                    links.filter(report -> !report.demotions().isEmpty()).isPresent());
             full.heard(image(), nowMillis(), life.id(), disks.scarceDirectories())
                     .ifPresent(handover -> {
                         cluster.world.count("full leader asked to hand over");
@@ -133,12 +132,16 @@ final class SimController {
     }
 
     private void judgeLinks() {
-        var before = late.demotion();
+        var before = late.demotions();
         var relief = late.tick(image(), nowMillis());
-        boolean changed = !late.demotion().equals(before);
+        var now = late.demotions();
+        boolean changed = !now.equals(before);
         if (changed) {
-            cluster.world.count(late.demotion().isPresent() ? "broker demoted" : "demotion ended");
-            cluster.world.say(() -> "demoted: " + late.demotion());
+            cluster.world.count(before.containsAll(now) ? "demotion ended" : "broker demoted");
+            if (now.size() > 1) {
+                cluster.world.count("several brokers demoted");
+            }
+            cluster.world.say(() -> "demoted: " + now);
         }
         if (changed || relief.isPresent()) {
             tellBarred(_ -> true, true);
@@ -155,24 +158,25 @@ final class SimController {
     }
 
     private void tellBarred(Predicate<SimNode> whom, boolean evenIfEmpty) {
-        var barred = late.barred(nowMillis());
-        var demotion = late.demotion();
-        if (!evenIfEmpty && barred.isEmpty() && demotion.isEmpty()) {
-            return;
-        }
+        var demotions = late.demotions();
         cluster.nodes().stream()
                 .filter(node -> whom.test(node) && cluster.network.reachesController(node.number()))
                 .flatMap(node -> node.life().stream())
-                .forEach(told -> told.after(
-                        200,
-                        () -> told.hangs().late().ifPresent(own -> {
-                            own.bar(barred);
-                            own.demote(demotion);
-                        })));
+                .forEach(told -> {
+                    var barred = late.barred(told.id(), nowMillis());
+                    if (evenIfEmpty || !barred.isEmpty() || !demotions.isEmpty()) {
+                        told.after(
+                                200,
+                                () -> told.hangs().late().ifPresent(own -> {
+                                    own.bar(barred);
+                                    own.demote(demotions);
+                                }));
+                    }
+                });
     }
 
     boolean hasDemotion() {
-        return late.demotion().isPresent();
+        return !late.demotions().isEmpty();
     }
 
     /// A broken connection is noticed before a session ends.

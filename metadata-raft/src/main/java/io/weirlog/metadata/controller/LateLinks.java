@@ -3,33 +3,42 @@ package io.weirlog.metadata.controller;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.controller.LinkFaults.Blame;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.image.BrokerImage;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
 
-/// Decides from the brokers' reports on their links which broker is demoted, if any. [LateReplicas] acts on that.
+/// Decides from the brokers' reports on their links which brokers are demoted. [LateReplicas] acts on that.
 ///
-/// | demoted | event                                                      | next                  |
-/// |---------|------------------------------------------------------------|-----------------------|
-/// | nobody  | [LinkFaults] names culprits                                | the cheapest of them  |
-/// | nobody  | a first heartbeat repeats the former controller's verdict  | that broker           |
-/// | B       | a culprit has bad links with more brokers than B           | the cheapest culprit  |
-/// | B       | B's links have been good for the hold time                 | nobody                |
-/// | B       | B is fenced or registers again                             | nobody                |
+/// The demoted brokers are all in one rack, and are at most half of those in service. A broker without a rack is a rack
+/// of its own, and so is each broker below the level of [Feature#DEMOTIONS_ARE_SETS].
+///
+/// | demoted   | event                                                     | next                              |
+/// |-----------|-----------------------------------------------------------|-----------------------------------|
+/// | nobody    | [LinkFaults] names culprits                               | the culprits of the cheapest rack |
+/// | nobody    | a first heartbeat repeats the former controller's verdict | those brokers                     |
+/// | nobody    | a broker returns from a flap ([Flaps])                    | that broker                       |
+/// | some of R | R has another culprit, or one of R returns from a flap    | that broker too                   |
+/// | some of R | another rack explains more bad links than R               | the culprits of the cheapest rack |
+/// | B         | B's links have been good for B's hold time                | the others                        |
+/// | B         | B is fenced or registers again                            | the others                        |
 ///
 /// A wait counts only for as long as both ends have been in service and have sent heartbeats with reports. So a silent
 /// broker is left to [BrokerLiveness], also while its connections recover afterwards. One that reports nothing is
 /// neither judged nor compared with.
 ///
-/// The hold time doubles, up to 8 times, whenever the same broker is demoted again within ten hold times, so a
-/// flapping link does not move leaders back and forth.
+/// A broker's hold time doubles, up to 8 times, whenever it is demoted again within ten hold times, so a flapping link
+/// does not move leaders back and forth.
 final class LateLinks {
     /// A new controller judges a fault that began before its term once both ends have reported for this long.
     private static final long SETTLE_MILLIS = 500;
@@ -39,36 +48,52 @@ final class LateLinks {
 
     private final LinkTimes times;
     private final Map<BrokerId, Report> reports = new TreeMap<>();
-    /// The brokers that the demoted one has been unable to call during this demotion.
-    private final Set<BrokerId> unreachable = new TreeSet<>();
+    private final Map<BrokerId, Held> demoted = new TreeMap<>();
+    /// The last demotion of each registered broker in this term, which may still be in force.
+    private final Map<BrokerId, Held> past = new TreeMap<>();
 
-    /// The demotion in force, or else the last one of this term.
-    private Optional<Demotion> last = Optional.empty();
-
-    private boolean inForce;
-    /// When the broker of `last` last had a bad link.
-    private long badMillis;
+    private final Flaps flaps = new Flaps();
+    private DemotionCosts costs = new DemotionCosts(MetadataImage.EMPTY);
 
     /// @param steadyMillis since when the broker has been in service, and its heartbeats have come without a gap
+    /// @param suspects the brokers for which it has a long wait
     private record Report(
-            BrokerEpoch epoch, boolean isController, long atMillis, long steadyMillis, List<LinkDelay> delays) {}
+            BrokerEpoch epoch,
+            boolean isController,
+            long atMillis,
+            long steadyMillis,
+            List<LinkDelay> delays,
+            Set<BrokerId> suspects) {}
 
-    private record Cost(BrokerId broker, boolean isNew, int soleLeaderships, boolean isController, int leaderships) {
-        static final Comparator<Cost> ORDER = Comparator.comparing(Cost::isNew)
-                .thenComparingInt(Cost::soleLeaderships)
-                .thenComparing(Cost::isController)
-                .thenComparingInt(Cost::leaderships);
+    private static final class Held {
+        final Demotion demotion;
+        final String rack;
+        /// The brokers that this one has been unable to call during the demotion.
+        final Set<BrokerId> unreachable = new HashSet<>();
+        /// When the broker last had a bad link.
+        long badMillis;
+
+        Held(Demotion demotion, String rack, long nowMillis) {
+            this.demotion = demotion;
+            this.rack = rack;
+            this.badMillis = nowMillis;
+        }
     }
 
     LateLinks(long sessionMillis) {
         times = new LinkTimes(sessionMillis);
     }
 
-    Optional<Demotion> demotion() {
-        return last.filter(_ -> inForce);
+    /// Returns the verdict, in the order of the brokers' ids.
+    List<Demotion> demotions() {
+        return demoted.values().stream().map(held -> held.demotion).toList();
     }
 
-    /// @return whether the report has put a former controller's demotion in force
+    Optional<Demotion> demotion(BrokerId broker) {
+        return Optional.ofNullable(demoted.get(broker)).map(held -> held.demotion);
+    }
+
+    /// @return whether the report has put a former controller's verdict in force
     boolean heard(
             MetadataImage image,
             long nowMillis,
@@ -86,32 +111,87 @@ final class LateLinks {
             steadyMillis =
                     before.epoch().equals(epoch) && isFresh(before, nowMillis) ? before.steadyMillis() : nowMillis;
         }
-        reports.put(broker, new Report(epoch, isController, nowMillis, steadyMillis, report.delays()));
-        var inherited = report.demotion()
-                .filter(told -> before == null && last.isEmpty() && isInService(image, told.broker(), told.epoch()));
-        inherited.ifPresent(told -> demote(told.broker(), told.epoch(), told.holdMillis(), nowMillis));
-        return inherited.isPresent();
+        var suspects = report.delays().stream()
+                .filter(delay -> delay.waitMillis() >= times.suspectMillis())
+                .map(LinkDelay::to)
+                .collect(Collectors.toSet());
+        reports.put(broker, new Report(epoch, isController, nowMillis, steadyMillis, report.delays(), suspects));
+        if (before != null || !past.isEmpty()) {
+            return false;
+        }
+        report.demotions().stream()
+                .filter(told -> isInService(image, told.broker(), told.epoch()))
+                .forEach(told -> demoteIfThereIsRoom(image, told, nowMillis));
+        return !demoted.isEmpty();
     }
 
     void judge(MetadataImage image, long nowMillis) {
         reports.keySet().removeIf(broker -> image.broker(broker).isEmpty());
+        past.keySet().removeIf(broker -> image.broker(broker).isEmpty());
+        if (costs.metadataIndex() != image.index()) {
+            costs = new DemotionCosts(image);
+        }
         var faults = faults(image, nowMillis);
-        demotion().ifPresent(current -> {
-            if (faults.badPeers(current.broker()) > 0 || !isAlive(image, nowMillis, current.broker())) {
-                badMillis = nowMillis;
+        var blames = blames(image, faults, nowMillis);
+        release(image, blames, nowMillis);
+        var own = demotedRack().map(blames::get);
+        int explained = own.map(Blame::pairs).orElse(0);
+        blames.values().stream()
+                .filter(blame -> !blame.culprits().isEmpty() && blame.pairs() > explained)
+                .min(Comparator.<Blame>comparingInt(blame -> -blame.pairs())
+                        .thenComparingInt(blame -> blame.suspects().size())
+                        .thenComparing(blame -> !blame.isCalled())
+                        .thenComparing(Blame::suspects, cost(nowMillis)))
+                .filter(faults::areOthersBetter)
+                .or(() -> own.filter(faults::areOthersBetter))
+                .ifPresent(blame -> demoteCulprits(image, blame, nowMillis));
+        if (Feature.DEMOTIONS_ARE_SETS.isIn(image.featureLevel())) {
+            for (var broker : flaps.returned(image, nowMillis, id -> holdMillis(id, nowMillis))) {
+                var demotion = new Demotion(broker.id(), broker.epoch(), nextHoldMillis(broker.id(), nowMillis), true);
+                demoteIfThereIsRoom(image, demotion, nowMillis);
             }
-            inForce = isInService(image, current.broker(), current.epoch())
-                    && nowMillis - badMillis < current.holdMillis();
+        }
+        demoted.forEach((broker, held) -> held.unreachable.addAll(faults.brokenFrom(broker)));
+    }
+
+    /// Returns the blame of each rack that has a bad link.
+    private Map<String, Blame> blames(MetadataImage image, LinkFaults faults, long nowMillis) {
+        var racks = new LinkedHashMap<String, List<BrokerId>>();
+        for (var broker : faults.ends()) {
+            racks.computeIfAbsent(rack(image, broker), _ -> new ArrayList<>()).add(broker);
+        }
+        Comparator<BrokerId> cost = Comparator.comparing(Set::of, cost(nowMillis));
+        var blames = new LinkedHashMap<String, Blame>();
+        int demotedMax = demotedMax(image);
+        racks.forEach((rack, brokers) -> blames.put(rack, faults.blame(brokers, demoted.keySet(), cost, demotedMax)));
+        return blames;
+    }
+
+    private void release(MetadataImage image, Map<String, Blame> blames, long nowMillis) {
+        demoted.forEach((broker, held) -> {
+            var blame = blames.get(held.rack);
+            if ((blame != null && blame.suspects().contains(broker)) || !isAlive(image, nowMillis, broker)) {
+                held.badMillis = nowMillis;
+            }
         });
-        int explained = demotion().map(held -> faults.badPeers(held.broker())).orElse(0);
-        faults.culprits().stream()
-                .filter(culprit -> faults.badPeers(culprit) > explained)
-                .map(culprit -> cost(image, culprit, nowMillis))
-                .min(Cost.ORDER)
-                .flatMap(cheapest -> image.broker(cheapest.broker()))
-                .ifPresent(broker ->
-                        demote(broker.id(), broker.epoch(), nextHoldMillis(broker.id(), nowMillis), nowMillis));
-        demotion().ifPresent(current -> unreachable.addAll(faults.brokenFrom(current.broker())));
+        demoted.values()
+                .removeIf(held -> !isInService(image, held.demotion.broker(), held.demotion.epoch())
+                        || nowMillis - held.badMillis >= held.demotion.holdMillis());
+    }
+
+    private void demoteCulprits(MetadataImage image, Blame blame, long nowMillis) {
+        for (var culprit : blame.culprits()) {
+            if (demoted.containsKey(culprit)) {
+                continue;
+            }
+            if (!hasRoomFor(image, culprit)) {
+                // A present fault counts for more than a past one.
+                demoted.keySet().retainAll(blame.suspects());
+            }
+            var epoch = image.broker(culprit).orElseThrow().epoch();
+            demoteIfThereIsRoom(
+                    image, new Demotion(culprit, epoch, nextHoldMillis(culprit, nowMillis), false), nowMillis);
+        }
     }
 
     private LinkFaults faults(MetadataImage image, long nowMillis) {
@@ -131,45 +211,73 @@ final class LateLinks {
         return new LinkFaults(times, alive.size(), links);
     }
 
-    private Cost cost(MetadataImage image, BrokerId broker, long nowMillis) {
-        var led = image.topics().stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .filter(partition -> partition.leader().equals(Optional.of(broker)))
-                .map(PartitionImage::inSyncReplicas)
-                .toList();
-        int sole = (int) led.stream().filter(inSync -> inSync.size() == 1).count();
-        boolean isController = Objects.requireNonNull(reports.get(broker)).isController();
-        return new Cost(broker, recent(broker, nowMillis).isEmpty(), sole, isController, led.size());
+    /// Orders sets of brokers, the cheapest to demote first.
+    private Comparator<Set<BrokerId>> cost(long nowMillis) {
+        return Comparator.<Set<BrokerId>, Boolean>comparing(brokers ->
+                        brokers.stream().allMatch(id -> recent(id, nowMillis).isEmpty()))
+                .thenComparingInt(costs::soleLeaderships)
+                .thenComparing(brokers -> brokers.stream()
+                        .anyMatch(id -> Objects.requireNonNull(reports.get(id)).isController()))
+                .thenComparingInt(costs::leaderships);
     }
 
     /// Returns the demotion of which another one would be a relapse.
     private Optional<Demotion> recent(BrokerId broker, long nowMillis) {
-        return last.filter(former -> former.broker().equals(broker))
-                .filter(former -> nowMillis - badMillis < RELAPSE_HOLDS * former.holdMillis());
+        return Optional.ofNullable(past.get(broker))
+                .filter(former -> nowMillis - former.badMillis < RELAPSE_HOLDS * former.demotion.holdMillis())
+                .map(former -> former.demotion);
+    }
+
+    private long holdMillis(BrokerId broker, long nowMillis) {
+        return recent(broker, nowMillis).map(Demotion::holdMillis).orElse(times.holdMillis());
     }
 
     private long nextHoldMillis(BrokerId broker, long nowMillis) {
         return recent(broker, nowMillis).map(former -> 2 * former.holdMillis()).orElse(times.holdMillis());
     }
 
-    private void demote(BrokerId broker, BrokerEpoch epoch, long holdMillis, long nowMillis) {
-        long bounded = Math.clamp(holdMillis, times.holdMillis(), HOLD_FACTOR_MAX * times.holdMillis());
-        last = Optional.of(new Demotion(broker, epoch, bounded));
-        inForce = true;
-        badMillis = nowMillis;
-        unreachable.clear();
+    private void demoteIfThereIsRoom(MetadataImage image, Demotion wanted, long nowMillis) {
+        var broker = wanted.broker();
+        if (hasRoomFor(image, broker)) {
+            long holdMillis = Math.clamp(wanted.holdMillis(), times.holdMillis(), HOLD_FACTOR_MAX * times.holdMillis());
+            var held = new Held(
+                    new Demotion(broker, wanted.epoch(), holdMillis, wanted.flaps()), rack(image, broker), nowMillis);
+            demoted.put(broker, held);
+            past.put(broker, held);
+        }
     }
 
-    /// Whether the demoted broker's link to this one has been broken during the demotion.
-    boolean isUnreachable(BrokerId broker) {
-        return unreachable.contains(broker);
+    private boolean hasRoomFor(MetadataImage image, BrokerId broker) {
+        return demoted.size() < demotedMax(image) && demotedRack().stream().allMatch(rack(image, broker)::equals);
+    }
+
+    private static int demotedMax(MetadataImage image) {
+        return (int) Math.max(
+                1, image.brokers().stream().filter(broker -> !broker.fenced()).count() / 2);
+    }
+
+    private Optional<String> demotedRack() {
+        return demoted.values().stream().findFirst().map(held -> held.rack);
+    }
+
+    private static String rack(MetadataImage image, BrokerId broker) {
+        return image.broker(broker)
+                .flatMap(BrokerImage::rack)
+                .filter(_ -> Feature.DEMOTIONS_ARE_SETS.isIn(image.featureLevel()))
+                .map(name -> "rack " + name)
+                .orElseGet(() -> "broker " + broker);
+    }
+
+    /// Whether the caller is demoted, and its link to the callee has been broken during the demotion.
+    boolean isUnreachable(BrokerId from, BrokerId to) {
+        var held = demoted.get(from);
+        return held != null && held.unreachable.contains(to);
     }
 
     /// Whether the caller's last report has a long wait for the callee.
     boolean isSuspect(BrokerId from, BrokerId to) {
-        return Optional.ofNullable(reports.get(from)).stream()
-                .flatMap(report -> report.delays().stream())
-                .anyMatch(delay -> delay.to().equals(to) && delay.waitMillis() >= times.suspectMillis());
+        var report = reports.get(from);
+        return report != null && report.suspects().contains(to);
     }
 
     /// Whether the broker is in service, and has just reported its links.
@@ -190,8 +298,9 @@ final class LateLinks {
 
     void deactivate() {
         reports.clear();
-        unreachable.clear();
-        last = Optional.empty();
-        inForce = false;
+        demoted.clear();
+        past.clear();
+        flaps.clear();
+        costs = new DemotionCosts(MetadataImage.EMPTY);
     }
 }

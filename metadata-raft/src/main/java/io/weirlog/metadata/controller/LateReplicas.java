@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,9 +21,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
-/// The active controller's decisions about replicas on disks that hang or are slow, and on a demoted broker.
+/// The active controller's decisions about replicas on disks that hang or are slow, and on demoted brokers.
 ///
 /// A replica is *outpaced* by an in-sync replica whose broker is in service and was just heard from, and whose disk
 /// is several times faster. Where all disks are slow alike, no replica is outpaced and nothing moves.
@@ -34,14 +35,14 @@ import java.util.stream.Stream;
 ///
 /// A disk that is late all the time still stores records, so a replica that the minimum needs is never barred.
 ///
-/// [LateLinks] demotes at most one broker, which is slow or at one end of a broken link.
+/// [LateLinks] demotes brokers of one rack that are slow, flap, or are at one end of a broken link.
 ///
-/// | without the demoted replica        | consequence                                                               |
-/// |------------------------------------|---------------------------------------------------------------------------|
-/// | `min.insync.replicas` are in sync  | it leaves the in-sync set, and is barred from joining                     |
-/// | fewer are in sync                  | it stays. Another in-sync replica that it can call leads, if there is one |
+/// | without all demoted replicas       | consequence                                                                |
+/// |------------------------------------|----------------------------------------------------------------------------|
+/// | `min.insync.replicas` are in sync  | they leave the in-sync set, the leader last, and are barred from joining   |
+/// | fewer are in sync                  | they stay. Another in-sync replica that they can call leads, if one exists |
 ///
-/// A replica that drains or has a late disk is about to leave, so it does not replace the demoted one.
+/// A replica that drains or has a late disk is about to leave, so it does not replace a demoted one.
 ///
 /// A slow replica leaves the in-sync set by the same command as a failed one, which every version applies alike. It
 /// must also be barred from joining: a hung replica of an idle partition has every record, so its leader would add it
@@ -50,7 +51,7 @@ public final class LateReplicas {
     /// The factor by which another replica's disk must be faster to outpace a replica.
     private static final int FASTER = 4;
 
-    /// The least and the longest time between two reviews of a demoted broker's partitions, which visit all partitions.
+    /// The least and the longest time between two reviews of the demoted replicas, which visit all partitions.
     private static final long REVIEW_MILLIS_MIN = 100;
 
     private static final long REVIEW_MILLIS_MAX = 500;
@@ -64,8 +65,13 @@ public final class LateReplicas {
     private OptionalLong judgedMillis = OptionalLong.empty();
     private boolean relieving;
 
-    /// @param spare the partitions that meet `min.insync.replicas` without the demoted broker
-    private record Review(Demotion demotion, long atMillis, long metadataIndex, Set<TopicPartition> spare) {}
+    /// @param bars for each broker, the demoted replicas that its partitions can do without. All bars of a large rack
+    ///     would be too many to send to each broker twice a second
+    private record Review(
+            List<Demotion> demotions,
+            long atMillis,
+            long metadataIndex,
+            Map<BrokerId, Map<BrokerId, List<TopicPartition>>> bars) {}
 
     private record Report(
             BrokerEpoch epoch, long atMillis, Map<TopicPartition, DiskDelay> disks, Set<TopicPartition> barred) {
@@ -139,7 +145,7 @@ public final class LateReplicas {
             LinkReport report) {
         if (isRegistered(image, broker, epoch) && links.heard(image, nowMillis, broker, epoch, isController, report)) {
             // The answer to this heartbeat replaces the former controller's bars, so it must have them all.
-            links.demotion().ifPresent(inherited -> review(image, nowMillis, inherited));
+            var _ = review(image, nowMillis);
         }
     }
 
@@ -151,16 +157,15 @@ public final class LateReplicas {
         }
         judgedMillis = OptionalLong.of(nowMillis);
         links.judge(image, nowMillis);
-        review = review.filter(last -> links.demotion().equals(Optional.of(last.demotion())));
+        var demotions = links.demotions();
+        review = review.filter(last -> last.demotions().equals(demotions));
         boolean isCurrent = review.filter(last ->
                         last.metadataIndex() == image.index() && nowMillis - last.atMillis() < REVIEW_MILLIS_MAX)
                 .isPresent();
-        var relief = links.demotion()
-                .filter(_ -> !isCurrent)
-                .map(demotion -> review(image, nowMillis, demotion))
-                .filter(found -> !relieving && found.size() > 0)
-                .filter(found ->
-                        links.isAlive(image, nowMillis, found.demotion().broker()));
+        if (demotions.isEmpty() || isCurrent) {
+            return Optional.empty();
+        }
+        var relief = Optional.of(review(image, nowMillis)).filter(found -> !relieving && !found.isEmpty());
         relieving |= relief.isPresent();
         return relief;
     }
@@ -169,47 +174,68 @@ public final class LateReplicas {
     public void reliefEnded() {
         relieving = false;
         // The next review is due at once, because a relief has only as many changes as fit into a command.
-        review = review.map(last -> new Review(last.demotion(), last.atMillis(), 0, last.spare()));
+        review = review.map(last -> new Review(last.demotions(), last.atMillis(), 0, last.bars()));
     }
 
-    private Relief review(MetadataImage image, long nowMillis, Demotion demotion) {
-        var spare = new TreeSet<TopicPartition>();
-        var relief =
-                new Relief(demotion, new ArrayList<>(), new FullLeaders.Handover(new TreeMap<>(), new HashMap<>()));
+    private Relief review(MetadataImage image, long nowMillis) {
+        var bars = new HashMap<BrokerId, Map<BrokerId, List<TopicPartition>>>();
+        var relief = new Relief(new LinkedHashMap<>(), new FullLeaders.Handover(new TreeMap<>(), new HashMap<>()));
         for (var topic : image.topics()) {
             for (var partition : topic.partitions()) {
-                if (!partition.replicas().contains(demotion.broker())) {
+                var demoted = demotedOf(partition);
+                if (demoted.isEmpty()) {
                     continue;
                 }
                 var id = new TopicPartition(topic.id(), partition.partition());
-                if (meetsMinimum(image, id, partition, substitutes(image, id, partition, demotion.broker()))) {
-                    spare.add(id);
+                var substitutes = substitutes(image, id, partition, demoted);
+                if (substitutes.size() >= image.minInSync(topic, partition)) {
+                    for (var replica : partition.replicas()) {
+                        var own = bars.computeIfAbsent(replica, _ -> new HashMap<>());
+                        demoted.forEach(one ->
+                                own.computeIfAbsent(one, _ -> new ArrayList<>()).add(id));
+                    }
                 }
-                if (partition.leader().isPresent() && !partition.review().isPending()) {
-                    relieve(image, nowMillis, id, partition, relief);
+                if (partition.leader().isPresent()
+                        && !partition.review().isPending()
+                        && !Collections.disjoint(demoted, partition.inSyncReplicas())
+                        && demoted.stream().anyMatch(one -> links.isAlive(image, nowMillis, one))) {
+                    relieve(image, nowMillis, id, partition, substitutes, relief);
                 }
             }
         }
-        review = Optional.of(new Review(demotion, nowMillis, image.index(), spare));
+        review = Optional.of(new Review(links.demotions(), nowMillis, image.index(), bars));
         return relief;
     }
 
     private void relieve(
-            MetadataImage image, long nowMillis, TopicPartition id, PartitionImage partition, Relief relief) {
-        var demoted = relief.demotion().broker();
+            MetadataImage image,
+            long nowMillis,
+            TopicPartition id,
+            PartitionImage partition,
+            List<BrokerId> substitutes,
+            Relief relief) {
+        var demoted = demotedOf(partition);
+        var leader = partition.leader().orElseThrow();
         // A broker that may be dead must not be left to meet the minimum.
-        var others = substitutes(image, id, partition, demoted).stream()
+        var others = substitutes.stream()
                 .filter(other -> recentReport(image, nowMillis, other, true).isPresent())
                 .toList();
         if (meetsMinimum(image, id, partition, others)) {
-            if (partition.inSyncReplicas().contains(demoted)
-                    && relief.leaving().size() < MetadataLimits.ISR_CHANGES_PER_COMMAND_MAX) {
-                relief.leaving().add(leave(image, id, partition, demoted));
+            // A command takes one replica out. The leader goes last, so that no demoted follower succeeds it.
+            var next = demoted.stream()
+                    .filter(one ->
+                            !one.equals(leader) && partition.inSyncReplicas().contains(one))
+                    .findFirst()
+                    .orElse(leader);
+            var leaving = relief.leaving().computeIfAbsent(links.demotion(next).orElseThrow(), _ -> new ArrayList<>());
+            if (leaving.size() < MetadataLimits.ISR_CHANGES_PER_COMMAND_MAX) {
+                leaving.add(leave(image, id, partition, next));
             }
-        } else if (!mayLead(image, id, partition.leader().orElseThrow())
+        } else if (!mayLead(image, id, leader)
                 && relief.handover().successors().size() < MetadataLimits.ELECTIONS_PER_COMMAND_MAX) {
             others.stream()
-                    .filter(other -> isTrusted(image, nowMillis, other, id) && !links.isSuspect(demoted, other))
+                    .filter(other -> isTrusted(image, nowMillis, other, id)
+                            && demoted.stream().noneMatch(one -> links.isSuspect(one, other)))
                     .findFirst()
                     .ifPresent(successor -> {
                         relief.handover().successors().put(id, successor);
@@ -218,41 +244,48 @@ public final class LateReplicas {
         }
     }
 
-    /// Returns the in-sync replicas that can replace the demoted one. Those that are about to leave count only if the
+    private List<BrokerId> demotedOf(PartitionImage partition) {
+        var demoted = new ArrayList<>(partition.replicas());
+        demoted.removeIf(replica -> links.demotion(replica).isEmpty());
+        return demoted;
+    }
+
+    /// Returns the in-sync replicas that can replace the demoted ones. Those that are about to leave count only if a
     /// demoted one has a broken link to a replica that stays, because it could not replace them then.
     private List<BrokerId> substitutes(
-            MetadataImage image, TopicPartition id, PartitionImage partition, BrokerId demoted) {
-        var others = inSyncBeside(partition, demoted);
-        var staying = others.stream()
-                .filter(other ->
-                        image.broker(other).filter(BrokerImage::draining).isEmpty())
-                .filter(other -> Stream.ofNullable(reports.get(other)).allMatch(report -> report.meetsDeadlines(id)))
-                .toList();
-        return staying.size() < others.size()
-                        && staying.stream()
-                                .noneMatch(other -> links.isSuspect(demoted, other) || links.isSuspect(other, demoted))
-                ? staying
-                : others;
-    }
-
-    public Optional<Demotion> demotion() {
-        return links.demotion();
-    }
-
-    /// Whether a demotion lets this replica lead. It does not if it is the demoted one, or if the partition needs the
-    /// demoted replica, which cannot call it.
-    private boolean mayLead(MetadataImage image, TopicPartition id, BrokerId replica) {
-        var demoted = links.demotion().map(Demotion::broker).orElse(null);
-        if (demoted == null) {
-            return true;
+            MetadataImage image, TopicPartition id, PartitionImage partition, List<BrokerId> demoted) {
+        var others = new ArrayList<>(partition.inSyncReplicas());
+        others.removeAll(demoted);
+        var staying = new ArrayList<>(others);
+        if (!staying.removeIf(other -> isAboutToLeave(image, id, other))) {
+            return others;
         }
-        return !replica.equals(demoted)
-                && (!links.isUnreachable(replica)
-                        || image.partition(id)
-                                .filter(partition -> partition.replicas().contains(demoted))
-                                .filter(partition ->
-                                        !meetsMinimum(image, id, partition, substitutes(image, id, partition, demoted)))
-                                .isEmpty());
+        boolean isApart = staying.stream()
+                .anyMatch(other ->
+                        demoted.stream().anyMatch(one -> links.isSuspect(one, other) || links.isSuspect(other, one)));
+        return isApart ? others : staying;
+    }
+
+    private boolean isAboutToLeave(MetadataImage image, TopicPartition id, BrokerId replica) {
+        var report = reports.get(replica);
+        return (report != null && !report.meetsDeadlines(id))
+                || image.broker(replica).filter(BrokerImage::draining).isPresent();
+    }
+
+    /// Returns the verdict, in the order of the brokers' ids.
+    public List<Demotion> demotions() {
+        return links.demotions();
+    }
+
+    /// Whether the verdict lets this replica lead. It does not if the replica is demoted, or if the partition needs a
+    /// demoted replica that cannot call it.
+    private boolean mayLead(MetadataImage image, TopicPartition id, BrokerId replica) {
+        return links.demotion(replica).isEmpty()
+                && image.partition(id).stream().allMatch(partition -> {
+                    var demoted = demotedOf(partition);
+                    return demoted.stream().noneMatch(one -> links.isUnreachable(one, replica))
+                            || meetsMinimum(image, id, partition, substitutes(image, id, partition, demoted));
+                });
     }
 
     /// Whether the partition's preferred replica may lead, as above.
@@ -261,17 +294,17 @@ public final class LateReplicas {
                 .allMatch(partition -> mayLead(image, id, partition.replicas().getFirst()));
     }
 
-    /// The replicas that leaders should not take into in-sync sets now, by broker.
-    public Map<BrokerId, Set<TopicPartition>> barred(long nowMillis) {
+    /// Returns the replicas that a broker should not take into in-sync sets now if it leads, by their brokers.
+    public Map<BrokerId, Set<TopicPartition>> barred(BrokerId leader, long nowMillis) {
         var barred = new TreeMap<BrokerId, Set<TopicPartition>>();
         reports.forEach((broker, report) -> {
             if (!report.barred().isEmpty() && nowMillis - report.atMillis() < 2 * freshMillis) {
                 barred.put(broker, Collections.unmodifiableSet(report.barred()));
             }
         });
-        review.filter(last -> !last.spare().isEmpty())
-                .ifPresent(last -> barred.merge(
-                        last.demotion().broker(), Collections.unmodifiableSet(last.spare()), LateReplicas::union));
+        review.map(last -> last.bars().get(leader))
+                .ifPresent(own -> own.forEach(
+                        (demoted, ids) -> barred.merge(demoted, new LinkedHashSet<>(ids), LateReplicas::union)));
         return barred;
     }
 

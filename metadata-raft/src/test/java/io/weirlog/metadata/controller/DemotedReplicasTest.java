@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.core.MetadataLimits;
 import java.util.List;
@@ -33,7 +34,7 @@ class DemotedReplicasTest extends DemotionFixture {
         assertEquals(3, barred(2).size());
 
         run(3 * BEAT_MILLIS);
-        assertEquals(Map.of(), late.barred(nowMillis));
+        assertEquals(Map.of(), late.barred(new BrokerId(1), nowMillis));
         assertTrue(late.mayPreferredLead(image(), led));
         assertEquals(List.of(2, 0), history);
         assertEquals(1, proposals);

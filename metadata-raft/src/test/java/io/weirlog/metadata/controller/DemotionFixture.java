@@ -8,6 +8,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.RegistrationBuilder;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.core.MetadataMachine;
@@ -22,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.IntStream;
 
 /// Runs [LateReplicas] and the metadata machine in virtual time, with the default timers and the latest probes.
 abstract class DemotionFixture {
@@ -40,14 +40,14 @@ abstract class DemotionFixture {
     int controller;
     int proposals;
     /// The verdict that the brokers have heard.
-    private Optional<Demotion> told = Optional.empty();
+    private List<Demotion> told = List.of();
 
     final Map<List<Integer>, Long> waitingSince = new HashMap<>();
     final Map<List<Integer>, Long> usual = new HashMap<>();
     final Map<Integer, List<DiskDelay>> disks = new HashMap<>();
     final Set<Integer> silent = new HashSet<>();
     final Set<Integer> withoutReports = new HashSet<>();
-    /// Each broker that was demoted, or 0 when a demotion ended.
+    /// The first broker of each verdict, or 0 when the demotions ended.
     final List<Integer> history = new ArrayList<>();
 
     void apply(MetadataCommand command) {
@@ -59,8 +59,17 @@ abstract class DemotionFixture {
     }
 
     void cluster(int brokers) {
-        IntStream.rangeClosed(1, brokers).forEach(id -> apply(Commands.register(id)));
-        apply(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 5));
+        cluster("-".repeat(brokers), 5);
+    }
+
+    /// Registers a broker for each letter, which names its rack. A dash stands for none.
+    void cluster(String racks, int level) {
+        for (int id = 1; id <= racks.length(); id++) {
+            apply(RegistrationBuilder.registration(id, new UUID(2, id))
+                    .rack(Optional.of(racks.substring(id - 1, id)).filter(rack -> !rack.equals("-")))
+                    .build());
+        }
+        apply(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), level));
         run(2_000);
     }
 
@@ -130,11 +139,15 @@ abstract class DemotionFixture {
             late.heardLinks(image(), nowMillis, id, epoch(from), from == controller, new LinkReport(delays, told));
         }
         assertEquals(List.of(), late.heard(image(), nowMillis, id, epoch(from), disks.getOrDefault(from, List.of())));
-        told = late.demotion();
+        told = late.demotions();
     }
 
     int demoted() {
-        return late.demotion().map(demotion -> demotion.broker().value()).orElse(0);
+        return verdict().stream().findFirst().orElse(0);
+    }
+
+    List<Integer> verdict() {
+        return late.demotions().stream().map(one -> one.broker().value()).toList();
     }
 
     String roles(TopicPartition id) {
@@ -143,6 +156,6 @@ abstract class DemotionFixture {
     }
 
     Set<TopicPartition> barred(int broker) {
-        return late.barred(nowMillis).getOrDefault(new BrokerId(broker), Set.of());
+        return late.barred(new BrokerId(broker), nowMillis).getOrDefault(new BrokerId(broker), Set.of());
     }
 }

@@ -179,7 +179,7 @@ class DemotionTest extends DemotionFixture {
         }
 
         assertEquals(List.of(1, 0, 1, 0, 1), history);
-        assertEquals(4 * HOLD_MILLIS, late.demotion().orElseThrow().holdMillis());
+        assertEquals(4 * HOLD_MILLIS, late.demotions().getFirst().holdMillis());
     }
 
     @Test

@@ -101,11 +101,12 @@ class LateReplicasTest {
         assertEquals(0, inSync(1));
         assertEquals(3, led(2) + led(3));
         assertEquals(0, beat(1, disk(State.RECOVERING, 3_000)));
-        assertEquals(Map.of(new BrokerId(1), Set.copyOf(all)), late.barred(nowMillis));
-        assertEquals(Map.of(), late.barred(nowMillis + SESSION_MILLIS), "a silent broker's report expires");
+        assertEquals(Map.of(new BrokerId(1), Set.copyOf(all)), late.barred(new BrokerId(2), nowMillis));
+        assertEquals(
+                Map.of(), late.barred(new BrokerId(2), nowMillis + SESSION_MILLIS), "a silent broker's report expires");
 
         beat(1);
-        assertEquals(Map.of(), late.barred(nowMillis));
+        assertEquals(Map.of(), late.barred(new BrokerId(2), nowMillis));
     }
 
     @Test
@@ -126,7 +127,7 @@ class LateReplicasTest {
 
         assertEquals(0, beat(1, disk(State.LATE, 3_200)));
         assertEquals(9, inSync(1) + inSync(2) + inSync(3));
-        assertEquals(Map.of(), late.barred(nowMillis));
+        assertEquals(Map.of(), late.barred(new BrokerId(2), nowMillis));
 
         assertEquals(3, beat(1, disk(State.LATE, 4_000)), "a disk that hangs outgrows the slow ones");
     }
@@ -169,10 +170,10 @@ class LateReplicasTest {
         assertEquals(1, beat(1, disk(State.LATE, 3_000)));
         assertEquals(0, led(1));
         assertEquals(2, inSync(1));
-        assertEquals(Map.of(), late.barred(nowMillis));
+        assertEquals(Map.of(), late.barred(new BrokerId(2), nowMillis));
 
         assertEquals(0, beat(1, disk(State.LATE, 3_500)));
-        assertEquals(Map.of(), late.barred(nowMillis));
+        assertEquals(Map.of(), late.barred(new BrokerId(2), nowMillis));
     }
 
     @Test
@@ -184,7 +185,7 @@ class LateReplicasTest {
         apply(Commands.fence(3, epoch(3)));
         beat(1, disk(State.LATE, 3_500));
 
-        assertEquals(Map.of(), late.barred(nowMillis));
+        assertEquals(Map.of(), late.barred(new BrokerId(2), nowMillis));
     }
 
     /// The leader needs a successor, and a recovering disk may be distrusted for minutes.
@@ -195,16 +196,19 @@ class LateReplicasTest {
         assertEquals(3, beat(1, disk(State.LATE, 3_000)));
         apply(Commands.fence(3, epoch(3)));
         beat(1, disk(State.RECOVERING, 3_000));
-        assertEquals(Map.of(new BrokerId(1), Set.copyOf(all)), late.barred(nowMillis));
+        assertEquals(Map.of(new BrokerId(1), Set.copyOf(all)), late.barred(new BrokerId(2), nowMillis));
 
         apply(Commands.drain(2, epoch(2)));
         beat(1, disk(State.RECOVERING, 3_000));
 
         assertEquals(3, led(2));
-        assertEquals(Map.of(), late.barred(nowMillis));
+        assertEquals(Map.of(), late.barred(new BrokerId(2), nowMillis));
 
         beat(1, disk(State.LATE, 3_000));
-        assertEquals(Set.of(new BrokerId(1)), late.barred(nowMillis).keySet(), "a disk that hangs is no successor");
+        assertEquals(
+                Set.of(new BrokerId(1)),
+                late.barred(new BrokerId(2), nowMillis).keySet(),
+                "a disk that hangs is no successor");
     }
 
     /// Returns how many leaderships were to move.

@@ -114,7 +114,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         }
 
         /// Receives the active controller's verdict on slow brokers and broken links.
-        default void demote(Optional<Demotion> demotion) {}
+        default void demote(List<Demotion> demotions) {}
     }
 
     public BrokerLifecycleManager(
@@ -398,7 +398,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
                     }
                     case BARRED -> {
                         subject.bar(DiskMessages.barred(response.getBarred()));
-                        subject.demote(LinkMessages.demotion(response.getBarred()));
+                        subject.demote(LinkMessages.demotions(response.getBarred()));
                     }
                     case ANSWER_NOT_SET -> {}
                 }

@@ -1,10 +1,13 @@
 package io.weirlog.server.controller;
 
 import io.grpc.stub.StreamObserver;
+import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.HeartbeatResponse;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +20,9 @@ final class HeartbeatStreams {
 
     private static final class Open {
         final StreamObserver<HeartbeatResponse> answers;
+        /// Empty until the first heartbeat.
+        Optional<BrokerId> broker = Optional.empty();
+
         long barsDueMillis = Long.MIN_VALUE;
 
         Open(StreamObserver<HeartbeatResponse> answers) {
@@ -38,6 +44,13 @@ final class HeartbeatStreams {
         return streams.containsKey(id);
     }
 
+    void heard(long id, BrokerId broker) {
+        var stream = streams.get(id);
+        if (stream != null) {
+            stream.broker = Optional.of(broker);
+        }
+    }
+
     /// Returns whether the stream may repeat the barred replicas now, and then begins its next interval.
     boolean takeBarsTurn(long id, long nowMillis) {
         var stream = streams.get(id);
@@ -55,8 +68,9 @@ final class HeartbeatStreams {
         }
     }
 
-    void sendAll(HeartbeatResponse answer) {
-        streams.keySet().forEach(id -> send(id, answer));
+    /// Sends each broker that has been heard its own answer, if it has one.
+    void sendAll(Function<BrokerId, Optional<HeartbeatResponse>> answers) {
+        streams.forEach((id, stream) -> stream.broker.flatMap(answers).ifPresent(answer -> send(id, answer)));
     }
 
     void end(long id, HeartbeatResponse last) {

@@ -113,8 +113,8 @@ public final class LateDisks implements BrokerLifecycleManager.Subject {
     }
 
     @Override
-    public void demote(Optional<Demotion> demotion) {
-        links.demote(demotion);
+    public void demote(List<Demotion> demotions) {
+        links.demote(demotions);
     }
 
     /// Whether the active controller bars replicas of this broker, because other brokers are much faster.

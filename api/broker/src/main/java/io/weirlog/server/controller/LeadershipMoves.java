@@ -1,15 +1,16 @@
 package io.weirlog.server.controller;
 
+import io.weirlog.common.BrokerId;
 import io.weirlog.common.Futures;
 import io.weirlog.internal.v1.HeartbeatResponse;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.Submission;
 import io.weirlog.metadata.command.ElectionKind;
 import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.controller.Demotion;
 import io.weirlog.metadata.controller.FullLeaders;
 import io.weirlog.metadata.controller.LateReplicas;
 import io.weirlog.metadata.controller.LeaderBalancer;
-import io.weirlog.metadata.controller.LinkReport;
 import io.weirlog.server.Uuids;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +73,7 @@ final class LeadershipMoves {
 
     void heard(long stream, Controller.Beat beat) {
         long now = nowMillis.getAsLong();
+        streams.heard(stream, beat.broker());
         beat.links()
                 .ifPresent(
                         links -> late.heardLinks(image.get(), now, beat.broker(), beat.epoch(), beat.isLocal(), links));
@@ -86,15 +88,16 @@ final class LeadershipMoves {
 
     private void relieveSlowDisks(long stream, Controller.Beat beat, long now) {
         var leaving = late.heard(image.get(), now, beat.broker(), beat.epoch(), beat.disks());
-        boolean knowsDemotion = beat.links().flatMap(LinkReport::demotion).isPresent();
+        boolean knowsDemotion =
+                beat.links().filter(links -> !links.demotions().isEmpty()).isPresent();
         if (leaving.isEmpty()) {
             if (streams.takeBarsTurn(stream, now)) {
-                barred(knowsDemotion).ifPresent(message -> streams.send(stream, message));
+                barred(beat.broker(), knowsDemotion).ifPresent(message -> streams.send(stream, message));
             }
             return;
         }
         // All leaders learn of the bars before the replicas leave the in-sync sets, or they would add them again.
-        barred(knowsDemotion).ifPresent(streams::sendAll);
+        streams.sendAll(broker -> barred(broker, knowsDemotion));
         LOG.warn("a disk of broker {} is slow: {} replicas leave the in-sync sets", beat.broker(), leaving.size());
         var command = new MetadataCommand.AlterIsr(Uuids.newRequestId(), beat.broker(), beat.epoch(), leaving);
         var _ = attempt.apply(command).thenRun(() -> thread.execute(() -> late.proposalEnded(beat.broker())));
@@ -112,20 +115,18 @@ final class LeadershipMoves {
     }
 
     private void relieveBadLinks() {
-        var before = late.demotion();
+        var before = late.demotions();
         var relief = late.tick(image.get(), nowMillis.getAsLong());
-        boolean changed = !late.demotion().equals(before);
+        var now = late.demotions();
+        boolean changed = !now.equals(before);
         if (changed) {
-            before.ifPresent(ended -> LOG.info("broker {} is not demoted any more", ended.broker()));
-            late.demotion()
-                    .ifPresent(begun -> LOG.warn(
-                            "broker {} is slow, or at one end of a broken link: it is demoted until its links have"
-                                    + " been good for {} ms. `weirlog explain cluster` names them",
-                            begun.broker(),
-                            begun.holdMillis()));
+            before.stream()
+                    .filter(one -> !now.contains(one))
+                    .forEach(ended -> LOG.info("broker {} is not demoted any more", ended.broker()));
+            now.stream().filter(one -> !before.contains(one)).forEach(LeadershipMoves::tell);
         }
         if (changed || relief.isPresent()) {
-            barred(true).ifPresent(streams::sendAll);
+            streams.sendAll(broker -> barred(broker, true));
         }
         relief.ifPresent(found -> {
             var attempts = found.commands(Uuids::newRequestId).stream().map(attempt);
@@ -133,10 +134,19 @@ final class LeadershipMoves {
         });
     }
 
+    private static void tell(Demotion begun) {
+        LOG.warn(
+                "broker {} {}: it is demoted until its links have been good for {} ms. `weirlog explain cluster` says"
+                        + " more",
+                begun.broker(),
+                begun.flaps() ? "was fenced twice in a short time" : "is slow, or at one end of a broken link",
+                begun.holdMillis());
+    }
+
     /// @param evenIfEmpty ends a demotion at the receivers, which would otherwise wait for its expiry
-    private Optional<HeartbeatResponse> barred(boolean evenIfEmpty) {
-        var barred = DiskMessages.message(late.barred(nowMillis.getAsLong())).toBuilder();
-        late.demotion().map(LinkMessages::message).ifPresent(barred::setDemoted);
+    private Optional<HeartbeatResponse> barred(BrokerId receiver, boolean evenIfEmpty) {
+        var barred = DiskMessages.message(late.barred(receiver, nowMillis.getAsLong())).toBuilder();
+        LinkMessages.write(late.demotions(), barred);
         return evenIfEmpty || barred.getBrokersCount() > 0 || barred.hasDemoted()
                 ? Optional.of(HeartbeatResponse.newBuilder().setBarred(barred).build())
                 : Optional.empty();

@@ -11,7 +11,11 @@ import io.weirlog.metadata.controller.Demotion;
 import io.weirlog.metadata.controller.LinkDelay;
 import io.weirlog.metadata.controller.LinkReport;
 import io.weirlog.metadata.core.MetadataLimits;
+import io.weirlog.server.peer.BrokerLinks;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Converts the fields about links of heartbeats and their responses. Invalid entries are skipped.
 final class LinkMessages {
@@ -25,7 +29,7 @@ final class LinkMessages {
                         .setBrokerEpoch(delay.epoch().value())
                         .setWaitMillis(delay.waitMillis())
                         .setUsualMillis(delay.usualMillis()));
-        report.demotion().map(LinkMessages::message).ifPresent(message::setDemoted);
+        write(report.demotions(), message::setDemoted, message::addAlsoDemoted);
         return message.build();
     }
 
@@ -37,7 +41,8 @@ final class LinkMessages {
                 .map(LinkMessages::delay)
                 .toList();
         return request.hasLinks()
-                ? Optional.of(new LinkReport(delays, demotion(links.hasDemoted(), links.getDemoted())))
+                ? Optional.of(new LinkReport(
+                        delays, demotions(links.hasDemoted(), links.getDemoted(), links.getAlsoDemotedList())))
                 : Optional.empty();
     }
 
@@ -49,24 +54,29 @@ final class LinkMessages {
                 link.getUsualMillis());
     }
 
-    static DemotedBroker message(Demotion demotion) {
-        return DemotedBroker.newBuilder()
-                .setBrokerId(demotion.broker().value())
-                .setBrokerEpoch(demotion.epoch().value())
-                .setHoldMillis(demotion.holdMillis())
-                .build();
+    static void write(List<Demotion> demotions, BarredReplicas.Builder message) {
+        write(demotions, message::setDemoted, message::addAlsoDemoted);
     }
 
-    static Optional<Demotion> demotion(BarredReplicas message) {
-        return demotion(message.hasDemoted(), message.getDemoted());
+    private static void write(
+            List<Demotion> demotions, Consumer<DemotedBroker> first, Consumer<DemotedBroker> further) {
+        demotions.stream().limit(1).map(BrokerLinks::message).forEach(first);
+        demotions.stream().skip(1).map(BrokerLinks::message).forEach(further);
     }
 
-    private static Optional<Demotion> demotion(boolean present, DemotedBroker message) {
-        return present && message.getBrokerId() >= 0 && message.getBrokerEpoch() >= 0
-                ? Optional.of(new Demotion(
-                        new BrokerId(message.getBrokerId()),
-                        new BrokerEpoch(message.getBrokerEpoch()),
-                        message.getHoldMillis()))
-                : Optional.empty();
+    static List<Demotion> demotions(BarredReplicas message) {
+        return demotions(message.hasDemoted(), message.getDemoted(), message.getAlsoDemotedList());
+    }
+
+    private static List<Demotion> demotions(boolean hasFirst, DemotedBroker first, List<DemotedBroker> further) {
+        return Stream.concat(Stream.of(first).filter(_ -> hasFirst), further.stream())
+                .filter(one -> one.getBrokerId() >= 0 && one.getBrokerEpoch() >= 0)
+                .limit(MetadataLimits.BROKERS_MAX)
+                .map(one -> new Demotion(
+                        new BrokerId(one.getBrokerId()),
+                        new BrokerEpoch(one.getBrokerEpoch()),
+                        one.getHoldMillis(),
+                        one.getFlaps()))
+                .toList();
     }
 }

@@ -9,6 +9,7 @@ import io.netty.channel.ConnectTimeoutException;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.SafeText;
+import io.weirlog.internal.v1.DemotedBroker;
 import io.weirlog.internal.v1.LinkServiceGrpc;
 import io.weirlog.internal.v1.LinkVitals;
 import io.weirlog.internal.v1.ProbeRequest;
@@ -34,12 +35,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 
 /// Probes the other brokers in service as [LinkWatch] decides, and answers their probes. Both run on network threads,
 /// over the connections of the heartbeats, so they never wait behind the work of clients. Thread-safe.
@@ -62,7 +63,7 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
     private final AtomicBoolean returned = new AtomicBoolean();
 
     private volatile MetadataImage image = MetadataImage.EMPTY;
-    private volatile Optional<Demotion> demotion = Optional.empty();
+    private volatile List<Demotion> demotions = List.of();
     /// When `unreachable` may run again. Only the timer uses it.
     private long nextAlarmMillis = nowMillis();
     /// The image of the last tick. Only the timer uses it.
@@ -241,17 +242,20 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
     public Optional<LinkReport> report() {
         return ticks.isCancelled() || !Feature.LINKS_ARE_JUDGED.isIn(image.featureLevel())
                 ? Optional.empty()
-                : Optional.of(new LinkReport(delays(), demotion()));
+                : Optional.of(new LinkReport(delays(), demotions()));
     }
 
     private synchronized List<LinkDelay> delays() {
         return watch.delays(nowMillis());
     }
 
-    /// Returns the broken and slow links of this broker, and the demoted broker, for health checks and metrics.
+    /// Returns the broken and slow links of this broker, and the demoted brokers, for health checks and metrics.
     public synchronized LinkVitals vitals() {
         var vitals = LinkVitals.newBuilder();
-        demotion().ifPresent(told -> vitals.setDemotedBrokerId(told.broker().value()));
+        demotions().forEach(told -> vitals.addDemoted(message(told)));
+        if (vitals.getDemotedCount() > 0) {
+            vitals.setDemotedBrokerId(vitals.getDemoted(0).getBrokerId());
+        }
         for (var delay : delays()) {
             boolean broken = delay.waitMillis() >= times.brokenMillis();
             if (broken || delay.usualMillis() >= times.slowMillis()) {
@@ -271,14 +275,23 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
     }
 
     /// Receives the active controller's verdict.
-    public void demote(Optional<Demotion> verdict) {
-        demotion = verdict;
-        verdicts.demote(verdict.map(told -> Set.of(told.broker())).orElse(Set.of()));
+    public void demote(List<Demotion> verdict) {
+        demotions = List.copyOf(verdict);
+        verdicts.demote(verdict.stream().map(Demotion::broker).collect(Collectors.toSet()));
     }
 
     /// Returns the active controller's last verdict, unless it has expired.
-    private Optional<Demotion> demotion() {
-        return demotion.filter(told -> verdicts.current().demoted().contains(told.broker()));
+    private List<Demotion> demotions() {
+        return verdicts.current().demoted().isEmpty() ? List.of() : demotions;
+    }
+
+    public static DemotedBroker message(Demotion demotion) {
+        return DemotedBroker.newBuilder()
+                .setBrokerId(demotion.broker().value())
+                .setBrokerEpoch(demotion.epoch().value())
+                .setHoldMillis(demotion.holdMillis())
+                .setFlaps(demotion.flaps())
+                .build();
     }
 
     /// Returns the time since the broker last answered a probe or sent one, without the pauses of this process. It is

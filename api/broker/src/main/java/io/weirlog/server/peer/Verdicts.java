@@ -38,7 +38,7 @@ public final class Verdicts implements MetadataListener {
 
     /// @param metadataIndex the index of the metadata that `fenced` comes from
     /// @param fenced may include this broker
-    /// @param demoted the brokers that are in service, but slow or at one end of a broken link
+    /// @param demoted the brokers that are in service, but slow, flapping or at one end of a broken link
     /// @param cutOff whether this broker hears no other node, which makes the other parts stale
     public record View(long metadataIndex, Map<BrokerId, BrokerEpoch> fenced, Set<BrokerId> demoted, boolean cutOff) {
         public View {

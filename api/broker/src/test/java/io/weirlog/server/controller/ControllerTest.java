@@ -106,7 +106,7 @@ class ControllerTest {
                     BrokerLiveness.Wish.SERVE,
                     List.of(),
                     List.of(),
-                    Optional.of(new LinkReport(List.of(), Optional.of(new Demotion(BROKER, epoch, 9_000)))),
+                    Optional.of(new LinkReport(List.of(), List.of(new Demotion(BROKER, epoch, 9_000, false)))),
                     false);
             long beginNanos = System.nanoTime();
 

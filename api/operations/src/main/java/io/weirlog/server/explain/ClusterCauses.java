@@ -59,7 +59,8 @@ public final class ClusterCauses {
                         broker.id(),
                         snapshot.times().outOfService(broker.id()),
                         lacking.getOrDefault(broker.id(), 0),
-                        snapshot.contactsOf(broker.id())))
+                        snapshot.contactsOf(broker.id()),
+                        LinkCauses.lostRack(snapshot.image(), broker)))
                 .forEach(findings::add);
         snapshot.voters()
                 .filter(voters -> !voters.silent().isEmpty())
@@ -122,7 +123,11 @@ public final class ClusterCauses {
         for (var broker : snapshot.image().brokers()) {
             if (broker.fenced()) {
                 away.add(new ClusterFinding.OutOfService(
-                        broker.id(), snapshot.times().outOfService(broker.id()), 0, snapshot.contactsOf(broker.id())));
+                        broker.id(),
+                        snapshot.times().outOfService(broker.id()),
+                        0,
+                        snapshot.contactsOf(broker.id()),
+                        LinkCauses.lostRack(snapshot.image(), broker)));
             } else if (snapshot.isSilent(broker.id()) && !LinkCauses.explainsSilenceOf(snapshot, broker.id())) {
                 away.add(new ClusterFinding.Silent(broker.id(), snapshot.contactsOf(broker.id())));
             }
@@ -154,7 +159,7 @@ public final class ClusterCauses {
             case ClusterFinding.OutOfService one -> Optional.of(one.broker());
             case ClusterFinding.Silent(var broker, var _) -> Optional.of(broker);
             case ClusterFinding.LinkLate one -> Optional.of(one.to());
-            case ClusterFinding.Demoted(var broker) -> Optional.of(broker);
+            case ClusterFinding.Demoted one -> Optional.of(one.broker());
             case ClusterFinding.DirectoryFailed one -> Optional.of(one.broker());
             case ClusterFinding.DirectoryLate one -> Optional.of(one.broker());
             case ClusterFinding.DirectoryFull one -> Optional.of(one.broker());

@@ -2,45 +2,116 @@ package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.LinkVitals;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.server.explain.finding.ClusterFinding;
 import io.weirlog.server.status.BrokerReport;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds the broken and slow links between brokers, and the demoted broker.
+/// Finds the broken and slow links between brokers, and the demoted brokers.
 final class LinkCauses {
     private LinkCauses() {}
 
     static List<ClusterFinding> of(Snapshot snapshot) {
-        var findings = new ArrayList<ClusterFinding>(links(snapshot));
-        demoted(snapshot).map(ClusterFinding.Demoted::new).ifPresent(findings::add);
+        var findings = new ArrayList<ClusterFinding>(byRacks(snapshot.image(), links(snapshot)));
+        findings.addAll(demoted(snapshot));
         return findings;
     }
 
     /// Returns the findings that keep others from the leaders of these partitions, or keep a replica out of sync.
     static List<ClusterFinding> ofPartitions(Snapshot snapshot, Stream<PartitionImage> partitions) {
-        var all = partitions.toList();
-        var demoted = demoted(snapshot)
-                .filter(broker -> all.stream().anyMatch(one -> one.replicas().contains(broker)));
+        var replicas = new HashSet<BrokerId>();
+        var leaders = new HashSet<BrokerId>();
+        partitions.forEach(one -> {
+            replicas.addAll(one.replicas());
+            one.leader().ifPresent(leaders::add);
+        });
+        var demoted = demoted(snapshot).stream()
+                .filter(one -> replicas.contains(one.broker()))
+                .toList();
         var findings = new ArrayList<ClusterFinding>();
-        links(snapshot).stream()
-                .filter(link -> demoted.filter(link::touches).isPresent()
-                        || all.stream().anyMatch(one -> one.leader().equals(Optional.of(link.to()))))
+        byRacks(snapshot.image(), links(snapshot)).stream()
+                .filter(link -> touches(link, demoted) || leaders.stream().anyMatch(link::endsAt))
                 .forEach(findings::add);
-        demoted.map(ClusterFinding.Demoted::new).ifPresent(findings::add);
+        findings.addAll(demoted);
         return findings;
     }
 
-    static Optional<BrokerId> demoted(Snapshot snapshot) {
+    private static boolean touches(ClusterFinding.LinkLate link, List<ClusterFinding.Demoted> demoted) {
+        return demoted.stream().anyMatch(one -> link.touches(one.broker()));
+    }
+
+    static boolean isDemoted(Snapshot snapshot, BrokerId broker) {
+        return demoted(snapshot).stream().anyMatch(one -> one.broker().equals(broker));
+    }
+
+    /// Returns the verdict of one report, because two reports may be from before and after a change.
+    private static List<ClusterFinding.Demoted> demoted(Snapshot snapshot) {
         return snapshot.answers().reports().stream()
-                .map(report -> report.vitals().links())
-                .filter(LinkVitals::hasDemotedBrokerId)
-                .map(links -> new BrokerId(links.getDemotedBrokerId()))
-                .filter(snapshot::isInService)
-                .findFirst();
+                .map(report -> demoted(report.vitals().links())
+                        .filter(one -> snapshot.isInService(one.broker()))
+                        .toList())
+                .filter(verdict -> !verdict.isEmpty())
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    private static Stream<ClusterFinding.Demoted> demoted(LinkVitals links) {
+        return links.getDemotedCount() == 0 && links.hasDemotedBrokerId()
+                ? Stream.of(new ClusterFinding.Demoted(new BrokerId(links.getDemotedBrokerId()), false))
+                : links.getDemotedList().stream()
+                        .map(one -> new ClusterFinding.Demoted(new BrokerId(one.getBrokerId()), one.getFlaps()));
+    }
+
+    /// Returns the broker's rack if that has several brokers, and all of them are fenced.
+    static Optional<String> lostRack(MetadataImage image, BrokerImage broker) {
+        return broker.rack()
+                .filter(rack -> brokersOf(image, rack).count() > 1
+                        && brokersOf(image, rack).allMatch(BrokerImage::fenced));
+    }
+
+    private static Stream<BrokerImage> brokersOf(MetadataImage image, String rack) {
+        return image.brokers().stream().filter(broker -> broker.rack().equals(Optional.of(rack)));
+    }
+
+    /// Lets one link stand for all broken links between two racks of several brokers, if most pairs have one.
+    private static List<ClusterFinding.LinkLate> byRacks(MetadataImage image, List<ClusterFinding.LinkLate> links) {
+        var groups = new LinkedHashMap<Set<String>, List<ClusterFinding.LinkLate>>();
+        for (var link : links) {
+            var racks = Stream.of(link.from(), link.to())
+                    .filter(_ -> link.isBroken())
+                    .flatMap(end -> image.broker(end).flatMap(BrokerImage::rack).stream())
+                    .collect(Collectors.toSet());
+            groups.computeIfAbsent(racks.size() == 2 ? racks : Set.of(), _ -> new ArrayList<>())
+                    .add(link);
+        }
+        var found = new ArrayList<ClusterFinding.LinkLate>();
+        groups.forEach((racks, group) -> found.addAll(racks.isEmpty() ? group : between(image, group)));
+        return found;
+    }
+
+    private static List<ClusterFinding.LinkLate> between(MetadataImage image, List<ClusterFinding.LinkLate> links) {
+        var first = links.getFirst();
+        var from = image.broker(first.from()).flatMap(BrokerImage::rack).orElseThrow();
+        var to = image.broker(first.to()).flatMap(BrokerImage::rack).orElseThrow();
+        long callers = brokersOf(image, from).filter(broker -> !broker.fenced()).count();
+        long callees = brokersOf(image, to).filter(broker -> !broker.fenced()).count();
+        var pairs = links.stream()
+                .map(link -> Set.copyOf(List.of(link.from(), link.to())))
+                .collect(Collectors.toSet());
+        if (Math.min(callers, callees) < 2 || 2L * pairs.size() <= callers * callees) {
+            return links;
+        }
+        var ends = pairs.stream().flatMap(Set::stream).collect(Collectors.toUnmodifiableSet());
+        return List.of(first.standingFor(new ClusterFinding.LinkLate.Racks(from, to, ends)));
     }
 
     /// Whether the broker is silent for no better reason than a broken link.
@@ -57,7 +128,7 @@ final class LinkCauses {
                 .filter(link -> snapshot.isInService(link.to()))
                 .filter(link -> link.isBroken()
                         ? snapshot.hasActiveController() || !snapshot.isSilent(link.to())
-                        : demoted.filter(link::touches).isPresent())
+                        : touches(link, demoted))
                 .toList();
     }
 
@@ -69,6 +140,7 @@ final class LinkCauses {
                         link.getAddress(),
                         link.getBroken(),
                         link.getWaitMillis(),
-                        link.getError()));
+                        link.getError(),
+                        Optional.empty()));
     }
 }

@@ -156,7 +156,7 @@ public final class PartitionCauses {
         if (!snapshot.isInService(replica)) {
             return new ReplicaTrouble.OutOfService(snapshot.contactsOf(replica));
         }
-        if (outage.isEmpty() && LinkCauses.demoted(snapshot).equals(Optional.of(replica))) {
+        if (outage.isEmpty() && LinkCauses.isDemoted(snapshot, replica)) {
             return new ReplicaTrouble.Demoted();
         }
         if (snapshot.isSilent(replica)) {

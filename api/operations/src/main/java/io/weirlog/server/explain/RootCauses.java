@@ -69,7 +69,7 @@ final class RootCauses {
             case ClusterFinding.SilentControllers(var silent, var _, var _)
             when silent.stream().map(BrokerId::new).allMatch(away::containsKey) ->
                 silent.stream().findFirst().map(BrokerId::new).flatMap(this::away);
-            case ClusterFinding.Demoted(var broker) -> first(links, link -> link.touches(broker));
+            case ClusterFinding.Demoted one -> first(links, link -> link.touches(one.broker()));
             case ClusterFinding.ReplicasFlap one ->
                 away(one.broker()).or(() -> late(one.broker())).or(() -> demoted(one.broker()));
             case PartitionFinding.AppendTimes one -> late(one.broker());

@@ -2,7 +2,6 @@ package io.weirlog.server.health;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.explain.ClusterCauses;
@@ -14,6 +13,7 @@ import io.weirlog.server.explain.Snapshot;
 import io.weirlog.server.explain.Voters;
 import io.weirlog.server.explain.finding.ClusterFinding;
 import io.weirlog.server.explain.finding.Since;
+import io.weirlog.server.explain.text.ClusterTexts;
 import io.weirlog.server.explain.text.DamageTexts;
 import io.weirlog.server.explain.text.PartitionTexts;
 import io.weirlog.server.explain.text.RecoveryTexts;
@@ -72,6 +72,7 @@ public final class ClusterHealth {
         health.addReported();
         health.addLinks();
         health.addReplicas();
+        health.addFenced();
         snapshot.voters().ifPresent(health::addVoters);
         return health.problems;
     }
@@ -157,13 +158,16 @@ public final class ClusterHealth {
                 HealthProblemKind.HEALTH_PROBLEM_KIND_DEMOTED_BROKERS,
                 "broker is demoted until its links have been good for a while",
                 "brokers are demoted until their links have been good for a while",
-                found(ClusterFinding.Demoted.class, one -> "broker " + one.broker()));
+                found(
+                        ClusterFinding.Demoted.class,
+                        one -> "broker " + one.broker() + (one.flaps() ? " (fenced repeatedly)" : "")));
     }
 
     private static String name(ClusterFinding.LinkLate link) {
         var state = link.isBroken() ? "no answer" : "answers take " + link.waitMillis() + " ms";
-        return "from broker " + link.from() + " to broker " + link.to() + " at " + link.address() + " ("
-                + (link.error().isEmpty() ? state : link.error()) + ")";
+        var racks = link.racks().map(both -> "from rack " + both.from() + " to rack " + both.to() + ", such as ");
+        return racks.orElse("") + "from broker " + link.from() + " to broker " + link.to() + " at " + link.address()
+                + " (" + (link.error().isEmpty() ? state : link.error()) + ")";
     }
 
     private <F extends ClusterFinding> List<String> found(Class<F> kind, Function<F, String> name) {
@@ -213,17 +217,26 @@ public final class ClusterHealth {
                 InternalTopicRules.topics(snapshot.image()).stream()
                         .flatMap(topic -> InternalTopicRules.shortfall(snapshot.image(), topic).stream())
                         .toList());
+    }
+
+    private void addFenced() {
+        var details = new ArrayList<String>();
+        findings(ClusterFinding.OutOfService.class)
+                .flatMap(one -> one.lostRack().stream())
+                .distinct()
+                .limit(EXPLAINED_MAX)
+                .forEach(rack -> details.add(ClusterTexts.lostRack(rack)));
+        details.addAll(contacts(
+                findings(ClusterFinding.OutOfService.class)
+                        .flatMap(one -> one.contacts().stream())
+                        .toList(),
+                "Start the node. If it runs, read the last lines of its log."));
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_FENCED_BROKERS,
                 "broker is down",
                 "brokers are down",
                 found(ClusterFinding.OutOfService.class, one -> "broker " + one.broker()),
-                contacts(
-                        snapshot.image().brokers().stream()
-                                .filter(BrokerImage::fenced)
-                                .flatMap(broker -> snapshot.contactsOf(broker.id()).stream())
-                                .toList(),
-                        "Start the node. If it runs, read the last lines of its log."));
+                details);
     }
 
     private void addVoters(Voters voters) {

@@ -9,6 +9,7 @@ import static io.weirlog.server.explain.Scene.inService;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.ArchiveVitals;
 import io.weirlog.internal.v1.LinkVitals;
 import io.weirlog.internal.v1.RegistryVitals;
@@ -19,17 +20,20 @@ import io.weirlog.replication.partition.ReplicaDamage;
 import io.weirlog.server.explain.finding.Since;
 import io.weirlog.server.explain.text.FindingText;
 import io.weirlog.server.explain.text.FindingTexts;
+import io.weirlog.server.health.ClusterHealth;
 import io.weirlog.server.metrics.SlowestAppends;
 import io.weirlog.server.partition.RefusedAppends;
 import io.weirlog.server.status.NodeReport;
 import io.weirlog.server.status.ReplicaReport;
 import io.weirlog.server.status.Vitals;
 import io.weirlog.v1.FindingKind;
+import io.weirlog.v1.HealthProblem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /// What can go wrong with brokers, disks and partitions: the first finding names the cause, and since when.
@@ -179,6 +183,53 @@ class FaultsTest {
                                 .findings()
                                 .getFirst())
                         .cause());
+    }
+
+    @Test
+    void aCutBetweenTwoRacksIsOneFindingThatExplainsTheDemotedRack() {
+        var links = linkToTwo(true, 7_000, "");
+        links.addLinks(links.getLinks(0).toBuilder().setBrokerId(4));
+        links.addDemotedBuilder().setBrokerId(2);
+        links.addDemotedBuilder().setBrokerId(4);
+        scene.inRack("a", false, 1, 3).inRack("b", false, 2, 4).with(vitals(links));
+        scene.says(ONE, WELL).says(THREE, WELL).silent(TWO).silent(new BrokerId(4));
+
+        var cluster = Explanations.cluster(scene.snapshot(), List.of(), 0, List.of(), LATER);
+
+        assertEquals(3, cluster.findings().size());
+        assertEquals(1, cluster.roots().size());
+        assertEquals(
+                "Rack a cannot reach rack b.",
+                FindingTexts.of(cluster.findings().getFirst()).what());
+        assertSays("1 link between brokers is broken or slow: from rack a to rack b, such as from broker 1", health());
+        assertSays("for a while: broker 2, broker 4", health());
+    }
+
+    @Test
+    void aLostRackAndABrokerThatFlapsAreNamed() {
+        var links = LinkVitals.newBuilder();
+        links.addDemotedBuilder().setBrokerId(2).setFlaps(true);
+        scene.inRack("a", false, 1).inRack("a", true, 6).inRack("c", true, 4, 5);
+        scene.with(vitals(links)).says(ONE, WELL);
+
+        var causes = Explanations.cluster(scene.snapshot(), List.of(), 0, List.of(), LATER).findings().stream()
+                .map(one -> FindingTexts.of(one).cause())
+                .toList();
+
+        assertSays("fenced twice", String.join(" ", causes));
+        assertEquals(
+                2,
+                causes.stream()
+                        .filter(one -> one.contains("All brokers of rack"))
+                        .count());
+        assertSays("broker 2 (fenced repeatedly)", health());
+        assertSays("All brokers of rack c are down", health());
+    }
+
+    private String health() {
+        return ClusterHealth.problems(scene.snapshot(), LATER).stream()
+                .map(HealthProblem::getMessage)
+                .collect(Collectors.joining("\n"));
     }
 
     @Test

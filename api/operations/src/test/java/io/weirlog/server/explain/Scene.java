@@ -50,6 +50,7 @@ final class Scene {
     private MetadataState state = MetadataState.EMPTY;
     private final Map<BrokerId, Integer> lives = new HashMap<>();
     private final Map<BrokerId, Map<String, Endpoint>> endpoints = new HashMap<>();
+    private final Map<BrokerId, String> racks = new HashMap<>();
     private int partitionEpoch;
     private Vitals vitals = Vitals.UNKNOWN;
 
@@ -67,7 +68,7 @@ final class Scene {
         return new BrokerImage(
                 id,
                 new BrokerEpoch(lives.getOrDefault(id, 0)),
-                Optional.empty(),
+                Optional.ofNullable(racks.get(id)),
                 endpoints.getOrDefault(id, Map.of()),
                 fenced,
                 false,
@@ -95,6 +96,14 @@ final class Scene {
     private void follow(MetadataEvent event) {
         state = state.followed(state.index() + 1, List.of(event));
         times.onEvents(MetadataImage.of(state), List.of(event));
+    }
+
+    Scene inRack(String rack, boolean fenced, int... brokers) {
+        IntStream.of(brokers).mapToObj(BrokerId::new).forEach(id -> {
+            racks.put(id, rack);
+            follow(new MetadataEvent.BrokerRegistered(broker(id, fenced)));
+        });
+        return this;
     }
 
     Scene becomes(Optional<BrokerId> leader, BrokerId... inSync) {

@@ -155,7 +155,7 @@ final class StatusServices implements BrokerPart {
                         .count());
         links.gauge(
                 "weirlog.cluster.brokers.demoted",
-                "Brokers that are demoted, because they are slow or at one end of a broken link",
+                "Brokers that are demoted, because they are slow, flap, or are at one end of a broken link",
                 () -> broker.verdicts.current().demoted().size());
         broker.resources.opened(new DelayMeters(coordinators.delayed, broker.registry, timers));
         broker.resources.opened(broker.history.sample(broker.partitions.traffic()::totals, timers));

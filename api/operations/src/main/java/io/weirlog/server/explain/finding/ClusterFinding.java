@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// A finding about brokers or controllers.
 public sealed interface ClusterFinding extends Finding {
@@ -27,7 +28,9 @@ public sealed interface ClusterFinding extends Finding {
     public record SilentControllers(List<Integer> silent, int all, List<Contact> contacts) implements ClusterFinding {}
 
     /// @param lacking how many partitions have a replica there that is not in sync
-    public record OutOfService(BrokerId broker, Optional<Since> since, int lacking, List<Contact> contacts)
+    /// @param lostRack the broker's rack, if that has several brokers and all of them are fenced
+    public record OutOfService(
+            BrokerId broker, Optional<Since> since, int lacking, List<Contact> contacts, Optional<String> lostRack)
             implements ClusterFinding {}
 
     /// The broker is not fenced, but did not answer.
@@ -38,15 +41,38 @@ public sealed interface ClusterFinding extends Finding {
     /// @param address the host and port that `from` calls
     /// @param waitMillis the current wait of a broken link, or the usual wait of a slow one
     /// @param error why the last probe failed; may be empty
-    public record LinkLate(BrokerId from, BrokerId to, String address, boolean isBroken, long waitMillis, String error)
+    /// @param racks present if the link stands for all links between two racks
+    public record LinkLate(
+            BrokerId from,
+            BrokerId to,
+            String address,
+            boolean isBroken,
+            long waitMillis,
+            String error,
+            Optional<Racks> racks)
             implements ClusterFinding {
+        /// @param brokers the ends of the broken links between the two racks
+        public record Racks(String from, String to, Set<BrokerId> brokers) {}
+
         public boolean touches(BrokerId broker) {
-            return from.equals(broker) || to.equals(broker);
+            return from.equals(broker) || endsAt(broker);
+        }
+
+        public boolean endsAt(BrokerId broker) {
+            return to.equals(broker)
+                    || racks.filter(both -> both.brokers().contains(broker)).isPresent();
+        }
+
+        public LinkLate standingFor(Racks both) {
+            return new LinkLate(from, to, address, isBroken, waitMillis, error, Optional.of(both));
         }
     }
 
-    /// The broker leads only what no other can, because of a [LinkLate] that may have ended.
-    public record Demoted(BrokerId broker) implements ClusterFinding {}
+    /// The broker leads only what no other can.
+    ///
+    /// @param flaps whether it was fenced twice in a short time. Otherwise the cause is a [LinkLate] that may
+    ///     have ended
+    public record Demoted(BrokerId broker, boolean flaps) implements ClusterFinding {}
 
     public record DirectoryFailed(
             BrokerId broker, FailedDirectory directory, Optional<Since> since, Optional<DirectoryAdvice> advice)

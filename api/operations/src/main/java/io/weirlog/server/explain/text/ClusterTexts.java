@@ -71,7 +71,7 @@ public final class ClusterTexts {
             case ClusterFinding.DirectoryFailed(var broker, var directory, var _, var _) -> failed(broker, directory);
             case ClusterFinding.DirectoryLate one -> late(one);
             case ClusterFinding.LinkLate one -> link(one);
-            case ClusterFinding.Demoted(var broker) -> demoted(broker);
+            case ClusterFinding.Demoted one -> demoted(one);
             case ClusterFinding.DirectoryFull(var broker, var directory, var _, var topics) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_DIRECTORY_FULL,
@@ -262,6 +262,9 @@ public final class ClusterTexts {
                     List.of(Commands.weirlog("broker describe", one.to())),
                     about);
         }
+        if (one.racks().isPresent()) {
+            return racksApart(one, one.racks().get(), about);
+        }
         return new FindingText(
                 FindingKind.FINDING_KIND_LINK_LATE,
                 "Broker " + one.from() + " cannot reach " + callee + ".",
@@ -275,15 +278,39 @@ public final class ClusterTexts {
                 about);
     }
 
-    private static FindingText demoted(BrokerId broker) {
+    private static FindingText racksApart(
+            ClusterFinding.LinkLate one, ClusterFinding.LinkLate.Racks racks, Map<String, String> link) {
+        var about = new TreeMap<>(link);
+        about.putAll(Map.of("from_rack", racks.from(), "rack", racks.to()));
+        return new FindingText(
+                FindingKind.FINDING_KIND_LINK_LATE,
+                "Rack " + racks.from() + " cannot reach rack " + racks.to() + ".",
+                "Most probes between their brokers get no answer, although the brokers are in service. For example,"
+                        + " broker " + one.from() + " has waited "
+                        + FindingTexts.time(Duration.ofMillis(one.waitMillis()))
+                        + " for broker " + one.to() + " at " + one.address() + "."
+                        + (one.error().isEmpty() ? "" : " The last error was: " + one.error() + "."),
+                "Check the cables, switches, firewalls and routes between the two racks. The brokers reconnect by"
+                        + " themselves.",
+                List.of(Commands.weirlog("broker describe", one.to())),
+                about);
+    }
+
+    private static FindingText demoted(ClusterFinding.Demoted one) {
         return new FindingText(
                 FindingKind.FINDING_KIND_BROKER_DEMOTED,
-                "Broker " + broker + " is demoted: it leads only what no other broker can.",
-                "It is or was slow, or at one end of a broken link.",
-                "Repair any link that is reported. The demotion ends by itself once the broker's links have"
-                        + " been good for a while, which takes longer after each relapse.",
-                List.of(Commands.weirlog("explain broker", broker)),
-                about(broker));
+                "Broker " + one.broker() + " is demoted: it leads only what no other broker can.",
+                one.flaps()
+                        ? "It flaps: it was fenced twice in a short time, without a restart."
+                        : "It is or was slow, or at one end of a broken link.",
+                (one.flaps()
+                                ? "Check it for long garbage collections, swapping and a CPU limit, and check its network"
+                                        + " link to the active controller."
+                                : "Repair any link that is reported.")
+                        + " The demotion ends by itself once the broker's links have been good for a while, which takes"
+                        + " longer after each relapse.",
+                List.of(Commands.weirlog("explain broker", one.broker())),
+                about(one.broker()));
     }
 
     private static FindingText outOfService(ClusterFinding.OutOfService one) {
@@ -296,7 +323,10 @@ public final class ClusterTexts {
                                                 + (one.lacking() == 1 ? " is" : " are") + " under-replicated."),
                         "It is fenced because the active controller receives no heartbeats from it. It is stopped,"
                                 + " unreachable, hanging, or still opening its partitions"
-                                + Contact.suffix(one.contacts()) + ".",
+                                + Contact.suffix(one.contacts()) + "."
+                                + one.lostRack()
+                                        .map(rack -> " " + lostRack(rack))
+                                        .orElse(""),
                         "Start it, or look at the last lines of its log. While it starts, /readyz on its http.port shows the"
                                 + " progress. If it is permanently gone, move its partitions to other brokers and unregister"
                                 + " it.",
@@ -305,6 +335,11 @@ public final class ClusterTexts {
                 .withDestructive(
                         Commands.weirlog("broker unregister", one.broker()),
                         "This removes the broker from the cluster. Use it only if the broker will not return.");
+    }
+
+    public static String lostRack(String rack) {
+        return "All brokers of rack " + rack
+                + " are down: check its power, and its network link to the active controller.";
     }
 
     private static String evacuate(BrokerId broker) {

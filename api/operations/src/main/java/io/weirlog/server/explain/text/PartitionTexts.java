@@ -160,7 +160,8 @@ public final class PartitionTexts {
         return switch (trouble) {
             case ReplicaTrouble.OutOfService(var contacts) -> "The broker is down" + Contact.suffix(contacts) + ".";
             case ReplicaTrouble.Silent(var contacts) -> "The broker does not answer" + Contact.suffix(contacts) + ".";
-            case ReplicaTrouble.Demoted() -> "The broker is demoted: it is slow, or at one end of a broken link.";
+            case ReplicaTrouble.Demoted() ->
+                "The broker is demoted: it is slow, flaps, or is at one end of a broken link.";
             case ReplicaTrouble.Opening() -> "Its log is being opened.";
             case ReplicaTrouble.Failed(var message, var _) -> "The replica is offline: " + message;
             case ReplicaTrouble.DiskFull(var message) -> message;
