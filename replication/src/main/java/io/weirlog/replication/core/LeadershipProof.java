@@ -149,6 +149,10 @@ final class LeadershipProof {
         if (round != NONE && ticked && !controllerAsked) {
             askController(effects);
         }
+        // An answer is ignored until this broker has learnt of the follower's registration, so ask again.
+        if (round != NONE && needsFollowers) {
+            inSync.maximal().stream().filter(this::owesAnswer).forEach(follower -> follows(follower, effects));
+        }
         ticked = true;
     }
 

@@ -72,7 +72,8 @@ class LeadershipProofTest {
         proof.controllerAnswered(1, true, effects);
         proof.tick(effects);
         proof.tick(effects);
-        assertEquals(List.of(), effects);
+        assertEquals(List.of(probe(TWO, 1), probe(TWO, 1)), effects);
+        effects.clear();
         proof.answered(TWO, 1, effects);
         assertEquals(List.of(proved(1)), effects);
     }
