@@ -84,13 +84,15 @@ final class SimLedgerQueue {
         }
     }
 
-    boolean seekToEnd() {
+    /// Returns whether the queue has passed the offset. An open transaction can hold the end back.
+    boolean seekToEndBeyond(long offset) {
         var request = SeekQueueRequest.newBuilder().setQueue(NAME);
         request.addSeeksBuilder()
                 .setTopic(ledger.topic.name())
                 .getPositionBuilder()
                 .setLatest(StartPosition.Latest.getDefaultInstance());
         return caller.call(QueueServiceGrpc.getSeekQueueMethod(), request.build())
+                .filter(response -> response.getPositions(0).getOffset() > offset)
                 .isPresent();
     }
 

@@ -17,6 +17,7 @@ import io.weirlog.v1.DeleteRecordsRequest;
 import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.EmptyTrashRequest;
 import io.weirlog.v1.TrashServiceGrpc;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -222,7 +223,10 @@ final class SimMistakes implements Activity {
             case LOWERED_SIZE -> alter(Map.of(TopicConfigs.RETENTION_BYTES, "1"));
             case LIFTED_PROTECTION ->
                 alter(Map.of(TopicConfigs.CLEANUP_POLICY, "delete", TopicConfigs.RETENTION_QUEUE, ""));
-            case SEEK -> caller.insist(scene.queue()::seekToEnd);
+            case SEEK -> {
+                var last = Collections.max(ledger.acknowledged.keySet());
+                caller.insist(() -> scene.queue().seekToEndBeyond(last));
+            }
             case FINISHED_JOBS ->
                 await(
                         "the queue does not finish its jobs",
@@ -231,7 +235,7 @@ final class SimMistakes implements Activity {
         }
     }
 
-    /// A leader answers alone, so its successor may still have the records.
+    /// An unclean leader may still have the records.
     private void purge() {
         var offsets = List.copyOf(ledger.acknowledged.keySet());
         var last = offsets.get(caller.random().nextInt(offsets.size() * 3 / 4, offsets.size()));
