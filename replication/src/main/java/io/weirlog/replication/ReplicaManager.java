@@ -24,6 +24,7 @@ import io.weirlog.replication.link.FollowerStreams;
 import io.weirlog.replication.link.LeaderLink;
 import io.weirlog.replication.link.LeaderLinks;
 import io.weirlog.replication.link.ReplicaTransport;
+import io.weirlog.replication.link.StreamSilence;
 import io.weirlog.replication.link.WindowMemory;
 import io.weirlog.replication.partition.ArchiveGuard;
 import io.weirlog.replication.partition.Backfill;
@@ -269,6 +270,11 @@ public final class ReplicaManager implements AutoCloseable {
         if (config.dataDirectories().size() > 1) {
             services.links().renewStalled(services.nowMillis());
         }
+    }
+
+    /// Returns the silence of the stream from a broker that leads partitions of this one.
+    public StreamSilence silenceOf(BrokerId leader) {
+        return services.links().silenceOf(leader);
     }
 
     /// Returns the partition's status; empty if this broker does not host it.

@@ -7,6 +7,7 @@ import io.weirlog.replication.core.FollowerMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -47,6 +48,9 @@ public final class LeaderLink {
 
     private static final long STALLED_MILLIS_MIN = 500;
 
+    /// A leader sends something at least once a second.
+    private static final long SILENT_MILLIS_MIN = 1_250;
+
     private final BrokerId leader;
     private final ReplicaTransport transport;
     private final Timing timing;
@@ -59,6 +63,11 @@ public final class LeaderLink {
     private @Nullable Connection connection;
     private int failures;
     private long nextAttemptMillis;
+    /// When the stream last worked, if it was given up for its silence and no successor has worked since. A successor
+    /// may deliver a few small messages before it stalls at the same batch.
+    private OptionalLong stalledMillis = OptionalLong.empty();
+
+    private volatile StreamSilence silence = StreamSilence.NONE;
 
     /// A partition that follows over the link. Calls come one at a time and must not block.
     public interface User {
@@ -126,6 +135,11 @@ public final class LeaderLink {
         }
 
         @Override
+        public void arriving() {
+            heard = true;
+        }
+
+        @Override
         public void ended(String why) {
             outbox.put(new Step.Task(() -> lost(this, why)));
         }
@@ -155,6 +169,11 @@ public final class LeaderLink {
         return !users.isEmpty();
     }
 
+    /// Returns the silence as of the last tick.
+    StreamSilence silence() {
+        return silence;
+    }
+
     /// Lets a partition follow over this link from now on. The partition is notified when a stream is available.
     public void attach(TopicPartition partition, User user, long nowMillis) {
         outbox.put(new Step.Task(() -> {
@@ -171,6 +190,7 @@ public final class LeaderLink {
     public void detach(TopicPartition partition, User user) {
         outbox.put(new Step.Task(() -> {
             if (users.remove(partition, user) && users.isEmpty()) {
+                stalledMillis = OptionalLong.empty();
                 drop("no partition uses it any more");
             }
         }));
@@ -312,6 +332,9 @@ public final class LeaderLink {
 
     private void onTick(long nowMillis) {
         var open = connection;
+        silence = open == null || open.heard || nowMillis - heardMillis < SILENT_MILLIS_MIN
+                ? StreamSilence.NONE
+                : new StreamSilence(nowMillis - stalledMillis.orElse(heardMillis), stalledMillis.isPresent());
         if (open == null) {
             heardMillis = nowMillis;
             if (!users.isEmpty() && nowMillis >= nextAttemptMillis) {
@@ -324,12 +347,14 @@ public final class LeaderLink {
             open.heard = false;
             if (nowMillis - connectedMillis >= timing.backoff().millisMax()) {
                 failures = 0;
+                stalledMillis = OptionalLong.empty();
             }
             heardMillis = nowMillis;
         } else if (nowMillis - heardMillis > timing.silenceMillisMax()) {
             if (open.outbound != null) {
                 open.outbound.close("the leader was silent for " + (nowMillis - heardMillis) + " ms");
             }
+            stalledMillis = OptionalLong.of(stalledMillis.orElse(heardMillis));
             lost(open, "it was silent for " + (nowMillis - heardMillis) + " ms");
         }
     }

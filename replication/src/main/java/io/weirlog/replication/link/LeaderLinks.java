@@ -35,6 +35,11 @@ public final class LeaderLinks implements AutoCloseable {
                 leader, id -> new LeaderLink(id, transport, timing, executor, random, this::windowBytesMax));
     }
 
+    public StreamSilence silenceOf(BrokerId leader) {
+        var link = links.get(leader);
+        return link == null ? StreamSilence.NONE : link.silence();
+    }
+
     private long windowBytesMax() {
         return memory.windowBytesMax(
                 links.values().stream().filter(LeaderLink::isUsed).count());

@@ -52,6 +52,10 @@ public interface ReplicaTransport {
         /// Reports that the stream is alive although no data has arrived.
         void heartbeat();
 
+        /// Reports bytes that may be only a part of a message. On a narrow link, a large batch takes longer than a
+        /// stream may be silent.
+        default void arriving() {}
+
         /// Reports the end of the stream. No calls follow.
         void ended(String why);
     }

@@ -96,6 +96,41 @@ class LeaderLinkTest {
         assertEquals(List.of("connected", "disconnected", "connected", "disconnected", "connected"), told);
     }
 
+    private void tick(long fromMillis, long toMillis, Runnable before) {
+        for (var nowMillis = fromMillis + TICK_MILLIS; nowMillis <= toMillis; nowMillis += TICK_MILLIS) {
+            before.run();
+            link.tick(nowMillis);
+        }
+    }
+
+    @Test
+    void aSilenceGoesOnOverSuccessorsThatDeliverOnlyTheirFirstMessages() {
+        link.attach(PARTITION, user, 0);
+        tick(0, 1_000, () -> {});
+        assertEquals(StreamSilence.NONE, link.silence());
+        tick(1_000, 2_000, () -> {});
+        assertEquals(new StreamSilence(2_000, false), link.silence());
+
+        var nowMillis = 2_000 + millisToNextStream(2_000);
+        streams.getLast().heartbeat();
+        tick(nowMillis, 5_000, () -> {});
+        assertEquals(new StreamSilence(5_000, true), link.silence());
+
+        tick(5_000, 5_100, streams.getLast()::heartbeat);
+        assertEquals(StreamSilence.NONE, link.silence());
+        tick(5_100, 7_100, () -> {});
+        assertEquals(new StreamSilence(2_000, false), link.silence());
+    }
+
+    @Test
+    void aBatchThatArrivesSlowlyIsNoSilence() {
+        link.attach(PARTITION, user, 0);
+        tick(0, 60_000, streams.getFirst()::arriving);
+
+        assertEquals(StreamSilence.NONE, link.silence());
+        assertEquals(1, streams.size());
+    }
+
     @Test
     void aStreamThatEndsSoonAfterItsFirstMessagesIsOpenedLessAndLessOften() {
         link.attach(PARTITION, user, 0);

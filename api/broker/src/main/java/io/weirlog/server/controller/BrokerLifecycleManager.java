@@ -252,6 +252,8 @@ public final class BrokerLifecycleManager implements AutoCloseable {
             if (older != null) {
                 older.cancel("the controller is silent");
             }
+            // Nothing probes a node that is only a controller, and the next attempt may go to any of them.
+            controllers.addresses().values().forEach(connections::replaceSilent);
             broken(life, "it is silent");
         } else if (now >= life.nextBeatMillis) {
             life.beat(now);

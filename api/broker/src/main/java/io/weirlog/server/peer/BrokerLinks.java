@@ -2,6 +2,7 @@ package io.weirlog.server.peer;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Throwables;
+import com.google.protobuf.ByteString;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -21,8 +22,8 @@ import io.weirlog.metadata.controller.LinkDelay;
 import io.weirlog.metadata.controller.LinkReport;
 import io.weirlog.metadata.controller.LinkTimes;
 import io.weirlog.metadata.core.Feature;
-import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.replication.link.StreamSilence;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.request.ServiceBuilder;
@@ -39,28 +40,26 @@ import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// Probes the other brokers in service as [LinkWatch] decides, and answers their probes. Both run on network threads,
-/// over the connections of the heartbeats, so they never wait behind the work of clients. Thread-safe.
+/// so they never wait behind the work of clients. Thread-safe.
 public final class BrokerLinks implements MetadataListener, AutoCloseable {
     /// It exceeds the connect timeout, whose error says more than a missed deadline.
     private static final Duration PROBE_MAX = Duration.ofSeconds(6);
 
     private static final int ERROR_CHARS_MAX = 300;
+    private static final ByteString PADDING = ByteString.copyFrom(new byte[LinkWatch.PADDING_BYTES_MAX]);
 
     private final NodeIdentity identity;
-    private final NodeConnections connections;
+    private final Connections connections;
     private final Verdicts verdicts;
     private final LinkTimes times;
     private final Runnable unreachable;
     private final ScheduledFuture<?> ticks;
     /// Guarded by this object.
-    private final LinkWatch watch = new LinkWatch(nowMillis());
-
-    /// Whether this broker was unfenced after the last tick.
-    private final AtomicBoolean returned = new AtomicBoolean();
+    private final LinkWatch watch;
 
     private volatile MetadataImage image = MetadataImage.EMPTY;
     private volatile List<Demotion> demotions = List.of();
@@ -71,11 +70,28 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
     /// The brokers to measure in `ticked`. Only the timer uses them.
     private Map<BrokerId, BrokerEpoch> others = Map.of();
 
+    /// This broker's connections to the others; see [Lane].
+    ///
+    /// @param streams returns the silence of the replication stream from a broker. It must not block
+    public record Connections(
+            NodeConnections control,
+            NodeConnections relay,
+            NodeConnections padded,
+            Function<BrokerId, StreamSilence> streams) {
+        private NodeConnections of(Lane lane) {
+            return switch (lane) {
+                case CONTROL -> control;
+                case RELAY -> relay;
+                case PADDED -> padded;
+            };
+        }
+    }
+
     /// @param timer runs short tasks
     /// @param unreachable runs now and then while most other brokers cannot call this one. It must not block
     public BrokerLinks(
             NodeIdentity identity,
-            NodeConnections connections,
+            Connections connections,
             Verdicts verdicts,
             LinkTimes times,
             ScheduledExecutorService timer,
@@ -85,20 +101,13 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
         this.identity = identity;
         this.connections = connections;
         this.verdicts = verdicts;
+        this.watch = new LinkWatch(nowMillis(), times, connections.streams());
         this.ticks = Scheduler.every(Duration.ofMillis(LinkWatch.TICK_MILLIS), timer, "link-probes", this::tick);
     }
 
     @Override
     public void onSnapshot(MetadataImage newest) {
-        boolean wasFenced = isFenced(image);
         image = newest;
-        if (wasFenced && !isFenced(newest)) {
-            returned.set(true);
-        }
-    }
-
-    private boolean isFenced(MetadataImage known) {
-        return known.broker(identity.nodeId()).filter(BrokerImage::fenced).isPresent();
     }
 
     public ServerServiceDefinition definition() {
@@ -112,7 +121,8 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
         var caller = new BrokerId(request.getCaller().getFromNodeId());
         watch.calledBy(nowMillis(), caller);
         return ProbeResponse.newBuilder()
-                .setWaitMillis(watch.waitMillis(nowMillis(), caller))
+                .setWaitMillis(watch.controlWaitMillis(nowMillis(), caller))
+                .setPadding(request.getPadding())
                 .build();
     }
 
@@ -122,20 +132,16 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
             others = othersIn(known);
             ticked = known;
         }
-        List<BrokerId> stuck;
         List<LinkWatch.Probe> due;
         boolean isUnreachable;
         synchronized (this) {
-            stuck = returned.getAndSet(false) ? watch.abandon(nowMillis(), times.suspectMillis()) : List.of();
             due = watch.tick(nowMillis(), others);
-            isUnreachable = watch.isUnreachable(nowMillis(), times.freshMillis());
+            isUnreachable = watch.isUnreachable(nowMillis());
         }
         if (isUnreachable && nowMillis() >= nextAlarmMillis) {
             nextAlarmMillis = nowMillis() + times.freshMillis();
             unreachable.run();
         }
-        // After an outage of this node, TCP's backoff may keep its old connections silent for many more seconds.
-        stuck.forEach(broker -> address(known, broker).ifPresent(connections::connectAnew));
         due.forEach(probe -> send(probe, address(known, probe.to()).orElseThrow()));
     }
 
@@ -159,14 +165,19 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
 
     private void send(LinkWatch.Probe probe, Endpoint address) {
         var answer = new Answer(probe);
+        var lane = connections.of(probe.lane());
         try {
-            connections.retryNow(address);
-            LinkServiceGrpc.newStub(connections.channel(address))
+            if (probe.needsSuccessor()) {
+                lane.replaceSilent(address);
+            }
+            lane.retryNow(address);
+            LinkServiceGrpc.newStub(lane.channel(address))
                     .withExecutor(Runnable::run)
                     .withDeadlineAfter(PROBE_MAX.toMillis(), TimeUnit.MILLISECONDS)
                     .probe(
                             ProbeRequest.newBuilder()
                                     .setCaller(identity.callerTo(probe.to()))
+                                    .setPadding(PADDING.substring(0, probe.paddingBytes()))
                                     .build(),
                             answer);
         } catch (IllegalStateException | IllegalArgumentException e) {
@@ -266,7 +277,7 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
                                 .orElse(""))
                         .setBroken(broken)
                         .setWaitMillis(broken ? delay.waitMillis() : delay.usualMillis())
-                        .setError(watch.error(delay.to())
+                        .setError(watch.error(nowMillis(), delay.to())
                                 .map(LinkWatch.Failure::message)
                                 .orElse(""));
             }
@@ -303,17 +314,15 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
 
     /// Whether the broker's host refused the last probe's connection: the network works, but the process is gone.
     public synchronized boolean refuses(BrokerId other) {
-        return watch.error(other).filter(LinkWatch.Failure::refused).isPresent();
+        return watch.error(nowMillis(), other)
+                .filter(LinkWatch.Failure::refused)
+                .isPresent();
     }
 
     /// Returns how long this broker has been waiting for the other to answer a probe. Unlike the silence, it also grows
     /// if only this direction of the link is broken.
     public synchronized long waitMillis(BrokerId other) {
-        return watch.delays(nowMillis()).stream()
-                .filter(delay -> delay.to().equals(other))
-                .mapToLong(LinkDelay::waitMillis)
-                .findFirst()
-                .orElse(0);
+        return watch.waitMillis(nowMillis(), other);
     }
 
     private static long nowMillis() {

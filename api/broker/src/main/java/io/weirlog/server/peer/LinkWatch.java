@@ -3,56 +3,62 @@ package io.weirlog.server.peer;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.controller.LinkDelay;
-import java.util.ArrayDeque;
+import io.weirlog.metadata.controller.LinkTimes;
+import io.weirlog.replication.link.StreamSilence;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /// Decides when a broker probes the other brokers, and measures the waits. It has no clock, thread or socket.
 ///
 /// All times are those of a clock that stands still while this process does, so a broker never blames another for its
-/// own pause. Each link has at most one probe in flight, and a wait goes on over failed probes until one is answered.
+/// own pause. The wait for a broker is the longest of these:
+///
+/// | connection              | its wait counts                                                          |
+/// |-------------------------|--------------------------------------------------------------------------|
+/// | the control connection  | from the first unanswered probe                                          |
+/// | the padded probes' own  | the same                                                                 |
+/// | the relay's             | from the first probe of its successor, because records may delay a probe |
+/// | the replication stream  | from its first silence, while its successor is silent too                |
 final class LinkWatch {
     static final long TICK_MILLIS = 100;
+    /// More than a packet of Ethernet holds.
+    static final int PADDING_BYTES = 1_600;
+    /// More than a jumbo frame holds. Only a link that is in doubt gets such probes.
+    static final int PADDING_BYTES_MAX = 9_300;
+
     private static final long INTERVAL_MILLIS = 500;
     /// A longer time between two ticks is a pause of this process.
     private static final long STEP_MILLIS_MAX = 250;
-    /// This bounds the traffic. With more than 50 brokers it lengthens the interval.
+    /// This bounds the traffic of each lane. With more than 50 brokers it lengthens the interval.
     private static final int PROBES_PER_TICK_MAX = 10;
 
-    /// The usual wait is the shortest of the [#USUAL_PROBES] longest waits that ended within this time.
-    private static final long WINDOW_MILLIS = 10_000;
-
-    private static final int USUAL_PROBES = 5;
-    /// After such a wait the link is probed at each tick, so that the probes meet the whole length of further stalls.
-    private static final long SUSPECT_MILLIS = 250;
-
     private final Map<BrokerId, Link> links = new TreeMap<>();
+    private final LinkTimes times;
+    private final Function<BrokerId, StreamSilence> streams;
     private long tickedMillis;
     private long pausedMillis;
 
-    /// @param number distinguishes the probe from all others of its link
-    record Probe(BrokerId to, BrokerEpoch epoch, long number) {}
+    /// @param number distinguishes the probe from all others of its lane
+    /// @param needsSuccessor whether the lane's connection is silent, and must be replaced first
+    record Probe(BrokerId to, BrokerEpoch epoch, Lane lane, long number, int paddingBytes, boolean needsSuccessor) {}
 
     /// @param refused whether the host has refused the connection
     record Failure(String message, boolean refused) {}
 
-    private record Wait(long endMillis, long millis) {}
-
     private static final class Link {
         final BrokerEpoch epoch;
-        /// The noticeable waits of the window, the oldest first. A tick adds at most one.
-        final Deque<Wait> waits = new ArrayDeque<>();
+        final Map<Lane, LaneWait> lanes = new EnumMap<>(Lane.class);
+        final RecentWaits recent = new RecentWaits();
 
-        Optional<Probe> inFlight = Optional.empty();
-        OptionalLong waitingSinceMillis = OptionalLong.empty();
-        Optional<Failure> error = Optional.empty();
-        long sentMillis;
+        StreamSilence stream = StreamSilence.NONE;
+        long paddingDueMillis;
         long answeredMillis;
         long calledMillis;
         /// The other broker's wait for this one, as of its last answer.
@@ -60,36 +66,32 @@ final class LinkWatch {
 
         Link(BrokerEpoch epoch, long nowMillis) {
             this.epoch = epoch;
-            this.sentMillis = nowMillis - INTERVAL_MILLIS;
+            this.paddingDueMillis = nowMillis;
             this.answeredMillis = nowMillis;
             this.calledMillis = nowMillis;
-        }
-
-        boolean isDue(long nowMillis) {
-            return inFlight.isEmpty() && (nowMillis - sentMillis >= INTERVAL_MILLIS || isSuspect());
-        }
-
-        private boolean isSuspect() {
-            return error.isEmpty()
-                    && !waits.isEmpty()
-                    && waits.stream().anyMatch(wait -> wait.millis() >= SUSPECT_MILLIS);
-        }
-
-        long usualMillis() {
-            if (waits.size() < USUAL_PROBES) {
-                return 0;
+            for (var lane : Lane.values()) {
+                lanes.put(lane, new LaneWait(nowMillis - INTERVAL_MILLIS));
             }
-            return waits.stream()
-                    .map(Wait::millis)
-                    .sorted(Comparator.reverseOrder())
-                    .skip(USUAL_PROBES - 1)
-                    .findFirst()
-                    .orElseThrow();
+        }
+
+        LaneWait lane(Lane lane) {
+            return Objects.requireNonNull(lanes.get(lane));
+        }
+
+        long waitMillis(long nowMillis) {
+            return Math.max(
+                    Math.max(
+                            lane(Lane.CONTROL).millis(nowMillis),
+                            lane(Lane.PADDED).millis(nowMillis)),
+                    Math.max(lane(Lane.RELAY).repeatedMillis(nowMillis), stream.repeatedMillis()));
         }
     }
 
-    LinkWatch(long nowMillis) {
-        tickedMillis = nowMillis;
+    /// @param streams returns the silence of the replication stream from a broker
+    LinkWatch(long nowMillis, LinkTimes times, Function<BrokerId, StreamSilence> streams) {
+        this.tickedMillis = nowMillis;
+        this.times = times;
+        this.streams = streams;
     }
 
     private long ownMillis(long nowMillis) {
@@ -105,67 +107,81 @@ final class LinkWatch {
         tickedMillis = nowMillis;
         links.entrySet().removeIf(link -> !link.getValue().epoch.equals(others.get(link.getKey())));
         others.forEach((broker, epoch) -> links.computeIfAbsent(broker, _ -> new Link(epoch, own)));
-        var due = new ArrayList<Map.Entry<BrokerId, Link>>();
-        for (var link : links.entrySet()) {
-            link.getValue().waits.removeIf(wait -> own - wait.endMillis() > WINDOW_MILLIS);
-            if (link.getValue().isDue(own)) {
-                due.add(link);
-            }
-        }
-        due.sort(Comparator.comparingLong(link -> link.getValue().sentMillis));
+        links.forEach((broker, link) -> {
+            link.recent.expire(own);
+            link.stream = streams.apply(broker);
+        });
         var probes = new ArrayList<Probe>();
-        for (var link : due.subList(0, Math.min(due.size(), PROBES_PER_TICK_MAX))) {
-            probes.add(send(link.getKey(), link.getValue(), own));
+        for (var lane : Lane.values()) {
+            links.entrySet().stream()
+                    .filter(link -> isDue(link.getValue(), lane, own))
+                    .sorted(Comparator.comparingLong(
+                            link -> link.getValue().lane(lane).sentMillis()))
+                    .limit(PROBES_PER_TICK_MAX)
+                    .forEach(link -> probes.add(send(link.getKey(), link.getValue(), lane, own)));
         }
         return probes;
     }
 
-    private static Probe send(BrokerId to, Link link, long ownMillis) {
-        var probe = new Probe(to, link.epoch, ownMillis);
-        link.inFlight = Optional.of(probe);
-        link.sentMillis = ownMillis;
-        link.waitingSinceMillis = OptionalLong.of(link.waitingSinceMillis.orElse(ownMillis));
+    private boolean isDue(Link link, Lane lane, long ownMillis) {
+        var wait = link.lane(lane);
+        long ageMillis = ownMillis - wait.sentMillis();
+        if (wait.isInFlight()) {
+            return ageMillis >= times.suspectMillis();
+        }
+        return ageMillis >= INTERVAL_MILLIS
+                || (ageMillis > 0 && wait.error().isEmpty() && link.recent.isSuspect(lane, ownMillis));
+    }
+
+    private Probe send(BrokerId to, Link link, Lane lane, long ownMillis) {
+        var wait = link.lane(lane);
+        int paddingBytes = lane == Lane.PADDED ? takePadding(link, ownMillis) : 0;
+        var probe = new Probe(to, link.epoch, lane, ownMillis, paddingBytes, wait.isInFlight());
+        wait.sent(ownMillis);
         return probe;
     }
 
-    /// @param reverseWaitMillis the other broker's [#waitMillis] for this one
+    /// The sound links share one padding for each tick, so that the traffic does not grow with the cluster.
+    private int takePadding(Link link, long ownMillis) {
+        if (link.stream.millis() > 0
+                || link.lane(Lane.PADDED).millis(ownMillis) > 0
+                || link.lane(Lane.RELAY).millis(ownMillis) >= times.suspectMillis()) {
+            return PADDING_BYTES_MAX;
+        }
+        if (ownMillis < link.paddingDueMillis) {
+            return 0;
+        }
+        link.paddingDueMillis = ownMillis + (links.size() - 1) * TICK_MILLIS;
+        return PADDING_BYTES;
+    }
+
+    /// @param reverseWaitMillis the other broker's [#controlWaitMillis] for this one
     void answered(long nowMillis, Probe probe, long reverseWaitMillis) {
         awaiting(probe).ifPresent(link -> {
             long own = ownMillis(nowMillis);
-            long waited = own - link.waitingSinceMillis.orElse(own);
-            if (waited >= LinkDelay.REPORTED_MILLIS_MIN) {
-                link.waits.add(new Wait(own, waited));
+            var wait = link.lane(probe.lane());
+            if (probe.lane() != Lane.RELAY) {
+                var other = link.lane(probe.lane() == Lane.CONTROL ? Lane.PADDED : Lane.CONTROL);
+                link.recent.add(probe.lane(), own, wait.millis(own), other.leadMillis(own, wait.millis(own)));
             }
-            link.inFlight = Optional.empty();
-            link.waitingSinceMillis = OptionalLong.empty();
-            link.error = Optional.empty();
+            wait.answered(own, probe.number());
             link.answeredMillis = own;
             link.reverseWaitMillis = reverseWaitMillis;
         });
     }
 
     void failed(Probe probe, Failure error) {
-        awaiting(probe).ifPresent(link -> {
-            link.inFlight = Optional.empty();
-            link.error = Optional.of(error);
-        });
+        awaiting(probe).ifPresent(link -> link.lane(probe.lane()).failed(probe.number(), error));
     }
 
     private Optional<Link> awaiting(Probe probe) {
-        return link(probe.to()).filter(link -> link.inFlight.equals(Optional.of(probe)));
+        return link(probe.to())
+                .filter(link -> link.epoch.equals(probe.epoch()))
+                .filter(link -> link.lane(probe.lane()).awaits(probe.number()));
     }
 
     private Optional<Link> link(BrokerId broker) {
         return Optional.ofNullable(links.get(broker));
-    }
-
-    /// Forgets the links that have waited this long, so that the next tick probes them anew. Returns their brokers.
-    List<BrokerId> abandon(long nowMillis, long waitMillis) {
-        var stuck = links.keySet().stream()
-                .filter(broker -> waitMillis(nowMillis, broker) >= waitMillis)
-                .toList();
-        stuck.forEach(links::remove);
-        return stuck;
     }
 
     /// Records a probe of another broker.
@@ -173,27 +189,38 @@ final class LinkWatch {
         link(broker).ifPresent(link -> link.calledMillis = ownMillis(nowMillis));
     }
 
-    /// Returns how long this broker has been waiting for an answer from that one.
+    /// Returns how long this broker has been waiting for that one, on any connection.
     long waitMillis(long nowMillis, BrokerId broker) {
-        long own = ownMillis(nowMillis);
+        return link(broker).map(link -> link.waitMillis(ownMillis(nowMillis))).orElse(0L);
+    }
+
+    long controlWaitMillis(long nowMillis, BrokerId broker) {
         return link(broker)
-                .map(link -> own - link.waitingSinceMillis.orElse(own))
+                .map(link -> link.lane(Lane.CONTROL).millis(ownMillis(nowMillis)))
                 .orElse(0L);
     }
 
-    /// Whether most other brokers answer this one, and say that they wait for it, although none of their probes has
-    /// arrived for this long.
-    boolean isUnreachable(long nowMillis, long silenceMillis) {
+    /// Whether this node is unfit to be the active controller, although most other brokers answer it. Either they say
+    /// that they wait for it, and none of their probes arrives; or they answer only small probes.
+    boolean isUnreachable(long nowMillis) {
         long own = ownMillis(nowMillis);
         int waiting = 0;
+        int onlySmall = 0;
         for (var link : links.values()) {
-            if (own - link.answeredMillis < silenceMillis
-                    && own - link.calledMillis >= silenceMillis
-                    && link.reverseWaitMillis >= INTERVAL_MILLIS) {
+            if (own - link.answeredMillis >= times.freshMillis()) {
+                continue;
+            }
+            if (own - link.calledMillis >= times.freshMillis() && link.reverseWaitMillis >= INTERVAL_MILLIS) {
                 waiting++;
             }
+            // The hand-over must come before the demotion, whose command may be too large to be committed.
+            if (link.lane(Lane.PADDED).millis(own) >= times.brokenMillis() - INTERVAL_MILLIS
+                    && link.lane(Lane.CONTROL).error().isEmpty()) {
+                onlySmall++;
+            }
         }
-        return 2 * waiting > links.size();
+        // Both ends of a single link would hand over in turn.
+        return 2 * waiting > links.size() || (onlySmall > 1 && 2 * onlySmall > links.size());
     }
 
     /// Returns the links whose delay is worth reporting.
@@ -203,14 +230,28 @@ final class LinkWatch {
                         link.getKey(),
                         link.getValue().epoch,
                         waitMillis(nowMillis, link.getKey()),
-                        link.getValue().usualMillis()))
+                        link.getValue().recent.usualMillis()))
                 .filter(delay -> Math.max(delay.waitMillis(), delay.usualMillis()) >= LinkDelay.REPORTED_MILLIS_MIN)
                 .toList();
     }
 
-    /// Returns why the last probe failed; empty if a later one was answered.
-    Optional<Failure> error(BrokerId broker) {
-        return link(broker).flatMap(link -> link.error);
+    /// Returns why the last probe of the control connection failed, or else what else keeps the link waiting.
+    Optional<Failure> error(long nowMillis, BrokerId broker) {
+        long own = ownMillis(nowMillis);
+        return link(broker).flatMap(link -> link.lane(Lane.CONTROL).error().or(() -> otherError(link, own)));
+    }
+
+    private Optional<Failure> otherError(Link link, long ownMillis) {
+        if (link.lane(Lane.CONTROL).millis(ownMillis) >= times.suspectMillis()) {
+            return Optional.empty();
+        }
+        if (link.lane(Lane.PADDED).millis(ownMillis) >= times.suspectMillis()) {
+            return Optional.of(new Failure("small probes are answered, but large ones are not: check the MTU", false));
+        }
+        if (link.stream.repeatedMillis() > 0) {
+            return Optional.of(new Failure("the replication stream keeps falling silent", false));
+        }
+        return link.recent.isLossy() ? Optional.of(new Failure("packets are lost", false)) : Optional.empty();
     }
 
     /// Returns the time since each measured broker last answered a probe or sent one.

@@ -5,12 +5,15 @@ import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.BrokerServiceGrpc;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.controller.LinkDelay;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.ListenerNames;
@@ -28,13 +31,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Keeps one connection to each node that this node calls. When the cluster fences a broker, the calls to it end at
-/// once, as if its process had been killed. Thread-safe.
+/// once, as if its process had been killed. A silent connection gets a successor ([#replaceSilent]). Thread-safe.
 public final class NodeConnections implements AutoCloseable {
     static final int MESSAGE_BYTES_MAX = 16 << 20;
 
     /// The connect timeout. A moved node's old address does not respond, and its name is resolved again only after the
-    /// timeout.
-    private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
+    /// timeout. A longer one would let TCP pause for seconds between its attempts.
+    private static final Duration CONNECT_MAX = Duration.ofSeconds(2);
 
     private static final Duration KEEP_ALIVE_TIME = Duration.ofSeconds(10);
     private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(5);
@@ -42,6 +45,7 @@ public final class NodeConnections implements AutoCloseable {
 
     private final NodeTls tls;
     private final Executor executor;
+    private final int unacknowledgedMillisMax;
     private final Map<Endpoint, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Map<Endpoint, CallErrors> errors = new ConcurrentHashMap<>();
     private final PendingCalls pending = new PendingCalls();
@@ -51,6 +55,13 @@ public final class NodeConnections implements AutoCloseable {
 
     /// @param executor runs response callbacks
     public NodeConnections(NodeTls tls, Executor executor) {
+        this(tls, executor, LinkDelay.BROKEN_MILLIS_MIN);
+    }
+
+    /// @param brokenMillis Linux closes a connection whose packets the other host has not acknowledged for this long.
+    ///     The host of a paused process still acknowledges them, and so does one behind a narrow link
+    public NodeConnections(NodeTls tls, Executor executor, long brokenMillis) {
+        this.unacknowledgedMillisMax = (int) Math.min(brokenMillis, KEEP_ALIVE_TIMEOUT.toMillis());
         this.tls = tls;
         this.executor = executor;
     }
@@ -152,8 +163,11 @@ public final class NodeConnections implements AutoCloseable {
     private ManagedChannel open(Endpoint node) {
         var calls = new CallErrors(node, () -> connectAnew(node));
         errors.put(node, calls);
-        return tls.channel(node)
-                .userAgent("weirlog-node")
+        var builder = tls.channel(node);
+        if (Epoll.isAvailable()) {
+            builder.withOption(EpollChannelOption.TCP_USER_TIMEOUT, unacknowledgedMillisMax);
+        }
+        return builder.userAgent("weirlog-node")
                 .executor(executor)
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_MAX.toMillis())
@@ -175,6 +189,19 @@ public final class NodeConnections implements AutoCloseable {
     public void connectAnew(Endpoint node) {
         var channel = channels.get(node);
         if (channel != null) {
+            channel.enterIdle();
+        }
+    }
+
+    /// Gives a connection whose probe or heartbeat has waited too long a successor, which takes all new calls. A
+    /// firewall may have forgotten the connection, or TCP may be waiting ever longer to repeat a lost packet.
+    ///
+    /// Open calls stay, because the other node may only be slow. The old connection closes with its last call,
+    /// when its packets stay unacknowledged, or by its keepalive. A connection that is still being established is
+    /// kept, so that a slow handshake can finish.
+    public void replaceSilent(Endpoint node) {
+        var channel = channels.get(node);
+        if (channel != null && channel.getState(false) == ConnectivityState.READY) {
             channel.enterIdle();
         }
     }

@@ -64,6 +64,11 @@ public final class Relay implements AutoCloseable {
         this.meters = new RelayMeters(registry, inFlight);
     }
 
+    /// Returns the relay's connections, so that they can be probed.
+    public NodeConnections connections() {
+        return connections;
+    }
+
     /// See [NodeConnections#follow].
     public MetadataFeed.Subscription follow(MetadataFeed feed) {
         return connections.follow(feed);

@@ -78,6 +78,9 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
         /// Handles a message and must release it. Calls [FrameChannel#understood] to report that it could be decoded.
         void received(ByteBuf message);
 
+        /// Reports that bytes have arrived, before they are split into frames.
+        default void arriving() {}
+
         /// Reports an invalid frame. The connection is about to close.
         void nonsense(String what);
 
@@ -117,12 +120,13 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
     }
 
     /// Lets the reading thread run the work that the messages trigger.
-    private static final class Turns extends ChannelInboundHandlerAdapter {
+    private final class Turns extends ChannelInboundHandlerAdapter {
         /// After a slower read, replies are flushed at once, because further reads may wait for the disk again.
         private static final long QUICK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
+            peer.arriving();
             var begunNanos = System.nanoTime();
             CallerRunsExecutor.within(() -> context.fireChannelRead(message));
             if (System.nanoTime() - begunNanos > QUICK_NANOS_MAX) {

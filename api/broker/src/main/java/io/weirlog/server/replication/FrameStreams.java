@@ -97,6 +97,11 @@ final class FrameStreams {
         }
 
         @Override
+        public void arriving() {
+            session.arriving();
+        }
+
+        @Override
         public void nonsense(String what) {
             if (frames.isUnanswered()) {
                 misunderstood.run();

@@ -1,7 +1,9 @@
 package io.weirlog.server.replication;
 
 import io.grpc.CallOptions;
+import io.grpc.ClientStreamTracer;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
@@ -54,7 +56,8 @@ final class GrpcStreams implements AutoCloseable {
             drop(channel);
         }
         var stream = new Stream(listener, channel);
-        ClientCalls.asyncBidiStreamingCall(channel.newCall(follow, CallOptions.DEFAULT), stream);
+        var options = CallOptions.DEFAULT.withStreamTracerFactory(new Arrivals(stream.session));
+        ClientCalls.asyncBidiStreamingCall(channel.newCall(follow, options), stream);
         stream.send(List.of(initial));
         return stream.session;
     }
@@ -86,6 +89,26 @@ final class GrpcStreams implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private static final class Arrivals extends ClientStreamTracer.Factory {
+        private final LeaderSession session;
+
+        Arrivals(LeaderSession session) {
+            this.session = session;
+        }
+
+        @Override
+        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+            return new ClientStreamTracer() {
+                @Override
+                public void inboundWireSize(long bytes) {
+                    if (bytes > 0) {
+                        session.arriving();
+                    }
+                }
+            };
         }
     }
 

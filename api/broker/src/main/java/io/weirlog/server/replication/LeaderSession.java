@@ -52,6 +52,10 @@ final class LeaderSession implements Outbound<ToLeader> {
         }
     }
 
+    void arriving() {
+        listener.arriving();
+    }
+
     /// Decodes and delivers the response, taking ownership of its payload.
     void received(Framed<FollowResponse> response) {
         try {

@@ -2,6 +2,7 @@ package io.weirlog.server.peer;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.grpc.BindableService;
@@ -206,6 +207,29 @@ class NodeConnectionsTest {
         } finally {
             node1.shutdownNow().awaitTermination();
             node2.shutdownNow().awaitTermination();
+        }
+    }
+
+    @Test
+    void aSilentConnectionGetsASuccessorAndKeepsItsCalls() throws Exception {
+        var address = new Endpoint("127.0.0.1", FreePorts.next());
+        var question = DescribeBrokerRequest.getDefaultInstance();
+        var node = serve(new Answering(), 0);
+        try (var firewall = new LossyProxy(
+                        new InetSocketAddress(address.host(), address.port()),
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), node.getPort()));
+                var connections = new NodeConnections(NodeTls.off(new SimpleMeterRegistry()), Runnable::run)) {
+            var stub = BrokerServiceGrpc.newFutureStub(connections.channel(address));
+            stub.describeBroker(question).get();
+            firewall.deafen();
+            var open = stub.describeBroker(question);
+            await(() -> firewall.lostBytes() > 0);
+
+            connections.replaceSilent(address);
+            assertEquals(7, stub.describeBroker(question).get().getLoadingMillis());
+            assertFalse(open.isDone());
+        } finally {
+            node.shutdownNow().awaitTermination();
         }
     }
 

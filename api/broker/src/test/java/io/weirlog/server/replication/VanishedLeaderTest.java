@@ -2,6 +2,7 @@ package io.weirlog.server.replication;
 
 import static io.weirlog.server.SomeBrokers.brokerImage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.BrokerId;
@@ -41,7 +42,16 @@ class VanishedLeaderTest {
     @AutoClose
     private final StreamThreads threads = new StreamThreads();
 
-    record Deaf(CompletableFuture<String> end) implements ReplicaTransport.Listener {
+    record Deaf(CompletableFuture<String> end, CountDownLatch arrived) implements ReplicaTransport.Listener {
+        Deaf(CompletableFuture<String> end) {
+            this(end, new CountDownLatch(1));
+        }
+
+        @Override
+        public void arriving() {
+            arrived.countDown();
+        }
+
         @Override
         public void received(FromLeader message) {
             message.release().run();
@@ -116,6 +126,19 @@ class VanishedLeaderTest {
     private static String beginningOf(Socket connection) throws IOException {
         connection.setSoTimeout(WAIT_MILLIS_MAX);
         return new String(connection.getInputStream().readNBytes(4), StandardCharsets.ISO_8859_1);
+    }
+
+    @Test
+    void thePartOfAFrameIsASignOfLife() throws Exception {
+        var arrived = new CountDownLatch(1);
+        try (var leader = listening();
+                var transport = transport(FeatureRange.SUPPORTED, () -> addressOf(leader))) {
+            transport.connect(LEADER, new Deaf(new CompletableFuture<>(), arrived));
+            try (var connection = leader.accept()) {
+                connection.getOutputStream().write(new byte[] {0, 1, 0, 0, 0, 42});
+                assertTrue(arrived.await(WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS));
+            }
+        }
     }
 
     /// A disk may hold up the threads of one side for seconds.

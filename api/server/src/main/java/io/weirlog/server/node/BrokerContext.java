@@ -21,6 +21,7 @@ import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.partition.TopicSettings;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.BrokerLinks;
+import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.peer.TopicOpenings;
 import io.weirlog.server.peer.Verdicts;
@@ -103,9 +104,11 @@ final class BrokerContext {
         requests = room.guarding(metadata.requests());
         openings = new TopicOpenings(identity, metadata.feed(), publisher, metadata.connections(), executor);
         fanOut = new BrokerFanOut(identity, metadata.connections(), executor);
+        var padded = resources.opened(new NodeConnections(metadata.tls(), Runnable::run));
+        resources.opened(padded.follow(metadata.feed()));
         links = resources.opened(new BrokerLinks(
                 identity,
-                metadata.connections(),
+                new BrokerLinks.Connections(metadata.connections(), relay.connections(), padded, partitions::silenceOf),
                 verdicts,
                 new LinkTimes(config.cluster().liveness().sessionTimeoutMillis()),
                 relay.timers(),

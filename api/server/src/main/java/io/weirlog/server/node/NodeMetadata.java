@@ -10,6 +10,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.Submitter;
 import io.weirlog.metadata.controller.BrokerLiveness;
+import io.weirlog.metadata.controller.LinkTimes;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.metadata.quorum.ProposingClient;
@@ -126,7 +127,8 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
                 .start(meters, findings)
                 .map(resources::opened);
         disks = resources.opened(new DiskWatchdog(config.cluster().liveness().diskTimeoutMillis(), meters));
-        connections = resources.opened(new NodeConnections(tls, executor));
+        var times = new LinkTimes(config.cluster().liveness().sessionTimeoutMillis());
+        connections = resources.opened(new NodeConnections(tls, executor, times.brokenMillis()));
         var ownMember = quorum.map(own -> resources.opened(
                 new LocalQuorumMember(config.nodeId(), own, disks.watch(directory, directory, own::flushWaitMillis))));
         controllers = new Controllers(
@@ -304,7 +306,8 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     @Override
     public void unreachable() {
         quorum.filter(member -> member.role() instanceof QuorumRole.Active).ifPresent(member -> {
-            LOG.warn("most brokers cannot reach internal.port of this node: asking another controller to take over");
+            LOG.warn("most brokers cannot reach internal.port of this node, or only with small packets:"
+                    + " asking another controller to take over");
             var _ = CompletableFuture.completedFuture(HAND_OVER_MAX)
                     .thenComposeAsync(member::handOverAndStay, Thread::startVirtualThread);
         });
