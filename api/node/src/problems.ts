@@ -10,6 +10,9 @@ const TRANSIENT = new Set<Reason>([
   'METADATA_UNAVAILABLE', 'TRANSACTION_ABORTED',
 ]);
 
+/** These errors usually end within a second. A doubling delay could make the caller wait twice as long as they last. */
+const OF_LEADER_CHANGE = new Set<Reason>(['NO_LEADER', 'NOT_LEADER', 'NOT_COORDINATOR', 'COORDINATOR_LOADING']);
+
 /** A broker that answers with one of these codes has rejected the request without carrying it out. */
 const REJECTIONS = new Set([
   status.INVALID_ARGUMENT, status.NOT_FOUND, status.ALREADY_EXISTS, status.PERMISSION_DENIED, status.UNAUTHENTICATED,
@@ -20,7 +23,8 @@ export const isTransient = (error: WeirlogError) => TRANSIENT.has(error.reason) 
 
 /** Returns the delay after this many failures in a row: 20 ms to 1 s with jitter, or the broker's advice. */
 export function backoffMs(failures: number, error: WeirlogError): number {
-  return Math.max(error.retryAfterMs ?? 0, Math.min(1000, 10 * 2 ** failures) * (0.8 + 0.4 * Math.random()));
+  const growth = OF_LEADER_CHANGE.has(error.reason) ? 1.25 : 2;
+  return Math.max(error.retryAfterMs ?? 0, Math.min(1000, 20 * growth ** (failures - 1)) * (0.8 + 0.4 * Math.random()));
 }
 
 export function fromProblem(problem: Problem | null, outcome?: Outcome): WeirlogError {

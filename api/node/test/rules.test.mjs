@@ -8,6 +8,7 @@ import { failure } from '../dist/errors.js';
 import { crc32c, keyHash } from '../dist/hashes.js';
 import { Counters } from '../dist/metrics.js';
 import { parseAddresses } from '../dist/options.js';
+import { backoffMs } from '../dist/problems.js';
 import { Producer } from '../dist/producer.js';
 import { checkRecord } from '../dist/records.js';
 import { scram } from '../dist/scram.js';
@@ -148,4 +149,10 @@ test('ready() waits until a refused record fits', async () => {
   assert.equal((await send(7000)).reason, 'BUFFER_FULL');
   await producer.ready();
   assert.notEqual((await send(7000)).reason, 'BUFFER_FULL');
+});
+
+test('the backoff grows slowly during a change of leaders', () => {
+  assert.ok(backoffMs(7, failure('NOT_LEADER', '')) < 100);
+  assert.ok(backoffMs(7, failure('OVERLOADED', '')) > 700);
+  assert.ok(Math.abs(backoffMs(10_000, failure('NO_LEADER', '')) - 1000) < 210);
 });

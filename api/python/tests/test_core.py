@@ -49,6 +49,12 @@ class ValuesTest(unittest.TestCase):
         self.assertIsInstance(error, weirlog.UnavailableError)
         self.assertEqual(("REASON_9999", "new", {"a": "b"}), (error.reason, error.message, error.metadata))
 
+    def test_the_backoff_grows_slowly_during_a_change_of_leaders(self):
+        self.assertLess(Failure("NOT_LEADER", "").backoff(7), 0.1)
+        self.assertGreater(Failure("OVERLOADED", "").backoff(7), 0.7)
+        self.assertAlmostEqual(1, Failure("NO_LEADER", "").backoff(10_000), delta=0.21)
+        self.assertEqual(5, Failure("NO_LEADER", "", retry_delay=5).backoff(1))
+
     def test_addresses_are_those_that_all_libraries_take(self):
         table = json.loads((Path(__file__).parents[2] / "conformance/addresses.json").read_text())
         for text, addresses in table["accepted"].items():

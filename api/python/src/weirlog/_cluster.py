@@ -5,7 +5,6 @@ a tunnel. Each connection is therefore verified before its first call, and each 
 """
 
 import asyncio
-import random
 from collections.abc import Awaitable, Callable, Sequence
 from math import inf
 from time import monotonic
@@ -117,7 +116,7 @@ class Cluster:
                 limit *= 2  # A slow network or a quota may need longer.
             if failure.reason in _OF_STALE_BROKER and attempts >= _STALE_REFUSALS_MAX:
                 prefer = self._after(connection.address)
-            delay = max(min(0.01 * 2 ** min(attempts, 7), 1) * random.uniform(0.8, 1.2), failure.retry_delay or 0)
+            delay = failure.backoff(attempts)
             # An attempt that the deadline cuts off would make a certain outcome unknown.
             late = monotonic() + delay + 0.1 >= deadline
             final = failure.reason == expected or (maybe_stored and writes == "once")

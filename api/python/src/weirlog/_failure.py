@@ -1,5 +1,6 @@
 """Classifies failed attempts: whether a retry may help, and whether records may be stored."""
 
+import random
 import re
 from dataclasses import dataclass, field
 
@@ -8,6 +9,8 @@ import grpc
 from . import _errors as errors
 from ._proto import common_pb2, status_pb2
 
+# These errors usually end within a second. A doubling delay could make the caller wait twice as long as they last.
+_OF_LEADER_CHANGE = {"NO_LEADER", "NOT_LEADER", "NOT_COORDINATOR", "COORDINATOR_LOADING"}
 # These errors cause a failover to another broker. The first three are gRPC status codes.
 _OF_BROKER = {"UNAVAILABLE", "CANCELLED", "DEADLINE_EXCEEDED", "TLS_FAILED", "SHUTTING_DOWN", "METADATA_UNAVAILABLE"}
 _TRANSIENT = _OF_BROKER | {
@@ -70,6 +73,11 @@ class Failure(Exception):
     @property
     def of_broker(self) -> bool:
         return self.reason in _OF_BROKER
+
+    def backoff(self, failures: int) -> float:
+        """Returns the delay after this many failures in a row: 20 ms to 1 s with jitter, or the broker's advice."""
+        growth = 1.25 if self.reason in _OF_LEADER_CHANGE else 2.0
+        return max(min(0.02 * growth ** min(failures - 1, 20), 1) * random.uniform(0.8, 1.2), self.retry_delay or 0)
 
     def error(self, *, maybe_stored: bool = False) -> errors.WeirlogError:
         reason = "TIMED_OUT" if self.reason == "DEADLINE_EXCEEDED" else self.reason

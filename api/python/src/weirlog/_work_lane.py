@@ -1,7 +1,6 @@
 """Connects a ledger to one `Work` stream after another."""
 
 import asyncio
-import random
 from collections.abc import Callable
 
 from ._cluster import Cluster
@@ -78,8 +77,7 @@ class WorkLane:
         self._losses += 1
         if self._losses % _LOSSES_PER_WARNING == 0:
             log.warning("the worker of %s keeps trying: %s", self._queue, failure.error())
-        backoff = min(0.01 * 2 ** min(self._losses, 7), 1) * random.uniform(0.8, 1.2)
-        await asyncio.sleep(max(backoff, failure.retry_delay or 0))
+        await asyncio.sleep(failure.backoff(self._losses))
 
     def _on_response(self, response: pb.WorkResponse, lease: float) -> None:
         self.ledger.received(response)
