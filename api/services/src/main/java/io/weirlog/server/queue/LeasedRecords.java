@@ -5,6 +5,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Timers;
 import io.weirlog.server.partition.ArchiveWait;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ConsumedRecord;
@@ -28,6 +29,9 @@ public final class LeasedRecords {
     private static final int READ_BYTES_MAX = 4 << 20;
     private static final long SHARED_READ_SECONDS_MAX = 5;
 
+    private static final long RETRY_MILLIS = 20;
+    private static final int RETRIES_MAX = 10;
+
     private final Source source;
     private final RecordCache cache;
     private final Map<TopicPartition, CompletableFuture<RecordChunk>> inFlight = new ConcurrentHashMap<>();
@@ -44,6 +48,8 @@ public final class LeasedRecords {
         ///
         /// @throws ProblemException if that is not known now
         EpochEnd endOfEpoch(TopicPartition partition, LeaderEpoch epoch, RecordChunk chunk);
+
+        boolean hasLeader(TopicPartition partition);
     }
 
     /// @param current the leader epoch of the replica that has answered
@@ -137,9 +143,28 @@ public final class LeasedRecords {
         }
     }
 
+    /// Waits briefly for a new leader to become ready. A failed read would pause the partition for much longer.
+    private RecordChunk fetch(LeasedRange range, long from, int bytesMax, ArchiveWait wait) {
+        for (int retries = 0; ; retries++) {
+            try {
+                return fetchOnce(range, from, bytesMax, wait);
+            } catch (ProblemException e) {
+                var reason = e.problem().getReason();
+                boolean leaderChanges =
+                        (reason == ErrorReason.ERROR_REASON_NO_LEADER || reason == ErrorReason.ERROR_REASON_NOT_LEADER)
+                                && source.hasLeader(range.partition());
+                if (!leaderChanges || retries == RETRIES_MAX || wait.millisLeft() <= RETRY_MILLIS) {
+                    throw e;
+                }
+                Timers.completeOnTimeout(new CompletableFuture<Boolean>(), true, RETRY_MILLIS, TimeUnit.MILLISECONDS)
+                        .join();
+            }
+        }
+    }
+
     /// Returns a chunk that ends before the records of later epochs, and so may be empty. After an unclean election
     /// those may have the offsets of leased records, and may be aborted (Q4).
-    private RecordChunk fetch(LeasedRange range, long from, int bytesMax, ArchiveWait wait) {
+    private RecordChunk fetchOnce(LeasedRange range, long from, int bytesMax, ArchiveWait wait) {
         var chunk = source.read(range.partition(), from, range.epoch(), bytesMax, wait);
         if (chunk.epoch().equals(range.epoch())) {
             return chunk;

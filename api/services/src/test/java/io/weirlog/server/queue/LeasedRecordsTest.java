@@ -12,6 +12,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.message.Claim;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.memory.HeapAccount;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.ArchiveWait;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ConsumedRecord;
@@ -34,6 +35,8 @@ class LeasedRecordsTest implements LeasedRecords.Source {
     private final LeasedRecords records = new LeasedRecords(HeapAccount.unlimited(), this, 8 << 20, nanos::get);
     private int leaderEpoch;
     private int missedElections;
+    private int refusedReads;
+    private boolean hasLeader = true;
     private long epochEnd = TRUNCATED_AT;
     private int recordsPerReadMax = Integer.MAX_VALUE;
 
@@ -56,13 +59,20 @@ class LeasedRecordsTest implements LeasedRecords.Source {
 
     @Override
     public RecordChunk read(TopicPartition id, long from, LeaderEpoch epoch, int bytesMax, ArchiveWait wait) {
-        reads.incrementAndGet();
+        if (reads.incrementAndGet() <= refusedReads) {
+            throw new ProblemException(ServerProblems.opening("jobs", id.partition()));
+        }
         long end = from + Math.clamp(bytesMax / VALUE_BYTES, 1, recordsPerReadMax);
         return new RecordChunk(
                 from,
                 end,
                 log(id.partition(), from, end, epoch.value()),
                 new LeaderEpoch(Math.max(leaderEpoch, epoch.value())));
+    }
+
+    @Override
+    public boolean hasLeader(TopicPartition id) {
+        return hasLeader;
     }
 
     private void check(int partition, long from, int count, int epoch) {
@@ -77,7 +87,22 @@ class LeasedRecordsTest implements LeasedRecords.Source {
         long end = epoch < leaderEpoch ? Math.min(epochEnd, from + count) : from + count;
         assertEquals(
                 new LeasedRecords.Read(log(partition, from, end, epoch), from + count),
-                records.read(range, Long.MAX_VALUE, ArchiveWait.forLeases()));
+                records.read(range, Long.MAX_VALUE, ArchiveWait.ofMillis(60_000)));
+    }
+
+    @Test
+    void aReadWaitsBrieflyForANewLeader() {
+        refusedReads = 2;
+        check(0, 0, 1, 0);
+        refusedReads = Integer.MAX_VALUE;
+        assertThrows(ProblemException.class, () -> check(1, 0, 1, 0));
+    }
+
+    @Test
+    void aReadOfAPartitionWithoutALeaderFailsAtOnce() {
+        hasLeader = false;
+        refusedReads = 1;
+        assertThrows(ProblemException.class, () -> check(0, 0, 1, 0));
     }
 
     @Test

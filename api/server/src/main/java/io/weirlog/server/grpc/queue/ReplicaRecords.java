@@ -117,6 +117,11 @@ final class ReplicaRecords implements LeasedRecords.Source {
                 new LeaderEpoch(end.getLeader().getLeaderEpoch()));
     }
 
+    @Override
+    public boolean hasLeader(TopicPartition id) {
+        return topics.leader(id).isPresent();
+    }
+
     /// Returns the leader epoch of this broker's replica, unless that cannot serve the offset.
     private Optional<LeaderEpoch> ownEpoch(TopicPartition id, long from) {
         return partitions.view(id).flatMap(view -> switch (view) {
