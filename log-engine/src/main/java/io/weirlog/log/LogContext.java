@@ -6,6 +6,7 @@ import io.weirlog.memory.Holder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +20,7 @@ final class LogContext {
     private final DelayedTasks later;
     private final LogRoom room;
     private final DamageReports damage = new DamageReports();
+    private final AtomicInteger readers = new AtomicInteger();
     /// Changed by the owner thread; readers of the log see it, too.
     private volatile LogConfig config;
     /// The extra suffix of segment files: empty, or [LogFileNames#CLEANED] for segments that will replace others.
@@ -94,6 +96,16 @@ final class LogContext {
     void closeKept(Storage.WritableFile opened) throws IOException {
         room.files().release(Holder.REPLICAS, 1);
         opened.close();
+    }
+
+    /// Counts the completed segments whose file is open for reads. A negative count releases.
+    void chargeReaders(int count) {
+        readers.addAndGet(count);
+        room.chargeReaders(count);
+    }
+
+    boolean hasReaders() {
+        return readers.get() > 0;
     }
 
     LogTrash trash() {

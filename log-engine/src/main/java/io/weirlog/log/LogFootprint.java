@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The heap and the file that a log can give back to a full node; see [LogRoom]. Owner thread only, unless a method
+/// The heap and the files that a log can give back to a full node; see [LogRoom]. Owner thread only, unless a method
 /// says otherwise.
 public final class LogFootprint {
     private static final Logger LOG = LoggerFactory.getLogger(LogFootprint.class);
@@ -36,6 +36,19 @@ public final class LogFootprint {
     /// Whether the log keeps a file open for writes. Any thread may call it.
     public boolean holdsFile() {
         return state.view().active().hasWriter();
+    }
+
+    /// Whether reads have left files of completed segments open. Any thread may call it.
+    public boolean holdsReaders() {
+        return context.hasReaders();
+    }
+
+    /// Closes those files, except for the ones that are being read.
+    public void closeReaders() {
+        var view = state.view();
+        for (var i = 0; i < view.segmentCount() && !state.isClosed(); i++) {
+            view.segment(i).closeIdleReaders();
+        }
     }
 
     /// Returns the limit that makes a leader refuse this batch, because its producer is new. A marker is never refused,

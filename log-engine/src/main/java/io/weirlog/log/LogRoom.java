@@ -5,6 +5,7 @@ import io.weirlog.memory.HeapAccount;
 import io.weirlog.memory.Holder;
 import io.weirlog.memory.Ledger;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Decides how much of a node's [HeapAccount] its logs may take (ADR 118). Thread-safe, and takes no lock.
 ///
@@ -25,6 +26,8 @@ public final class LogRoom {
     public static final long FOUND_SEGMENT_BYTES = 500;
     /// A segment that was written keeps more objects.
     static final long WRITTEN_SEGMENT_BYTES = 1_400;
+    /// A read opens a completed segment's file, which takes this much more until the log closes it.
+    static final long READER_BYTES = 600;
     /// Clients have given up their retries by then, unless their delivery timeout was raised.
     static final long IDLE_MILLIS = 15 * 60_000;
 
@@ -41,6 +44,7 @@ public final class LogRoom {
     private final long step;
     private final long leaderOverdraftBytes;
     private final long filesReserved;
+    private final AtomicLong readerBytes = new AtomicLong();
 
     /// The uses of the heap, in the order in which they lose their room. Growth stops first, so that a node can open
     /// all its logs again. The last steps stay free for an operator's connection.
@@ -114,6 +118,17 @@ public final class LogRoom {
     /// Whether logs should close the files that they can. They do so a little before others are refused.
     public boolean lacksFiles() {
         return spareFiles() <= filesReserved / 8;
+    }
+
+    void chargeReaders(int count) {
+        readerBytes.addAndGet(count * READER_BYTES);
+        heap.charge(Holder.CACHES, count * READER_BYTES);
+    }
+
+    /// Whether logs should close the files of completed segments that nobody reads at present. Those get only one
+    /// step, even in an empty heap, because they cannot give way at once to a large request.
+    public boolean hasSurplusReaders() {
+        return readerBytes.get() > step;
     }
 
     NoRoomException lackOfSegments() {

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /// One file of batches with its indexes. Files are opened when they are first needed.
 ///
-/// Readers take a reference with [#retain]. Files and mappings stay open until the last reference is released, so
+/// Readers take a reference with [#retain]. Files and mappings stay open while a reader holds its reference, so
 /// neither deleting nor closing the log interrupts a read. Only the last segment, the active one, is written.
 final class Segment implements LogSlice.Pin {
     private static final Logger LOG = LoggerFactory.getLogger(Segment.class);
@@ -38,7 +38,7 @@ final class Segment implements LogSlice.Pin {
     /// Whether all of the completed segment is on stable storage, indexes included. Only under the log's sync
     /// lock.
     private boolean durable;
-    /// Whether all batches of the file were appended through this object.
+    /// Whether all batches of the file were appended through this object, and no reader was closed since.
     private volatile boolean beganEmpty;
     /// Whether a batch that was appended or validated through this object has offsets without records.
     private volatile boolean lacksRecords;
@@ -57,6 +57,9 @@ final class Segment implements LogSlice.Pin {
     private final List<TransactionIndex> replacedTransactions = new ArrayList<>();
 
     private volatile @Nullable SegmentFile reader;
+    /// Guarded by the segment's lock.
+    private boolean isReaderCharged;
+
     private volatile Storage.@Nullable WritableFile writer;
 
     record Extent(int sizeBytes, long endOffset) {}
@@ -256,15 +259,60 @@ final class Segment implements LogSlice.Pin {
                 open = reader;
                 if (open == null) {
                     checkOpenable();
-                    open = SegmentFile.open(context, file);
+                    // An opened path keeps a copy of its text, which would outlast the reader.
+                    open = SegmentFile.open(
+                            context, isCompleted() ? context.segmentFile(baseOffset, LogFileNames.LOG) : file);
                     if (!beganEmpty) {
                         open.inherited();
                     }
                     reader = open;
+                    chargeReader();
                 }
             }
         }
         return open;
+    }
+
+    /// The reader of an active segment counts as a part of its replica.
+    private synchronized void chargeReader() {
+        var isDue = reader != null && isCompleted();
+        if (isDue != isReaderCharged) {
+            isReaderCharged = isDue;
+            context.chargeReaders(isDue ? 1 : -1);
+        }
+    }
+
+    /// Closes the files that earlier reads of a completed segment have left open. The next read opens them again.
+    /// Owner thread only, because the owner may read without a reference.
+    void closeIdleReaders() {
+        if (isCompleted() && isHeldOnlyByLog()) {
+            try {
+                closeIdleReader();
+                var open = transactions;
+                if (open != null) {
+                    open.closeReaderIf(this::isHeldOnlyByLog);
+                }
+            } catch (IOException e) {
+                LOG.warn("{}: cannot close", file, e);
+            }
+        }
+    }
+
+    /// A file whose read has failed stays, because only it remembers that its slices must be probed.
+    private synchronized void closeIdleReader() throws IOException {
+        var open = reader;
+        if (open == null || open.hasFailed()) {
+            return;
+        }
+        // Clear the field before the check. A thread that retains the segment later then waits for the lock.
+        reader = null;
+        if (isHeldOnlyByLog()) {
+            beganEmpty = false;
+            chargeReader();
+            open.close();
+        } else {
+            reader = open;
+        }
     }
 
     /// Opens the file on first use. The lock ensures that the owner and the sync thread share one handle.
@@ -338,6 +386,7 @@ final class Segment implements LogSlice.Pin {
         trim(sizeBytes);
         indexes.cacheLatestTimestamp();
         completed = new Extent(sizeBytes, endOffset);
+        chargeReader();
         fresh.dropAll();
         // Frees the mappings that accumulated, one for each time the indexes grew.
         indexes.unmapIndexes();
@@ -411,13 +460,14 @@ final class Segment implements LogSlice.Pin {
             }
             var openReader = reader;
             if (openReader != null) {
-                reader = null;
                 openReader.close();
             }
         } catch (IOException e) {
             // Whatever had to be durable was synced before; a failing close loses nothing.
             LOG.warn("{}: cannot close", file, e);
         }
+        reader = null;
+        chargeReader();
     }
 
     /// Makes the first segment of a log. It keeps no file open, because the log may never be written.

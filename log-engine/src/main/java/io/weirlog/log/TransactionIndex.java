@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// `.txnindex` of one segment: the aborted transactions whose markers are in it, in the order of the markers. An index
@@ -33,8 +34,7 @@ public final class TransactionIndex {
     static final AbortedTransaction INVALID_ENTRY = new AbortedTransaction(0, 0, 0, 0);
 
     private final LogContext context;
-    private final Storage storage;
-    private final Path file;
+    private final long baseOffset;
 
     /// Written by the owner, after the entry itself.
     private volatile BlockChecksums checksums;
@@ -48,8 +48,7 @@ public final class TransactionIndex {
 
     private TransactionIndex(LogContext context, long baseOffset, BlockChecksums checksums) {
         this.context = context;
-        this.storage = context.storage();
-        this.file = context.segmentFile(baseOffset, LogFileNames.TRANSACTION_INDEX);
+        this.baseOffset = baseOffset;
         this.checksums = checksums;
         this.dirty = checksums.entries() > 0;
     }
@@ -91,6 +90,11 @@ public final class TransactionIndex {
         } finally {
             index.close();
         }
+    }
+
+    /// The path is not kept: most indexes have no file, and it would take most of their heap.
+    private Path file() {
+        return context.segmentFile(baseOffset, LogFileNames.TRANSACTION_INDEX);
     }
 
     BlockChecksums checksums() {
@@ -184,7 +188,7 @@ public final class TransactionIndex {
         }
         if (!known.fits(block, bytes.flip())) {
             reject();
-            throw new CorruptLogException(file, position, "the entries are not those that were written");
+            throw new CorruptLogException(file(), position, "the entries are not those that were written");
         }
         return entriesIn(bytes);
     }
@@ -194,7 +198,7 @@ public final class TransactionIndex {
             return failure;
         }
         reject();
-        return new UnreadableLogException(file, position, failure);
+        return new UnreadableLogException(file(), position, failure);
     }
 
     private static List<AbortedTransaction> entriesIn(ByteBuffer bytes) {
@@ -275,7 +279,7 @@ public final class TransactionIndex {
     private synchronized Storage.ReadableFile reader() throws IOException {
         var open = reader;
         if (open == null) {
-            open = storage.openForRead(file);
+            open = context.storage().openForRead(file());
             reader = open;
         }
         return open;
@@ -285,7 +289,7 @@ public final class TransactionIndex {
     private synchronized Storage.WritableFile writer() throws IOException {
         var open = writer;
         if (open == null) {
-            open = context.openKept(file);
+            open = context.openKept(file());
             writer = open;
         }
         return open;
@@ -302,8 +306,13 @@ public final class TransactionIndex {
 
     synchronized void close() throws IOException {
         closeWriter();
+        closeReaderIf(() -> true);
+    }
+
+    /// The next lookup opens the file again. No lookup gets the file while `isUnused` is checked.
+    synchronized void closeReaderIf(BooleanSupplier isUnused) throws IOException {
         var open = reader;
-        if (open != null) {
+        if (open != null && isUnused.getAsBoolean()) {
             reader = null;
             open.close();
         }

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LogRoomTest {
     private static final LogConfig SMALL_SEGMENTS =
@@ -97,6 +98,29 @@ class LogRoomTest {
         }
         assertEquals(0, heap.used());
         assertEquals(0, account.files().used());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void readSegmentsGiveBackTheirFilesUnlessTheyAreBeingRead(boolean isReopened) throws Exception {
+        var written = open("a", SMALL_SEGMENTS);
+        TestLogs.append(written, 11, 600);
+        if (isReopened) {
+            written.close();
+        }
+        try (var log = isReopened ? open("a", SMALL_SEGMENTS) : written) {
+            var records = TestLogs.readAll(log);
+            assertEquals(10 * LogRoom.READER_BYTES, heap.used(Holder.CACHES));
+            try (var slice = TestLogs.slice(log, new Offset(3), 1, log.logEndOffset())) {
+                log.footprint().closeReaders();
+                assertEquals(LogRoom.READER_BYTES, heap.used(Holder.CACHES));
+                assertEquals(records.subList(3, 4), TestLogs.records(TestLogs.bytes(slice)));
+            }
+            log.footprint().closeReaders();
+            assertFalse(log.footprint().holdsReaders());
+            assertEquals(records, TestLogs.readAll(log));
+        }
+        assertEquals(0, heap.used());
     }
 
     @Test

@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// Makes the logs of a full node give back producers and open files, and opens the logs that have waited for that
-/// room. [LogRoom] has the thresholds. Only one thread may call it.
+/// room. It also bounds the heap that reads of old segments leave behind. [LogRoom] has the thresholds. Only one thread
+/// may call it.
 final class RoomKeeper {
     static final long INTERVAL_MILLIS = 500;
     /// The search for idle producers visits all of them, so it is rare.
@@ -24,6 +25,7 @@ final class RoomKeeper {
     private final PartitionLogs logs;
     private final ReplicationClock clock;
     private final Set<PartitionHost> asked = ConcurrentHashMap.newKeySet();
+    private final Set<PartitionHost> askedForReaders = ConcurrentHashMap.newKeySet();
     private long nextIdleSearchNanos;
 
     private record Ranked(PartitionHost host, long producerBytes) {}
@@ -47,6 +49,9 @@ final class RoomKeeper {
         }
         var blockedBytes = logs.waiting().blockedByProducers();
         var lacksFiles = room.lacksFiles();
+        if (room.hasSurplusReaders()) {
+            closeReaders();
+        }
         if (isIdleDue || blockedBytes.isPresent() || room.isOverdrawn() || lacksFiles) {
             askLargestFirst(host -> {
                 forget(host, isIdleDue, blockedBytes);
@@ -74,6 +79,18 @@ final class RoomKeeper {
     private void closeFile(PartitionHost host) {
         host.maintenance().giveRoom(LogFootprint::closeFile);
         var _ = host.flush();
+    }
+
+    private void closeReaders() {
+        for (var host : hosted.all()) {
+            if (host.soundLog().filter(log -> log.footprint().holdsReaders()).isPresent()
+                    && askedForReaders.add(host)) {
+                host.later(() -> {
+                    askedForReaders.remove(host);
+                    host.maintenance().giveRoom(LogFootprint::closeReaders);
+                });
+            }
+        }
     }
 
     /// Skips a partition whose owner has not run its last task yet, because its disk may hang.

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogConfig;
+import io.weirlog.log.ReadResult;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.memory.Holder;
 import io.weirlog.record.Compression;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RoomKeeperTest {
     private final HeapAccount account = new HeapAccount(1 << 20, 1000, Runnable::run);
     private final SteppedClock clock = new SteppedClock();
+    private LogConfig config = LogConfig.defaults();
 
     @TempDir
     Path folder;
@@ -45,9 +48,8 @@ class RoomKeeperTest {
         return broker;
     }
 
-    private static void host(ReplicaManager broker, TopicPartition id) throws Exception {
-        broker.assignments()
-                .assign(LonePartition.assignment(id, List.of(SELF), Optional.of(SELF), 0, LogConfig.defaults()));
+    private void host(ReplicaManager broker, TopicPartition id) throws Exception {
+        broker.assignments().assign(LonePartition.assignment(id, List.of(SELF), Optional.of(SELF), 0, config));
         assertTrue(broker.assignments().awaitOpen(List.of(id), 20_000));
     }
 
@@ -87,6 +89,28 @@ class RoomKeeperTest {
             assertEquals(new AppendResult.NotAppended(new AppendRefusal.UnknownProducer(1)), append(broker, 0, 1));
         }
         assertEquals(account.heap().used(Holder.GROUPS), account.heap().used());
+    }
+
+    @Test
+    void readsOfOldSegmentsLeaveLittleHeapBehind() throws Exception {
+        config = LogConfig.builder().segmentBytes(1024).build();
+        try (var broker = open()) {
+            for (int sequence = 0; sequence < 500; sequence++) {
+                assertInstanceOf(AppendResult.Appended.class, append(broker, 0, sequence));
+            }
+            var log = assertInstanceOf(
+                            PartitionView.Leading.class, broker.view(ID).orElseThrow())
+                    .log();
+            await(() -> {
+                for (long offset = 0; offset < 500; offset++) {
+                    assertInstanceOf(ReadResult.Slice.class, log.read(new Offset(offset), 1, log.logEndOffset()))
+                            .slice()
+                            .close();
+                }
+                return account.heap().used(Holder.CACHES) > account.heap().room() / 128;
+            });
+            await(() -> account.heap().used(Holder.CACHES) <= account.heap().room() / 128);
+        }
     }
 
     @Test

@@ -1,7 +1,10 @@
 package io.weirlog.deploy.room;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.memory.Holder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +53,36 @@ class HeapEstimatesTest {
             }
         }
         assertEquals(List.of(), tooLow);
+    }
+
+    /// The first sample fills the pools of mapped indexes and of open files, which are bounded in a small heap.
+    @Test
+    void segmentsFromBeforeTheStartStayWithinTheirEstimateOnceTheyAreRead() throws Exception {
+        try (var node = new SmallNode(folder, 128)) {
+            node.start(List.of());
+            try (var clients = new Clients(node)) {
+                var first = restartAndRead(node, clients, SAMPLE_BYTES);
+                var second = restartAndRead(node, clients, 3 * SAMPLE_BYTES);
+                long units = (long) Filling.SEGMENTS.stepsFor(3 * SAMPLE_BYTES) * Filling.SEGMENTS.unitsPerStep;
+                long live = (second.liveBytes() - first.liveBytes()) / units;
+                long charged = (second.chargedBytes() - first.chargedBytes()) / units;
+                System.out.printf(
+                        "read SEGMENTS: each of %d takes %d bytes, and is charged %d%n", units, live, charged);
+                assertTrue(live <= charged * 1.1);
+            }
+        }
+    }
+
+    private record Measured(long liveBytes, long chargedBytes) {}
+
+    private static Measured restartAndRead(SmallNode node, Clients clients, long addedBytes) throws Exception {
+        assertEquals(Optional.empty(), clients.add(Filling.SEGMENTS, addedBytes));
+        node.stop();
+        node.start(List.of());
+        clients.reconnect();
+        clients.written.assertStored(clients.socket());
+        await("the readers are closed", () -> node.charges().getOrDefault(Holder.CACHES, 0L) < node.heapBytes / 128);
+        return new Measured(node.liveBytes(), node.chargedBytes());
     }
 
     /// The first use of each kind loads classes, and creates internal topics. Some also fill a small pool that the
