@@ -10,6 +10,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.TrashRequest;
@@ -22,8 +23,11 @@ import io.weirlog.server.Uuids;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /// Charges a node's image to its heap account, and keeps the node's room registered (ADR 121). Subscribe it once the
 /// node has registered. While the metadata lack its present room, the node itself refuses what it cannot hold.
@@ -38,6 +42,12 @@ public final class OwnRoom implements MetadataListener {
     private static final int FILES_RESERVE_DIVISOR = 64;
 
     private static final long RETRY_MILLIS = 1_000;
+    private static final long LOOK_MILLIS = 250;
+    /// Other brokers get this long to close the logs of a deleted topic, and to register their room.
+    private static final long OTHERS_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long SETTLING_STEP_MILLIS = 50;
+    private static final long SETTLING_MILLIS_MAX = 5_000;
 
     private final BrokerId self;
     private final HeapAccount account;
@@ -45,6 +55,10 @@ public final class OwnRoom implements MetadataListener {
     private final MetadataClient client;
     private final ScheduledExecutorService timers;
     private final AtomicBoolean isRegistering = new AtomicBoolean();
+    /// The partitions of the last image that this listener has got.
+    private volatile int partitions;
+
+    private volatile long othersKnowNanos = System.nanoTime();
 
     public OwnRoom(
             BrokerId self,
@@ -75,11 +89,15 @@ public final class OwnRoom implements MetadataListener {
     public void onSnapshot(MetadataImage image) {
         var heap = account.heap();
         heap.charge(Holder.METADATA, image.state().heapBytes() - heap.used(Holder.METADATA));
+        if (image.partitionCount() < partitions) {
+            othersKnowNanos = System.nanoTime() + OTHERS_NANOS;
+        }
+        partitions = image.partitionCount();
         registerIfDue(image);
     }
 
     private void registerIfDue(MetadataImage image) {
-        if (isDue(image) && isRegistering.compareAndSet(false, true)) {
+        if ((isDue(image) || mayFall(image.state().rooms().get(self))) && isRegistering.compareAndSet(false, true)) {
             Timers.trySchedule(timers, 0, this::register);
         }
     }
@@ -99,30 +117,98 @@ public final class OwnRoom implements MetadataListener {
     private void register() {
         // Clear the flag before the look, or a change in between could go unnoticed.
         isRegistering.set(false);
-        if (isDue(feed.image()) && isRegistering.compareAndSet(false, true)) {
-            var _ = client.propose(new MetadataCommand.RegisterRoom(Uuids.newRequestId(), self, of(account)))
-                    .whenComplete((_, _) -> Timers.trySchedule(timers, RETRY_MILLIS, this::register));
+        var image = feed.image();
+        if (isDue(image) && isRegistering.compareAndSet(false, true)) {
+            var _ = propose()
+                    .whenComplete((_, failure) ->
+                            Timers.trySchedule(timers, failure == null ? LOOK_MILLIS : RETRY_MILLIS, this::register));
+        } else if (mayFall(image.state().rooms().get(self)) && isRegistering.compareAndSet(false, true)) {
+            Timers.trySchedule(timers, LOOK_MILLIS, this::register);
         }
     }
 
-    /// Returns a client that proposes a command only if [#refusal] has nothing against it.
-    public MetadataClient guarding(MetadataClient requests) {
-        return command -> refusal(command)
-                .<CompletableFuture<MetadataReply>>map(CompletableFuture::completedFuture)
-                .orElseGet(() -> requests.propose(command));
+    /// Groups and segments go without a change of the metadata, so a node that has registered many keeps looking.
+    private static boolean mayFall(@Nullable NodeRoom known) {
+        return known != null && known.otherBytes() > known.heapBytes() / TOLERANCE_DIVISOR;
+    }
+
+    private CompletableFuture<MetadataReply> propose() {
+        return client.propose(new MetadataCommand.RegisterRoom(Uuids.newRequestId(), self, of(account)));
+    }
+
+    /// Completes once this node's account and its image show the room that deletions have freed, or after five seconds.
+    /// Without deletions it completes at once. It never fails, and its callbacks must not block.
+    public CompletableFuture<Void> settled() {
+        var settled = new CompletableFuture<Void>();
+        settle(settled);
+        return settled.completeOnTimeout(null, SETTLING_MILLIS_MAX, TimeUnit.MILLISECONDS);
+    }
+
+    private void settle(CompletableFuture<Void> settled) {
+        var image = feed.image();
+        var known = image.state().rooms().get(self);
+        if (settled.isDone()) {
+            return;
+        }
+        if (isDeleting(image)) {
+            Timers.trySchedule(timers, SETTLING_STEP_MILLIS, () -> settle(settled));
+        } else if (isDue(image) || (known != null && of(account).otherBytes() < known.otherBytes())) {
+            var _ = propose().whenComplete((_, _) -> settled.complete(null));
+        } else {
+            settled.complete(null);
+        }
+    }
+
+    /// Whether deleted replicas still take this node's heap, or may still count in the room of another.
+    private boolean isDeleting(MetadataImage image) {
+        var state = image.state();
+        boolean isRecent = image.partitionCount() < partitions || System.nanoTime() - othersKnowNanos < 0;
+        return account.heap().used(Holder.REPLICAS) > state.replicaCount(self) * REPLICA_BYTES
+                || (isRecent
+                        && state.rooms().entrySet().stream()
+                                .anyMatch(node -> !node.getKey().equals(self) && mayFall(node.getValue())));
+    }
+
+    /// Returns a client that proposes a command only if [#refusal] has nothing against it. A command that finds no
+    /// room first waits until the room has [#settled], so that it can follow a deletion at once.
+    ///
+    /// @param executor resumes the commands that have waited
+    public MetadataClient guarding(MetadataClient requests, Executor executor) {
+        return command -> lacksRoom(command)
+                ? settled()
+                        .thenComposeAsync(
+                                _ -> refusal(command)
+                                        .<CompletableFuture<MetadataReply>>map(CompletableFuture::completedFuture)
+                                        .orElseGet(() -> requests.propose(command)),
+                                executor)
+                : requests.propose(command);
+    }
+
+    private boolean lacksRoom(MetadataCommand command) {
+        if (!mayAddReplicas(command)) {
+            return false;
+        }
+        var image = feed.image();
+        var applied = MetadataMachine.apply(image.state(), image.index() + 1, command);
+        return (applied.reply() instanceof MetadataReply.Rejected rejected && rejected.reason() == RejectReason.NO_ROOM)
+                || refusal(image, applied.events()).isPresent();
     }
 
     /// Returns the refusal of a command whose result this node cannot hold.
     public Optional<MetadataReply.Rejected> refusal(MetadataCommand command) {
         var image = feed.image();
-        if (!mayAddReplicas(command)) {
-            return Optional.empty();
-        }
+        return mayAddReplicas(command)
+                ? refusal(
+                        image,
+                        MetadataMachine.apply(image.state(), image.index() + 1, command)
+                                .events())
+                : Optional.empty();
+    }
+
+    private Optional<MetadataReply.Rejected> refusal(MetadataImage image, List<MetadataEvent> events) {
         // This refusal changes no metadata. With the present room, the state machine can place a retry elsewhere.
         registerIfDue(image);
-        var state = image.state();
-        var events = MetadataMachine.apply(state, state.index() + 1, command).events();
-        var own = state.room().ofOnly(self, of(account));
+        var own = image.state().room().ofOnly(self, of(account));
         var refusal = isKnownIn(image) ? Optional.<MetadataReply.Rejected>empty() : own.refusal(events);
         return refusal.or(() -> lackOfHeap(own.addedBytes(self, REPLICA_BYTES, events)));
     }

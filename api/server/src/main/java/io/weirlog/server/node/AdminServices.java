@@ -17,6 +17,7 @@ import io.weirlog.server.grpc.admin.CapacityQuotaCalls;
 import io.weirlog.server.grpc.admin.DeleteRecordsCalls;
 import io.weirlog.server.grpc.admin.RecordSkips;
 import io.weirlog.server.grpc.admin.SettingsApi;
+import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.MetadataPropagation;
 import io.weirlog.server.replication.LostOffsets;
 import io.weirlog.server.restore.BackupApi;
@@ -76,8 +77,16 @@ final class AdminServices implements BrokerPart {
                         .definition());
         var local = connect(broker, Stream.concat(others.stream(), own.stream()).toList());
         var backups = new BackupApi(startCheckpoints(broker, local, delays), executor);
+        // A restore checks its creation against the image, which must show the room that deletions have freed.
+        var settled = new TopicLookup(
+                metadata.feed(),
+                broker.identity.nodeId(),
+                () -> metadata.caughtUp().thenCompose(_ -> broker.room.settled()),
+                executor);
+        settled.listeners()
+                .forEach(listener -> broker.resources.opened(metadata.feed().subscribe(listener)));
         var trash = new TrashApi(
-                new TrashApi.Parts(topics, broker.requests, broker.openings, local, holders, delays.census()),
+                new TrashApi.Parts(settled, broker.requests, broker.openings, local, holders, delays.census()),
                 executor);
         forClients = Stream.concat(own.stream(), Stream.of(backups.definition(status.flushes), trash.definition()))
                 .toList();

@@ -101,7 +101,7 @@ final class BrokerContext {
                 registry));
         resources.opened(relay.follow(metadata.feed()));
         room = new OwnRoom(config.nodeId(), account, metadata.feed(), metadata.client(), relay.timers());
-        requests = room.guarding(metadata.requests());
+        requests = room.guarding(metadata.requests(), executor);
         openings = new TopicOpenings(identity, metadata.feed(), publisher, metadata.connections(), executor);
         fanOut = new BrokerFanOut(identity, metadata.connections(), executor);
         var padded = resources.opened(new NodeConnections(metadata.tls(), Runnable::run));

@@ -150,11 +150,8 @@ class FullNodeTest {
             assertEquals(1, offline(node));
             node.deleteTopic("events");
             cluster.ballast(1).drop();
-            // The first request may still meet the room that the node registered while it was full (ADR 121).
-            var trash = node.client().trash();
-            await(() -> trash.restore(TrashRestore.of("events"), Duration.ofMinutes(1), _ -> {})
-                    .problems()
-                    .isEmpty());
+            var report = node.client().trash().restore(TrashRestore.of("events"), Duration.ofMinutes(1), _ -> {});
+            assertEquals(List.of(), report.problems());
             assertEquals(List.of("first", "last"), node.values("events", 0));
         }
     }

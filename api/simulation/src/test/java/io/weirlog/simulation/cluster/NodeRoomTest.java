@@ -133,25 +133,58 @@ class NodeRoomTest {
         await(() -> node.image().state().room().slots(new BrokerId(2)) == 0);
         assertRefused(() -> node.admin().createTopic(topicRequest("both", 1, 2)), "node 2", "segments");
 
-        // The refusal is itself a change of the metadata, at which the broker looks at its room.
+        // The broker looks at its room although the metadata do not change.
+        cluster.runFor(Duration.ofSeconds(5));
         heap.release(Holder.SEGMENTS, heap.room());
-        assertRefused(() -> node.admin().createTopic(topicRequest("both", 1, 2)), "node 2");
         await(() -> node.image().state().room().slots(new BrokerId(2)) > 0);
         cluster.createTopic("both", 1);
     }
 
     @Test
-    void aBrokerThatRefusesRegistersItsRoomSoThatOthersTakeTheRetry() {
+    void aFullBrokerRegistersItsRoomSoThatOthersTakeTheRequest() {
         var cluster = new VirtualCluster(2, 1).startAll();
         cluster.runFor(Duration.ofSeconds(5));
         var node = cluster.node(2);
         var heap = cluster.ballast(2).account().heap();
         heap.charge(Holder.SEGMENTS, heap.room());
-        var request = topicRequest("t", 2, 1);
-        assertRefused(() -> node.admin().createTopic(request), "node 2", "segments");
-        cluster.runFor(Duration.ofSeconds(1));
-        var _ = node.admin().createTopic(request);
+        var _ = node.admin().createTopic(topicRequest("t", 2, 1));
         assertEquals(2, node.image().state().replicaCount(new BrokerId(1)));
+    }
+
+    /// The smaller size is within the tolerance of the registered room.
+    @ParameterizedTest
+    @ValueSource(longs = {100_000, 4 * MIB})
+    void aCreationCanFollowTheDeletionOfOtherStateAtOnce(long freedBytes) {
+        var cluster = new VirtualCluster(1, 1).withLimits(1, 40 * MIB, MANY_FILES);
+        var heap = cluster.startAll().ballast(1).account().heap();
+        heap.charge(Holder.GROUPS, 4 * MIB);
+        fill(cluster);
+        heap.release(Holder.GROUPS, freedBytes);
+        var _ = cluster.node(1).admin().createTopic(topicRequest("more", 1, 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aCreationCanFollowTheDeletionOfATopicWithManySegmentsAtOnce(int asked) {
+        var cluster = new VirtualCluster(2, 1).withLimits(2, 33 * MIB, MANY_FILES);
+        var node = cluster.startAll().node(asked);
+        var _ = node.admin()
+                .createTopic(CreateTopicRequest.newBuilder(topicRequest("old", 1, 2))
+                        .putConfigs("segment.bytes", "4096")
+                        .build());
+        cluster.awaitServing();
+        var room = node.image().state().room();
+        var request = topicRequest("new", room.slots(new BrokerId(2)) - 5, 2);
+        for (int i = 0; i < 100; i++) {
+            cluster.node(1).appendToLeader("old", 0, "x".repeat(3_000));
+        }
+        node.create("change", 1);
+        cluster.runFor(Duration.ofSeconds(1));
+        assertRefused(() -> node.admin().createTopic(request), "node 2");
+
+        var _ = node.admin()
+                .deleteTopic(DeleteTopicRequest.newBuilder().setName("old").build());
+        var _ = node.admin().createTopic(request);
     }
 
     @ParameterizedTest
