@@ -71,6 +71,7 @@ final class LargeRequests {
                     () -> produce(writing),
                     () -> askForAll(asking),
                     () -> appendPacked(records),
+                    () -> appendPacked(records, "gzip"),
                     () -> readPacked(records)));
         }
         int refused = 0;
@@ -89,7 +90,8 @@ final class LargeRequests {
         produce(clients.socket());
         askForAll(clients.socket());
         for (int records : SIZES) {
-            for (var request : List.<Request>of(() -> appendPacked(records), () -> readPacked(records))) {
+            for (var request : List.<Request>of(
+                    () -> appendPacked(records), () -> appendPacked(records, "gzip"), () -> readPacked(records))) {
                 if (records <= servedRecordsMax) {
                     request.send();
                 } else {
@@ -120,6 +122,11 @@ final class LargeRequests {
     }
 
     private void appendPacked(int records) {
+        appendPacked(records, "identity");
+    }
+
+    /// @param encoding gRPC's compression of the whole request
+    private void appendPacked(int records, String encoding) {
         var record = Record.newBuilder().setValue(ByteString.copyFrom(new byte[1_000]));
         var request = AppendRequest.newBuilder()
                 .setTopic(PACKED + records)
@@ -128,7 +135,9 @@ final class LargeRequests {
                 .setRecords(RecordList.newBuilder().addAllRecords(Collections.nCopies(records, record.build())))
                 .build();
         var _ = orAnswer(() -> {
-            var answer = ProducerServiceGrpc.newBlockingStub(clients.channel()).append(request);
+            var answer = ProducerServiceGrpc.newBlockingStub(clients.channel())
+                    .withCompression(encoding)
+                    .append(request);
             for (var result : answer.getResultsList()) {
                 if (!result.hasAppended()) {
                     throw Problems.toStatus(result.getFailure().getProblem());

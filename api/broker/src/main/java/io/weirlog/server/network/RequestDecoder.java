@@ -1,8 +1,10 @@
 package io.weirlog.server.network;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.KnownLength;
@@ -21,9 +23,12 @@ import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.WriteRequest;
 import io.weirlog.wire.Framed;
 import java.io.ByteArrayInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +55,9 @@ public final class RequestDecoder {
     /// The parser's input, its result, and the copy that a service makes or that a list of appends needs.
     private static final int HEAP_COPIES = 3;
 
+    /// The copies of a piece are large enough for [WorkMemory] to count them. G1 gives no piece a region of its own.
+    private static final int PIECE_BYTES = 400 << 10;
+
     private static final int OBJECT_BYTES = 100;
     /// An append's encoded batch stays outside the heap.
     private static final String PAYLOAD_FIELD = "batch";
@@ -59,6 +67,13 @@ public final class RequestDecoder {
 
     /// @param heapBytes the heap that parsing takes, or 0 for a small request
     private record Scanned(InputStream stream, long heapBytes) {}
+
+    /// With a known length it is parsed like a plain request, whose encoded batches leave the heap.
+    private static final class Unpacked extends FilterInputStream implements KnownLength {
+        Unpacked(ByteString bytes) {
+            super(bytes.newInput());
+        }
+    }
 
     /// Creates a decoder that refuses no request for lack of heap.
     ///
@@ -100,7 +115,8 @@ public final class RequestDecoder {
                             @Override
                             public @Nullable Q parse(InputStream stream) {
                                 try {
-                                    return parseIfItFits(inner, lookedThrough(stream, request));
+                                    var scanned = lookedThrough(stream, request);
+                                    return scanned.isEmpty() ? null : parseIfItFits(inner, scanned.get());
                                 } catch (StatusRuntimeException e) {
                                     refuse(e);
                                     return null;
@@ -123,12 +139,16 @@ public final class RequestDecoder {
         var lease =
                 bytes > work.requestBytesMax() ? Optional.<WorkMemory.Lease>empty() : work.take(bytes, Duration.ZERO);
         if (lease.isEmpty()) {
-            call.refuse(ServerProblems.overloaded("heap for large requests (" + work.advice() + ")"));
+            refuseForHeap(call);
             return null;
         }
         try (var _ = lease.get()) {
             return parser.parse(request.stream());
         }
+    }
+
+    private void refuseForHeap(InboundRequest call) {
+        call.refuse(ServerProblems.overloaded("heap for large requests (" + work.advice() + ")"));
     }
 
     /// Ends the current call asynchronously.
@@ -179,35 +199,66 @@ public final class RequestDecoder {
         };
     }
 
-    private Scanned lookedThrough(InputStream stream, Descriptor type) {
+    /// Returns empty if it has refused the call for lack of heap.
+    private Optional<Scanned> lookedThrough(InputStream stream, Descriptor type) {
+        var leases = new ArrayList<WorkMemory.Lease>();
         try {
             boolean plain = stream instanceof KnownLength;
             if (plain && stream.available() < LOOKED_THROUGH_BYTES_MIN) {
-                return new Scanned(stream, 0);
+                return Optional.of(new Scanned(stream, 0));
             }
             var call = InboundRequest.KEY.get();
             if (call != null && call.isOpen()) {
-                return new Scanned(small(stream), 0);
+                return Optional.of(new Scanned(small(stream), 0));
             }
-            // A compressed request is decompressed here; gRPC limits the resulting size.
-            var bytes = plain && stream.markSupported() ? stream : new ByteArrayInputStream(stream.readAllBytes());
-            bytes.mark(Integer.MAX_VALUE);
-            long allowance = type.equals(WriteRequest.getDescriptor()) ? WRITE_RECEIPTS_MAX : 0;
-            var input = CodedInputStream.newInstance(bytes);
-            var payloadBytes = new AtomicLong();
-            long found = count(input, type, -allowance, 0, payloadBytes);
-            if (found > messagesMax) {
-                throw Status.RESOURCE_EXHAUSTED
-                        .withDescription("it has more than " + messagesMax
-                                + " messages within it, too many for the broker's heap: send less at once")
-                        .asRuntimeException();
-            }
-            bytes.reset();
-            long plainBytes = input.getTotalBytesRead() - payloadBytes.get();
-            return new Scanned(bytes, HEAP_COPIES * plainBytes + OBJECT_BYTES * (found + allowance));
+            var readable = plain && stream.markSupported() ? Optional.of(stream) : unpacked(stream, call, leases);
+            return readable.isEmpty() ? Optional.empty() : Optional.of(scan(readable.get(), type));
         } catch (IOException e) {
             throw Status.INVALID_ARGUMENT.withCause(e).asRuntimeException();
+        } finally {
+            leases.forEach(WorkMemory.Lease::close);
         }
+    }
+
+    /// Decompresses a request, whose size gRPC limits but does not tell. So a tight room is leased piece by piece.
+    /// Returns empty if it has refused the call.
+    private Optional<InputStream> unpacked(
+            InputStream stream, @Nullable InboundRequest call, List<WorkMemory.Lease> leases) throws IOException {
+        var bytes = ByteString.EMPTY;
+        while (true) {
+            var piece = stream.readNBytes(PIECE_BYTES);
+            bytes = bytes.concat(UnsafeByteOperations.unsafeWrap(piece));
+            if (piece.length < PIECE_BYTES) {
+                return Optional.of(new Unpacked(bytes));
+            }
+            if (call != null && work.isTight()) {
+                var lease = (long) HEAP_COPIES * bytes.size() > work.requestBytesMax()
+                        ? Optional.<WorkMemory.Lease>empty()
+                        : work.take(HEAP_COPIES * PIECE_BYTES, Duration.ZERO);
+                if (lease.isEmpty()) {
+                    refuseForHeap(call);
+                    return Optional.empty();
+                }
+                leases.add(lease.get());
+            }
+        }
+    }
+
+    private Scanned scan(InputStream bytes, Descriptor type) throws IOException {
+        bytes.mark(Integer.MAX_VALUE);
+        long allowance = type.equals(WriteRequest.getDescriptor()) ? WRITE_RECEIPTS_MAX : 0;
+        var input = CodedInputStream.newInstance(bytes);
+        var payloadBytes = new AtomicLong();
+        long found = count(input, type, -allowance, 0, payloadBytes);
+        if (found > messagesMax) {
+            throw Status.RESOURCE_EXHAUSTED
+                    .withDescription("it has more than " + messagesMax
+                            + " messages within it, too many for the broker's heap: send less at once")
+                    .asRuntimeException();
+        }
+        bytes.reset();
+        long plainBytes = input.getTotalBytesRead() - payloadBytes.get();
+        return new Scanned(bytes, HEAP_COPIES * plainBytes + OBJECT_BYTES * (found + allowance));
     }
 
     /// Decompresses a request that needs no login only up to its size limit.

@@ -1,6 +1,7 @@
 package io.weirlog.server.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.LeaderEpoch;
@@ -10,12 +11,17 @@ import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.internal.v1.OfferRecordsRequest;
 import io.weirlog.internal.v1.OfferedRun;
 import io.weirlog.log.LogSlice;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.Holder;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.record.Compression;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.partition.PartitionReadResult;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.ErrorReason;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -83,6 +89,36 @@ class RunScanTest {
     }
 
     private static RunScan scan(ByteBuffer log, long from, Offset end, OfferRecordsRequest.Builder request) {
+        return scan(log, from, end, request, HeapAccount.unlimited().work());
+    }
+
+    @Test
+    void aBatchThatAFullHeapCannotUnpackWaitsBehindTheEarlierJobs() throws Exception {
+        var packed = new RecordBatchBuilder(Compression.ZSTD, 256);
+        packed.append(1_000, null, new byte[8 << 20], List.of());
+        var large = packed.build();
+        RecordBatch.stampBaseOffset(large, 0, END);
+        var both = ByteBuffer.allocate(10_000).put(log()).put(large.duplicate()).flip();
+        var end = new Offset(END + 1);
+        var request = OfferRecordsRequest.newBuilder().setRecordsMax(100).setWithKeys(true);
+        var account = new HeapAccount(128 << 20, 100, Runnable::run);
+        account.heap().charge(Holder.GROUPS, account.heap().room());
+
+        var earlier = scan(both, 0, end, request, account.work());
+        earlier.run();
+        assertEquals(END, earlier.next());
+        var refusal = assertThrows(ProblemException.class, scan(large, END, end, request, account.work())::run);
+        assertEquals(ErrorReason.ERROR_REASON_OVERLOADED, refusal.problem().getReason());
+
+        account.heap().release(Holder.GROUPS, account.heap().room() / 2);
+        var later = scan(large, END, end, request, account.work());
+        later.run();
+        assertEquals(List.of(END), offsets(later));
+        assertEquals(0, account.work().bytesInUse());
+    }
+
+    private static RunScan scan(
+            ByteBuffer log, long from, Offset end, OfferRecordsRequest.Builder request, WorkMemory work) {
         var epoch = new LeaderEpoch(9);
         var data = new PartitionReadResult.Data(
                 LogSlice.ofCopy(log, Offset.ZERO, end), Offset.ZERO, end, end, end, epoch, List.of(), Optional.empty());
@@ -91,7 +127,7 @@ class RunScanTest {
                 from,
                 request.build(),
                 offset -> Optional.of(epoch).filter(_ -> offset > 0),
-                new RunScan.Permits(new Semaphore(1), new Semaphore(1)));
+                new RunScan.Permits(new Semaphore(1), work));
     }
 
     private static List<Long> offsets(RunScan scan) {

@@ -46,7 +46,6 @@ public final class LocalOffers {
     private final PartitionReads reads;
     private final Executor executor;
     private final Semaphore scans = new Semaphore(SCANS_MAX, true);
-    private final Semaphore largeBatches = new Semaphore(1, true);
 
     /// @param executor runs blocking tasks
     public LocalOffers(TopicLookup topics, ReplicaManager partitions, Executor executor) {
@@ -136,7 +135,7 @@ public final class LocalOffers {
                 from,
                 request,
                 offset -> reads.epochBefore(id, offset + 1),
-                new RunScan.Permits(scans, largeBatches));
+                new RunScan.Permits(scans, partitions.account().work()));
         try (var _ = data.slice()) {
             scan.run();
         } catch (MalformedBatchException e) {

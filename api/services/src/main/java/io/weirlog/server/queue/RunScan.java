@@ -6,6 +6,7 @@ import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.internal.v1.OfferRecordsRequest;
 import io.weirlog.internal.v1.OfferedRun;
 import io.weirlog.log.LogSlice;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.DecompressedTooLargeException;
 import io.weirlog.record.MalformedBatchException;
@@ -32,7 +33,11 @@ import java.util.function.LongFunction;
 /// never cause a job to be skipped, so a batch that has offsets without a job is read and validated here.
 final class RunScan {
     private static final int WINDOW_BYTES = 16 << 10;
+    /// Most batches unpack to less, and [WorkMemory] lets those pass without its lock.
+    private static final int FIRST_BYTES = 320 << 10;
+
     private static final int SMALL_BATCH_BYTES = 2 << 20;
+    private static final int GROWTH = 8;
     private static final int UNPACKED_BYTES_MAX = 64 << 20;
     private static final long PERMIT_SECONDS_MAX = 5;
     private static final String QUEUE_HEADER = "weirlog.dead.queue";
@@ -48,17 +53,11 @@ final class RunScan {
     private long next;
     private long records;
     private boolean endsWithinBatch;
+    private boolean lacksHeap;
     private long compacted;
 
     /// Bounds the batches that all scans have in memory.
-    ///
-    /// @param large an additional permit for a batch whose stored or decompressed size is large
-    record Permits(Semaphore any, Semaphore large) {}
-
-    @FunctionalInterface
-    private interface Step {
-        void run() throws IOException, MalformedBatchException;
-    }
+    record Permits(Semaphore scans, WorkMemory work) {}
 
     /// @param epochs returns the leader epoch of an offset; the one in a header has no checksum. It is empty if the
     ///     log was closed or trimmed during the scan.
@@ -93,7 +92,7 @@ final class RunScan {
     /// @throws MalformedBatchException at a damaged batch; the runs before it are valid
     void run() throws IOException, MalformedBatchException {
         int at = 0;
-        while (at < slice.length() && records < request.getRecordsMax() && !endsWithinBatch) {
+        while (at < slice.length() && records < request.getRecordsMax() && !endsWithinBatch && !lacksHeap) {
             at += scanBatch(at);
         }
         if (slice.isEmpty()) {
@@ -134,7 +133,7 @@ final class RunScan {
             compacted = 0;
             next = header.nextOffset();
         } else {
-            holding(permits.any(), () -> unpack(at, size));
+            unpackInTurn(at, size);
         }
         return size;
     }
@@ -143,16 +142,32 @@ final class RunScan {
         return !batch.isControl() && !aborted.has(batch) && batch.recordCount() > 0;
     }
 
-    private void unpack(int at, int size) throws IOException, MalformedBatchException {
-        Step large = () -> addRecords(bytes(at, size), UNPACKED_BYTES_MAX);
-        if (size > SMALL_BATCH_BYTES) {
-            holding(permits.large(), large);
-            return;
+    /// Returns false if the heap has no room for the batch. Its unpacked size is unknown, so each attempt allows more.
+    private boolean unpack(int at, int size) throws IOException, MalformedBatchException {
+        var work = permits.work();
+        // A buffer needs twice its size while it grows.
+        long fitting = Math.min(UNPACKED_BYTES_MAX, work.requestBytesMax() / 2);
+        if (size > work.requestBytesMax() / 2) {
+            return false;
         }
-        try {
-            addRecords(bytes(at, size), SMALL_BATCH_BYTES);
-        } catch (DecompressedTooLargeException e) {
-            holding(permits.large(), large);
+        long usual = Math.clamp((long) GROWTH * size, FIRST_BYTES, Math.max(size, SMALL_BATCH_BYTES));
+        for (long bytes = usual; ; bytes *= GROWTH) {
+            int bytesMax = (int) Math.min(bytes, fitting);
+            var lease = work.take(size + 2L * bytesMax, WorkMemory.WAIT_MAX);
+            if (lease.isEmpty()) {
+                return false;
+            }
+            try (var _ = lease.get()) {
+                addRecords(bytes(at, size), bytesMax);
+                return true;
+            } catch (DecompressedTooLargeException e) {
+                if (bytesMax == UNPACKED_BYTES_MAX) {
+                    throw e;
+                }
+                if (bytesMax == fitting) {
+                    return false;
+                }
+            }
         }
     }
 
@@ -230,14 +245,19 @@ final class RunScan {
         return read.slice(0, count);
     }
 
-    private static void holding(Semaphore permits, Step step) throws IOException, MalformedBatchException {
-        if (!Uninterruptibles.tryAcquireUninterruptibly(permits, PERMIT_SECONDS_MAX, TimeUnit.SECONDS)) {
+    /// Without room for the batch, the scan ends before it. So the earlier jobs are still offered.
+    private void unpackInTurn(int at, int size) throws IOException, MalformedBatchException {
+        if (!Uninterruptibles.tryAcquireUninterruptibly(permits.scans(), PERMIT_SECONDS_MAX, TimeUnit.SECONDS)) {
             throw new ProblemException(ServerProblems.overloaded("batches that are unpacked for queues"));
         }
         try {
-            step.run();
+            lacksHeap = !unpack(at, size);
         } finally {
-            permits.release();
+            permits.scans().release();
+        }
+        if (lacksHeap && at == 0) {
+            throw new ProblemException(ServerProblems.overloaded("heap for batches that are unpacked for queues ("
+                    + permits.work().advice() + ")"));
         }
     }
 }
