@@ -5,6 +5,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import com.google.protobuf.Duration;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.weirlog.client.TopicListing;
@@ -268,8 +269,11 @@ final class Clients implements AutoCloseable {
         });
     }
 
+    /// On a full node a new id replaces one that has been idle for its timeout, or for 15 minutes.
     private String initTransactions(String id) {
-        var request = InitTransactionsRequest.newBuilder().setTransactionalId(id);
+        var request = InitTransactionsRequest.newBuilder()
+                .setTransactionalId(id)
+                .setTimeout(Duration.newBuilder().setSeconds(15 * 60));
         var _ = orAnswer(() -> TransactionServiceGrpc.newBlockingStub(channel).initTransactions(request.build()));
         return id;
     }
