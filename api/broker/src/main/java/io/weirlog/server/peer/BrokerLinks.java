@@ -136,7 +136,9 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
         boolean isUnreachable;
         synchronized (this) {
             due = watch.tick(nowMillis(), others);
-            isUnreachable = watch.isUnreachable(nowMillis());
+            // A lossy controller misses the heartbeats of sound brokers. The demotion shows that the others are better.
+            isUnreachable = watch.isUnreachable(nowMillis())
+                    || (verdicts.current().demoted().contains(identity.nodeId()) && watch.areMostLinksLossy());
         }
         if (isUnreachable && nowMillis() >= nextAlarmMillis) {
             nextAlarmMillis = nowMillis() + times.freshMillis();

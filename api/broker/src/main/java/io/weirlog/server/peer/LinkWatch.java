@@ -223,6 +223,10 @@ final class LinkWatch {
         return 2 * waiting > links.size() || (onlySmall > 1 && 2 * onlySmall > links.size());
     }
 
+    boolean areMostLinksLossy() {
+        return 2 * links.values().stream().filter(link -> link.recent.isLossy()).count() > links.size();
+    }
+
     /// Returns the links whose delay is worth reporting.
     List<LinkDelay> delays(long nowMillis) {
         return links.entrySet().stream()

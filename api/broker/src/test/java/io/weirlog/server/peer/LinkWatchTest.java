@@ -268,6 +268,19 @@ class LinkWatchTest {
     }
 
     @Test
+    void aLossyNodeDiffersFromOneWithALossyNeighbour() {
+        others.put(new BrokerId(3), EPOCH);
+        var random = new Random(1);
+        var drawn = new HashMap<LinkWatch.Probe, Long>();
+        answerLate(15_000, drawn, probe -> probe.to().equals(OTHER) ? retransmissionMillis(random, 0.3) : 0);
+        assertEquals("packets are lost", error());
+        assertFalse(watch.areMostLinksLossy());
+
+        answerLate(15_000, drawn, _ -> retransmissionMillis(random, 0.3));
+        assertTrue(watch.areMostLinksLossy());
+    }
+
+    @Test
     void tenMinutesOnACongestedLinkAreNoFault() {
         var random = new Random(1);
         var drawn = new HashMap<LinkWatch.Probe, Long>();

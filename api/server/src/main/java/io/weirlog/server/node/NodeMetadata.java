@@ -306,7 +306,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     @Override
     public void unreachable() {
         quorum.filter(member -> member.role() instanceof QuorumRole.Active).ifPresent(member -> {
-            LOG.warn("most brokers cannot reach internal.port of this node, or only with small packets:"
+            LOG.warn("most brokers cannot reach internal.port of this node, or lose packets on the way:"
                     + " asking another controller to take over");
             var _ = CompletableFuture.completedFuture(HAND_OVER_MAX)
                     .thenComposeAsync(member::handOverAndStay, Thread::startVirtualThread);
