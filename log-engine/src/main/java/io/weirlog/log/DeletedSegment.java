@@ -20,16 +20,22 @@ final class DeletedSegment {
 
     /// Releases and deletes a segment that is no longer in the log's view. Its current readers keep its files open.
     static void remove(LogContext context, Segment segment, long delayMillis) throws IOException {
-        remove(context, segment, delayMillis, 0);
+        remove(context, segment, delayMillis, 0, false);
     }
 
     /// @param deletedEnd the end of the segment if it has left the front of the log, so that the trash may take it
-    static void remove(LogContext context, Segment segment, long delayMillis, long deletedEnd) throws IOException {
+    /// @param hasMarkers whether the trash needs the segment to decide a transaction in earlier ones
+    static void remove(LogContext context, Segment segment, long delayMillis, long deletedEnd, boolean hasMarkers)
+            throws IOException {
         var unread = segment.retireIfUnused();
         if (!unread) {
             segment.openForReaders();
         }
-        offer(context, segment.file(), segment.baseOffset(), deletedEnd, deletedEnd);
+        if (hasMarkers) {
+            give(context, segment.file(), segment.baseOffset(), deletedEnd, deletedEnd);
+        } else {
+            offer(context, segment.file(), segment.baseOffset(), deletedEnd, deletedEnd);
+        }
         rename(context, segment.baseOffset());
         if (!unread) {
             segment.release();
@@ -42,9 +48,12 @@ final class DeletedSegment {
     /// @param endOffset the end of the segment, or [TrashedSegment#OPEN_END]
     static void offer(LogContext context, Path file, long baseOffset, long endOffset, long logStartOffset) {
         var deletedEnd = Math.min(endOffset, logStartOffset);
-        if (baseOffset >= deletedEnd || !context.trash().wants(OffsetRange.of(baseOffset, deletedEnd))) {
-            return;
+        if (baseOffset < deletedEnd && context.trash().wants(OffsetRange.of(baseOffset, deletedEnd))) {
+            give(context, file, baseOffset, deletedEnd, endOffset);
         }
+    }
+
+    private static void give(LogContext context, Path file, long baseOffset, long deletedEnd, long endOffset) {
         var storage = context.storage();
         var timeIndex = LogFileNames.segmentFile(SmallFiles.directoryOf(file), baseOffset, LogFileNames.TIME_INDEX);
         try {

@@ -116,6 +116,14 @@ final class LogProducers {
         return table.firstOpenTransaction();
     }
 
+    /// Returns the start of the oldest transaction that was open at a segment's base, if that has a snapshot.
+    OptionalLong firstOpenTransactionAt(long base) throws IOException {
+        return snapshots.newest(base, base).stream()
+                .flatMap(found -> found.entries().stream())
+                .flatMapToLong(entry -> entry.transactionStart().stream())
+                .min();
+    }
+
     List<ProducerTable.Entry> entries() {
         return table.entries();
     }

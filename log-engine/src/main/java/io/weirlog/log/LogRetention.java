@@ -292,11 +292,24 @@ final class LogRetention {
         if (kept.routineEnd() < offset) {
             context.trash().keep(OffsetRange.of(kept.routineEnd(), offset), false);
         }
-        if (kept.from() < offset
-                && view.segmentIndexOf(offset) > 0
-                && context.config().durability() == Durability.FSYNC) {
+        var gone = view.segmentIndexOf(offset);
+        if (gone > 0
+                && context.config().durability() == Durability.FSYNC
+                && context.trash().hasRecords()) {
+            // A follower that catches up may delete segments before their first sync.
+            if (syncer.syncedOffset() < view.segment(gone).baseOffset()) {
+                syncer.sync();
+            }
             syncer.syncJournaledBefore(offset);
         }
+    }
+
+    /// Returns whether a transaction with records in the trash ends in this segment or later.
+    private boolean hasMarkersForTrash(Segment segment) throws IOException {
+        var base = segment.baseOffset();
+        return context.trash().hasRecords()
+                && producers.firstOpenTransactionAt(base).stream()
+                        .anyMatch(start -> context.trash().hasRecords(OffsetRange.of(start, base)));
     }
 
     private RetentionResult startAt(long offset, boolean areCommitted) throws IOException {
@@ -305,20 +318,27 @@ final class LogRetention {
         syncer.beforeWrite();
         producers.syncSnapshots();
         noteInTrash(view, offset, areCommitted);
+        var gone = view.segmentIndexOf(offset);
+        var withMarkers = new HashSet<Integer>();
+        for (var i = 0; areCommitted && i < gone; i++) {
+            if (hasMarkersForTrash(view.segment(i))) {
+                withMarkers.add(i);
+            }
+        }
         OffsetFile.LOG_START.write(context.storage(), context.directory(), Math.max(offset, view.logStartOffset()));
         var epochs = view.epochs().from(new Offset(offset));
         if (!epochs.equals(view.epochs())) {
             EpochFile.write(context.storage(), context.directory(), epochs);
         }
-        var gone = view.segmentIndexOf(offset);
         state.publish(view.withEpochs(epochs).startingAt(Math.max(offset, view.logStartOffset()), gone));
         reportedBaseOffsets.removeIf(base -> base < view.segment(gone).baseOffset());
         var sizeBytes = 0L;
         try {
             for (var i = 0; i < gone; i++) {
                 sizeBytes += view.endPosition(i);
+                var delayMillis = context.config().fileDeleteDelayMillis();
                 DeletedSegment.remove(
-                        context, view.segment(i), context.config().fileDeleteDelayMillis(), view.endOffset(i));
+                        context, view.segment(i), delayMillis, view.endOffset(i), withMarkers.contains(i));
             }
             producers.removeBefore(state.view().segment(0).baseOffset());
         } catch (IOException e) {

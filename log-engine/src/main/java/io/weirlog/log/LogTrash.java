@@ -25,7 +25,7 @@ public interface LogTrash {
         }
 
         @Override
-        public boolean hasRecords() {
+        public boolean hasRecords(OffsetRange range) {
             return false;
         }
 
@@ -73,7 +73,12 @@ public interface LogTrash {
     boolean wants(OffsetRange range);
 
     /// Whether any deleted records of the log are being kept.
-    boolean hasRecords();
+    default boolean hasRecords() {
+        return hasRecords(OffsetRange.of(0, Long.MAX_VALUE));
+    }
+
+    /// Whether any of these offsets are being kept.
+    boolean hasRecords(OffsetRange range);
 
     /// Renames a segment's file into the trash. After a failure the file is still in its place.
     void take(TrashedSegment segment);

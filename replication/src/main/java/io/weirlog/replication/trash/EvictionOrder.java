@@ -32,7 +32,7 @@ final class EvictionOrder {
     private final Set<TopicId> withRecords;
     private final Map<TopicPartition, Deletions> deletions = new HashMap<>();
 
-    private record Deletions(List<TrashItem.Range> unexpected, boolean areSteady) {}
+    private record Deletions(List<TrashItem.Range> all, List<TrashItem.Range> unexpected, boolean areSteady) {}
 
     EvictionOrder(Trash trash) {
         this.trash = trash;
@@ -72,7 +72,12 @@ final class EvictionOrder {
     private boolean isNeedless(TrashItem.Segment segment) {
         var from = segment.batches().baseOffset();
         var to = segment.batches().endOffset();
-        return deletions(segment.id()).unexpected().stream().noneMatch(range -> range.overlaps(from, to))
+        var deletions = deletions(segment.id());
+        // A segment outside all ranges has the markers of an earlier one.
+        if (deletions.all().stream().noneMatch(range -> range.overlaps(from, to))) {
+            return deletions.unexpected().stream().noneMatch(range -> range.start() < from);
+        }
+        return deletions.unexpected().stream().noneMatch(range -> range.overlaps(from, to))
                 || policy.archived(segment.id())
                         .filter(head ->
                                 head.start().value() <= from && to <= head.end().value())
@@ -81,12 +86,12 @@ final class EvictionOrder {
 
     private Deletions deletions(TopicPartition id) {
         return deletions.computeIfAbsent(id, _ -> {
-            var ranges = trash.items(id).ranges().stream()
-                    .filter(range -> !range.cause().isRoutine())
-                    .toList();
+            var all = trash.items(id).ranges();
+            var ranges =
+                    all.stream().filter(range -> !range.cause().isRoutine()).toList();
             var purges =
                     ranges.stream().mapToLong(range -> range.cause().purges()).sum();
-            return new Deletions(ranges, purges >= STEADY_PURGES_MIN);
+            return new Deletions(all, ranges, purges >= STEADY_PURGES_MIN);
         });
     }
 }

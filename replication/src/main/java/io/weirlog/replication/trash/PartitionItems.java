@@ -3,8 +3,10 @@ package io.weirlog.replication.trash;
 import io.weirlog.log.TrashedSegment;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// One partition's items in all data directories, in the order in which they entered the trash. Pure.
@@ -62,6 +64,26 @@ record PartitionItems(List<TrashItem> all) {
             }
         }
         return ranges;
+    }
+
+    /// Returns the segments that a range needs. Those that directly follow such a segment are here for the markers of
+    /// its transactions.
+    Set<TrashItem.Segment> neededSegments(long erasedEnd) {
+        var ranges = ranges();
+        var needed = new HashSet<TrashItem.Segment>();
+        var ends = new HashSet<Long>();
+        var byBase = Comparator.comparingLong(
+                (TrashItem.Segment one) -> one.batches().baseOffset());
+        for (var segment : only(TrashItem.Segment.class).sorted(byBase).toList()) {
+            var file = segment.batches();
+            var from = Math.max(erasedEnd, file.baseOffset());
+            if (ends.contains(file.baseOffset())
+                    || ranges.stream().anyMatch(range -> range.overlaps(from, file.endOffset()))) {
+                needed.add(segment);
+                ends.add(file.endOffset());
+            }
+        }
+        return needed;
     }
 
     /// Whether a range has offsets between `from` and `to` that no segment of the trash has.

@@ -112,8 +112,9 @@ record ReplicaTrash(
     }
 
     @Override
-    public boolean hasRecords() {
-        return !items.get().ranges().isEmpty();
+    public boolean hasRecords(OffsetRange range) {
+        return items.get().ranges().stream()
+                .anyMatch(kept -> kept.overlaps(range.from().value(), range.to().value()));
     }
 
     @Override

@@ -86,10 +86,10 @@ public final class TrashUpkeep {
                         || keepMillis == 0
                         || (mayExpire && isDue(range.expiresMillis(keepMillis), nowMillis)))
                 .forEach(folder::doom);
-        var ranges = trash.items(id).ranges();
+        var needed = trash.items(id).neededSegments(erasedEnd);
         own.only(TrashItem.Segment.class)
-                .filter(segment -> segment.batches().endOffset() <= erasedEnd
-                        || (!segment.isInLog() && !isNeeded(segment, ranges, erasedEnd)))
+                .filter(segment ->
+                        segment.batches().endOffset() <= erasedEnd || (!segment.isInLog() && !needed.contains(segment)))
                 .forEach(folder::doom);
         for (var log : own.only(TrashItem.Log.class).toList()) {
             var hasEnded = switch (topic) {
@@ -103,12 +103,6 @@ public final class TrashUpkeep {
                 folder.doom(log);
             }
         }
-    }
-
-    private static boolean isNeeded(TrashItem.Segment segment, List<TrashItem.Range> ranges, long erasedEnd) {
-        var from = Math.max(erasedEnd, segment.batches().baseOffset());
-        return ranges.stream()
-                .anyMatch(range -> range.overlaps(from, segment.batches().endOffset()));
     }
 
     /// Deletes the segments that the copies of restores have replaced, and returns their size. Thread-safe.

@@ -16,6 +16,7 @@ import io.weirlog.log.CorruptLogException;
 import io.weirlog.log.LogTrash;
 import io.weirlog.log.TrashReader;
 import io.weirlog.log.fault.FaultyStorage;
+import io.weirlog.log.fault.LossMode;
 import io.weirlog.log.fault.Operation;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.replication.directory.ForwardingStorage;
@@ -207,6 +208,21 @@ class TrashKeepingTest {
         one.log().cuts().truncateFullyAndStartAt(new Offset(start));
 
         assertEquals(offsets(0, Math.min(start, 30)), one.read());
+    }
+
+    @Test
+    void aSegmentThatWasNeverSyncedSurvivesAPowerFailureInTheTrash() throws Exception {
+        var one = new TrashedLog(disk, ROOT).open();
+        one.append(one.nowMillis, -1);
+        one.log().roll();
+        one.deleteBefore(2);
+        disk.syncDirectory(ROOT.resolve("trash"));
+
+        assertEquals(
+                offsets(0, 2),
+                new TrashedLog(disk.recoverAs(LossMode.ALL_LOST, 0), ROOT)
+                        .open()
+                        .read());
     }
 
     @Test

@@ -93,6 +93,31 @@ class TrashTransactionsTest {
     }
 
     @Test
+    void theTrashTakesTheSegmentsUpToAMarkerThatItNeeds() throws Exception {
+        var one = new TrashedLog(disk, ROOT).open();
+        one.append(one.nowMillis, 1);
+        one.log().roll();
+        one.append(one.nowMillis, -1);
+        one.log().roll();
+        one.end(1, COMMIT);
+        one.log().roll();
+        one.append(one.nowMillis, -1);
+        one.log().roll();
+        one.deleteBefore(2);
+
+        one.follow(new TrashPolicy.Internal(), 0);
+        one.deleteBefore(7);
+        one.upkeep.expire();
+
+        assertEquals(List.of("0-2"), one.held());
+        assertEquals(offsets(0, 2), one.read());
+        assertEquals(3, one.trash.items(ID).segments().size());
+        one.nowMillis += 2 * DAY;
+        one.upkeep.expire();
+        assertEquals(List.of(), one.trash.items(ID).segments());
+    }
+
+    @Test
     void compactionKeepsTheMarkerOfATransactionInTheTrash() throws Exception {
         var one = new TrashedLog(disk, ROOT);
         one.config.compacted(true);
