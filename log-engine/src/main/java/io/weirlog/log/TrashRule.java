@@ -1,9 +1,11 @@
 package io.weirlog.log;
 
+import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.Offset;
 import io.weirlog.log.CompactionPolicy.LatestTimestamps;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +51,9 @@ final class TrashRule {
             return Kept.nothingBefore(newStart);
         }
         var from = keptFrom(ordinary, newStart, timestamps);
-        var jobsEnd = ordinary.follows() ? newStart : Math.clamp(finishedEnd, from, newStart);
+        // Local retention deletes the copies of archived jobs whether or not they are finished.
+        var deletedEnd = servingHead().map(head -> head.start().value()).orElse(newStart);
+        var jobsEnd = Math.clamp(ordinary.follows() ? deletedEnd : finishedEnd, from, newStart);
         return switch (ordinary.jobs()) {
             case NONE -> new Kept(from, from);
             case DROPPED -> new Kept(jobsEnd, jobsEnd);
@@ -57,11 +61,15 @@ final class TrashRule {
         };
     }
 
+    /// The archive of a compacted log is only a backup, which serves no reads and follows each deletion.
+    private Optional<ArchiveHead> servingHead() {
+        return tier.head().filter(_ -> !context.config().compacted());
+    }
+
     private long keptFrom(LogTrash.Ordinary ordinary, long newStart, LatestTimestamps timestamps) {
         var view = state.view();
         var from = Math.max(view.logStartOffset(), ordinary.end().value());
-        // The archive of a compacted log is only a backup, which serves no reads and follows each deletion.
-        var head = tier.head().filter(_ -> !context.config().compacted()).orElse(null);
+        var head = servingHead().orElse(null);
         if (ordinary.trustsArchive() && head != null && head.start().value() <= from) {
             from = Math.max(from, head.end().value());
         }
