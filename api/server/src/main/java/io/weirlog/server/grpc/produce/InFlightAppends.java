@@ -18,6 +18,8 @@ final class InFlightAppends {
     private static final long DEADLINE_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     /// How long to wait for a silent broker after it was replaced as the leader.
     private static final long REPLACED_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+    /// An append that has waited this long does not wait for that again, because its link is probably broken.
+    private static final long WAITED_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     private final TopicLookup topics;
     private final BrokerId leader;
@@ -27,10 +29,12 @@ final class InFlightAppends {
     static final class Entry {
         final CheckedBatch batch;
         final Consumer<LeaderAnswer> answers;
+        private final long addedNanos;
         private boolean replaced;
         private long replacedNanos;
 
-        Entry(CheckedBatch batch, Consumer<LeaderAnswer> answers) {
+        Entry(CheckedBatch batch, Consumer<LeaderAnswer> answers, long addedNanos) {
+            this.addedNanos = addedNanos;
             this.batch = batch;
             this.answers = answers;
         }
@@ -93,8 +97,8 @@ final class InFlightAppends {
             entry.replacedNanos = nowNanos;
         }
         entry.replaced = replaced;
-        return replaced
-                && nowNanos - entry.replacedNanos > REPLACED_NANOS_MAX
-                && nowNanos - heardNanos > REPLACED_NANOS_MAX;
+        // A replaced leader that can be reached always has the time until the next look to answer.
+        var graceNanos = nowNanos - entry.addedNanos > WAITED_NANOS_MAX ? 0 : REPLACED_NANOS_MAX;
+        return replaced && nowNanos - entry.replacedNanos > graceNanos && nowNanos - heardNanos > REPLACED_NANOS_MAX;
     }
 }

@@ -116,7 +116,7 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
         }
         synchronized (this) {
             if (state == State.OPENING || state == State.OPEN) {
-                var entry = new Entry(batch, told);
+                var entry = new Entry(batch, told, dependencies.nanoTime().getAsLong());
                 var correlationId = inFlight.add(entry);
                 if (state == State.OPEN) {
                     send(entry, correlationId);
