@@ -292,6 +292,12 @@ public final class ClusterSim {
         if (plan.has(Variation.SMALL_ACCOUNTS)) {
             activities.add(new SimSmallAccounts(this));
         }
+        if (plan.has(Variation.RACKS)) {
+            activities.add(new SimRackFaults(this));
+        }
+        if (plan.has(Variation.STUCK_CONNECTIONS)) {
+            activities.add(new SimStuckConnections(this));
+        }
         if (plan.rollsBack()) {
             activities.addAll(List.of(rollback, new SimExpiringTopic(this)));
         }
@@ -300,7 +306,7 @@ public final class ClusterSim {
         nodes.forEach(SimNode::start);
         controller.start();
         long headStartMicros = (queues.isPresent() || plan.mistake().isPresent() ? SimPlan.QUEUE_HEAD_START_MICROS : 0)
-                + (plan.has(Variation.BROKEN_LINKS) ? SimPlan.LINKS_HEAD_START_MICROS : 0);
+                + (plan.hasAny(Variation.LINKS) ? SimPlan.LINKS_HEAD_START_MICROS : 0);
         for (var activity : activities) {
             if (headStartMicros > 0 && strikers.contains(activity)) {
                 world.after(headStartMicros, activity::start);

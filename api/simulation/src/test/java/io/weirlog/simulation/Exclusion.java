@@ -73,7 +73,9 @@ record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ing
                             Workload.SCHEMAS,
                             Workload.SERVICE_CLIENTS,
                             Operation.CLUSTER_RESTORE,
-                            Variation.BROKEN_LINKS),
+                            Variation.BROKEN_LINKS,
+                            Variation.RACKS,
+                            Variation.STUCK_CONNECTIONS),
                     "these prolong a run and put nothing into the trash, and the undo needs many runs"),
             new Exclusion(
                     "one rollback",

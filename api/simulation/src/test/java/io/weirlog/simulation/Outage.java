@@ -6,6 +6,8 @@ import java.util.Locale;
 
 /// One fault of a cluster whose first three nodes are voters. Node 1 is the active controller when it strikes.
 ///
+/// Six nodes stand in three racks, with a voter in each ([SimRackFaults#rackOf(int)]).
+///
 /// A link has the direction of its connections, as at a firewall: a caller gets no answers, and no error either.
 ///
 /// @param other the other end of a link. For a fault of a whole node it is the relay of the clients that start
@@ -27,7 +29,19 @@ record Outage(int nodes, Kind kind, int node, int other) {
         /// A pause of 2 s, as by a garbage collection.
         SHORT_PAUSE(2_500),
         /// The node runs for a tenth of each second.
-        SLOW_NODE(5_000);
+        SLOW_NODE(5_000),
+        /// The node pauses for 4 s of each 7 s.
+        REPEATED_PAUSE(5_000),
+        /// The node's packets to other nodes vanish if they are large. Records have 4 kB.
+        LARGE_PACKETS(5_000),
+        /// All open connections between nodes fall silent, and new ones work.
+        FIREWALL(5_000),
+        /// The racks of the two nodes lose each other.
+        RACK_LINK(5_000),
+        /// The same, and after the verdict the active controller hands over, also into one of the two racks.
+        RACK_LINK_HAND_OVER(5_000),
+        /// The node's rack loses the other racks and the clients.
+        RACK(5_000);
 
         final long waitMillisMax;
 
@@ -36,7 +50,11 @@ record Outage(int nodes, Kind kind, int node, int other) {
         }
 
         boolean isOfLink() {
-            return compareTo(FLAPPING_LINK) <= 0;
+            return compareTo(FLAPPING_LINK) <= 0 || this == RACK_LINK || this == RACK_LINK_HAND_OVER;
+        }
+
+        boolean needsRacks() {
+            return compareTo(RACK_LINK) >= 0;
         }
     }
 
@@ -47,7 +65,8 @@ record Outage(int nodes, Kind kind, int node, int other) {
                 var isWanted = kind.isOfLink()
                         ? node < other || (node > other && kind == Kind.ONE_WAY)
                         : other == node % nodes + 1;
-                if (isWanted) {
+                var isOneRack = SimRackFaults.rackOf(node).equals(SimRackFaults.rackOf(other));
+                if (isWanted && !(kind.needsRacks() && (nodes != SimRackFaults.NODES || isOneRack))) {
                     all.add(new Outage(nodes, kind, node, other));
                 }
             }

@@ -9,7 +9,9 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.ElectionKind;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.server.InternalTopics;
+import io.weirlog.server.config.ControllerKeys;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 
@@ -28,9 +31,12 @@ final class OutageSim {
     static final String LEADER_MOVES = "leader moves";
     static final String LEADER_RETURNS = "leader returns";
     static final String LAST_LEAD_MILLIS = "last lead";
+    static final String FENCED = "fenced";
 
     private static final long SECOND = 1_000_000;
     private static final long FLAP_MICROS = 4 * SECOND;
+    private static final long PAUSE_MICROS = 4 * SECOND;
+    private static final long RUN_MICROS = 3 * SECOND;
     private static final long AFTERMATH_MICROS = 4 * SECOND;
 
     private final Outage outage;
@@ -41,6 +47,7 @@ final class OutageSim {
     private final SimNode victim;
     private final SteadyLoad load;
     private final Map<TopicPartition, List<BrokerId>> leaders = new TreeMap<>();
+    private final Set<BrokerId> fenced = new TreeSet<>();
     private long lastLeadMicros;
 
     OutageSim(Outage outage, long seed, long faultMillis, Optional<PrintStream> story) {
@@ -50,7 +57,7 @@ final class OutageSim {
         this.cluster = nodes.sim;
         this.world = cluster.world;
         this.victim = cluster.node(outage.node());
-        this.load = new SteadyLoad(cluster);
+        this.load = new SteadyLoad(cluster, outage.kind() == Outage.Kind.LARGE_PACKETS ? 4_000 : 0);
     }
 
     /// Returns the longest waits in milliseconds, by the names of [SteadyLoad#name], and the figures of the leaders.
@@ -91,12 +98,18 @@ final class OutageSim {
         results.put(
                 LEADER_MOVES,
                 leaders.values().stream().mapToLong(each -> each.size() - 1).sum());
+        results.put(FENCED, (long) fenced.size());
         load.begin(SteadyLoad.Phase.OVER);
         await("serve all clients after the fault", load::isServed);
         results.putAll(load.longestWaitsMillis());
     }
 
     private void start() {
+        if (outage.nodes() == SimRackFaults.NODES) {
+            cluster.nodes()
+                    .forEach(node ->
+                            nodes.with(node.number(), ControllerKeys.BROKER_RACK, SimRackFaults.rackOf(node.number())));
+        }
         nodes.found(cluster.nodes());
         for (var name : List.of(InternalTopics.OFFSETS, InternalTopics.TRANSACTIONS, InternalTopics.QUEUES)) {
             create(name, "compact");
@@ -149,12 +162,30 @@ final class OutageSim {
             }
             case PAUSE, SHORT_PAUSE -> victim.pause();
             case SLOW_NODE -> alternate(victim::pause, 9 * SECOND / 10, victim::resume, SECOND / 10);
+            case REPEATED_PAUSE -> {
+                alternate(victim::pause, PAUSE_MICROS, victim::resume, RUN_MICROS);
+                world.after(2 * (PAUSE_MICROS + RUN_MICROS) - SECOND, () -> load.begin(SteadyLoad.Phase.RELAPSE));
+            }
+            case LARGE_PACKETS -> cluster.network.wires.loseAbove(outage.node(), SimWires.PACKET_BYTES);
+            case FIREWALL -> cluster.network.wires.forgetAll();
+            case RACK_LINK -> SimRackFaults.cut(cluster, outage.node(), outage.other(), true);
+            case RACK_LINK_HAND_OVER -> {
+                SimRackFaults.cut(cluster, outage.node(), outage.other(), true);
+                world.after(4 * SECOND, () -> {
+                    load.begin(SteadyLoad.Phase.FAULT);
+                    cluster.raft().orElseThrow().handOver(cluster.node(1).life().orElseThrow());
+                });
+            }
+            case RACK -> {
+                SimRackFaults.unplug(cluster, outage.node(), true);
+                SimRackFaults.rackOf(cluster, outage.node())
+                        .forEach(node -> cluster.network.silence(SimNetwork.CLIENTS, node.number()));
+            }
         }
     }
 
     private void breakLink() {
-        cluster.network.silence(outage.node(), outage.other());
-        cluster.network.silence(outage.other(), outage.node());
+        cluster.network.silenceBoth(outage.node(), outage.other(), true);
     }
 
     private void isolate(boolean inbound, boolean outbound) {
@@ -193,6 +224,7 @@ final class OutageSim {
     }
 
     private void noteLeaders() {
+        image().brokers().stream().filter(BrokerImage::fenced).forEach(broker -> fenced.add(broker.id()));
         if (leaders.values().stream().anyMatch(each -> each.getLast().equals(victim.id()))) {
             lastLeadMicros = world.nowMicros();
         }

@@ -17,11 +17,13 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// No single fault stops a client for longer than its bound, in virtual time and with the default timers. Each line of
 /// the output has an [Outage] and the longest waits in seconds, during the fault and after it.
 ///
-/// By default, the outages of three nodes run, and a share of those of five nodes that rotates with the day.
+/// The long test runs the outages of three nodes, and a share of those of five and six that rotates with the day.
 /// `-Dweirlog.outages.only='3 (KILL|PAUSE).*'` chooses outages, `-Dweirlog.outages.seed=2` other timings, and
 /// `-Dweirlog.outages.seconds=60` the length of all faults. `-Dweirlog.outages.story=true` prints all events.
 class OutageSimTest {
@@ -34,6 +36,7 @@ class OutageSimTest {
     private static final int THREADS =
             Integer.getInteger("weirlog.outages.threads", Runtime.getRuntime().availableProcessors());
     private static final long DEMOTION_MILLIS_MAX = 10_000;
+    private static final long RELAPSE_WAIT_MILLIS_MAX = 500;
 
     /// @param waitMillis the longest wait of any client
     /// @param misses the missed bounds
@@ -43,6 +46,34 @@ class OutageSimTest {
     @Tag("slow")
     void clientsGoOnWhileTheLinkBetweenTwoFollowersIsBroken() {
         assertEquals(List.of(), run(new Outage(3, Kind.LINK, 2, 3), 8).misses());
+    }
+
+    /// The programs begin at voters in some outages, and in others at brokers that follow the metadata from afar.
+    @ParameterizedTest
+    @Tag("slow")
+    @ValueSource(
+            strings = {
+                "6 RACK_LINK 1-5",
+                "6 RACK_LINK 3-4",
+                "6 RACK_LINK 2-6",
+                "6 RACK_LINK_HAND_OVER 3-5",
+                "6 RACK 1-2",
+                "6 RACK 5-6",
+                "6 RACK 3-4",
+                "6 LARGE_PACKETS 1-2",
+                "6 LARGE_PACKETS 2-3",
+                "6 LARGE_PACKETS 3-4",
+                "6 LARGE_PACKETS 4-5",
+                "6 LARGE_PACKETS 5-6",
+                "6 LARGE_PACKETS 6-1",
+                "6 FIREWALL 3-4",
+                "6 REPEATED_PAUSE 1-2"
+            })
+    void clientsGoOnWhileOneThingOfThreeRacksFails(String text) {
+        var outage = Outage.parse(text);
+        var seconds =
+                Map.of(Kind.REPEATED_PAUSE, 18, Kind.RACK_LINK_HAND_OVER, 13).getOrDefault(outage.kind(), 6);
+        assertEquals(List.of(), run(outage, seconds).misses());
     }
 
     @Test
@@ -63,12 +94,15 @@ class OutageSimTest {
 
     private static Stream<Outage> chosen() {
         var three = all(3);
-        var five = all(5);
+        var more = Stream.concat(
+                        all(5).stream(),
+                        all(6).stream().filter(each -> each.kind().compareTo(Kind.REPEATED_PAUSE) >= 0))
+                .toList();
         if (ONLY.isPresent()) {
-            return Stream.concat(three.stream(), five.stream())
+            return Stream.concat(three.stream(), more.stream())
                     .filter(outage -> outage.toString().matches(ONLY.get()));
         }
-        return Stream.concat(three.stream(), five.stream().filter(each -> five.indexOf(each) % SHARES == DAY % SHARES));
+        return Stream.concat(three.stream(), more.stream().filter(each -> more.indexOf(each) % SHARES == DAY % SHARES));
     }
 
     private static List<Outage> all(int nodes) {
@@ -96,9 +130,11 @@ class OutageSimTest {
                         name, results.size(), worst.waitMillis(), worst.outage()));
     }
 
-    /// Five nodes have 70 outages, each twice as costly. Theirs still outlast every bound and the timeout of a call.
+    /// More nodes have many more outages, each twice as costly. Theirs still outlast every bound and the timeout of a
+    /// call.
     private static long seconds(Outage outage) {
-        return Long.getLong("weirlog.outages.seconds", outage.nodes() == 3 ? 60 : 12);
+        var shortened = outage.kind() == Kind.REPEATED_PAUSE ? 25 : 13;
+        return Long.getLong("weirlog.outages.seconds", outage.nodes() == 3 ? 60 : shortened);
     }
 
     private static Result run(Outage outage, long seconds) {
@@ -120,7 +156,7 @@ class OutageSimTest {
     }
 
     private static String line(Outage outage, Map<String, Long> results) {
-        var line = new StringBuilder("%-20s".formatted(outage));
+        var line = new StringBuilder("%-22s".formatted(outage));
         for (var client : Client.values()) {
             line.append(String.format(
                     Locale.ROOT,
@@ -144,6 +180,13 @@ class OutageSimTest {
                     misses.add(SteadyLoad.name(phase, client) + " waits " + waitMillis(results, phase, client) + " ms");
                 }
             }
+            if (waitMillis(results, Phase.RELAPSE, client) > RELAPSE_WAIT_MILLIS_MAX) {
+                misses.add(SteadyLoad.name(Phase.RELAPSE, client) + " waits "
+                        + waitMillis(results, Phase.RELAPSE, client) + " ms");
+            }
+        }
+        if (kind == Kind.FIREWALL && results.getOrDefault(OutageSim.FENCED, 0L) > 0) {
+            misses.add("sound brokers are fenced");
         }
         if (kind == Kind.SHORT_PAUSE && results.getOrDefault(OutageSim.LEADER_MOVES, 0L) > 0) {
             misses.add("leaders move");

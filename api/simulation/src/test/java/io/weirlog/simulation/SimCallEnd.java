@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /// One end of a gRPC call. It receives in order, and runs the callbacks of its listener one at a time.
 final class SimCallEnd {
-    private static final int NO_NODE = -1;
-
     private final ClusterSim cluster;
     private final SimProcess process;
     private final Executor callbacks;
     private final Runnable onBreak;
     private final Deque<Runnable> messages = new ArrayDeque<>();
+    private final Runnable wireTimedOut = this::wireTimedOut;
+    private SimWires.@Nullable Wire wire;
     private @Nullable SimCallEnd peer;
     private @Nullable Runnable last;
     private long requested;
@@ -53,6 +53,24 @@ final class SimCallEnd {
         isCaller = true;
         connect(callee);
         callee.connect(this);
+        if (wire != null) {
+            callee.wire = wire;
+            wire.users.add(wireTimedOut);
+        }
+    }
+
+    /// Gives the caller's end the connection that the call shares with others.
+    void runOver(SimWires.Wire shared) {
+        wire = shared;
+    }
+
+    /// The callee learns of it only from its keepalive.
+    private void wireTimedOut() {
+        var callee = Objects.requireNonNull(peer);
+        broken = true;
+        callee.broken = true;
+        process.after(0, onBreak);
+        callee.process.after(SimWires.KEEP_ALIVE_MICROS, callee.onBreak);
     }
 
     private void connect(SimCallEnd other) {
@@ -68,6 +86,9 @@ final class SimCallEnd {
 
     void close() {
         messages.clear();
+        if (wire != null) {
+            wire.users.remove(wireTimedOut);
+        }
         if (process instanceof SimLife life) {
             life.calls.remove(this);
         }
@@ -75,14 +96,21 @@ final class SimCallEnd {
 
     /// Runs a task in the peer's process after the network's delay, unless the connection breaks.
     void send(Runnable arrival) {
+        send(0, arrival);
+    }
+
+    void send(int bytes, Runnable arrival) {
         var to = peer;
         if (to == null || broken || (process instanceof SimLife life && !life.isAlive())) {
             return;
         }
-        var caller = (isCaller ? this : to).node().orElse(NO_NODE);
-        var callee = (isCaller ? to : this).node().orElse(NO_NODE);
+        var caller = (isCaller ? this : to).node().orElse(SimNetwork.CLIENTS);
+        var callee = (isCaller ? to : this).node().orElse(SimNetwork.CLIENTS);
         if (cluster.network.isSilent(caller, callee)) {
-            cluster.network.hold(caller, callee, () -> send(arrival), this::breakConnection);
+            cluster.network.hold(caller, callee, () -> send(bytes, arrival), this::breakConnection);
+            return;
+        }
+        if (wire != null && wire.holds(isCaller, bytes, () -> send(bytes, arrival))) {
             return;
         }
         if (!process.equals(to.process) && (isCutFrom(to) || isReset())) {

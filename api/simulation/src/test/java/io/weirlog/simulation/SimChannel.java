@@ -43,11 +43,13 @@ class SimChannel extends ManagedChannel {
     }
 
     static SimChannel toInternalPort(ClusterSim cluster, SimNode node) {
-        return new SimChannel(
-                cluster,
-                () -> node.life()
-                        .map(life -> new Server(life, life.forNodes()))
-                        .filter(server -> !server.services().isEmpty()));
+        return new SimChannel(cluster, () -> internalPort(node));
+    }
+
+    static Optional<Server> internalPort(SimNode node) {
+        return node.life()
+                .map(life -> new Server(life, life.forNodes()))
+                .filter(server -> !server.services().isEmpty());
     }
 
     @Override

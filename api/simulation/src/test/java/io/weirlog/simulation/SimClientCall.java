@@ -88,7 +88,7 @@ final class SimClientCall<Q, R> extends ClientCall<Q, R> {
         Preconditions.checkState(maySend, "call was cancelled or half-closed");
         try {
             var bytes = SimCallEnd.bytes(method.streamRequest(message));
-            server.ifPresent(call -> end.send(() -> call.receive(bytes)));
+            server.ifPresent(call -> end.send(bytes.length, () -> call.receive(bytes)));
         } catch (IOException e) {
             abort(Status.CANCELLED.withCause(e));
         }

@@ -48,10 +48,11 @@ public final class SimHooks {
     private SimHooks() {}
 
     @Replaces(NodeConnections.class)
-    public static ManagedChannel channel(NodeConnections connections, Endpoint address) {
-        var cluster = SimHost.running().cluster;
-        return SimChannel.toInternalPort(
-                cluster, cluster.node(Integer.parseInt(address.host().substring(1))));
+    public static ManagedChannel open(NodeConnections connections, Endpoint address) {
+        var host = SimHost.running();
+        var callee = host.cluster.node(Integer.parseInt(address.host().substring(1)));
+        return new SimNodeChannel(
+                host.cluster, host instanceof SimLife life ? life.number() : SimNetwork.CONTROLLER, callee);
     }
 
     @Replaces(File.class)

@@ -16,10 +16,12 @@ import java.util.Set;
 /// directions, until it heals or the real timeouts of those connections end them.
 final class SimNetwork {
     static final int CONTROLLER = 0;
+    /// Clients are on no node. Their links can only be silenced.
+    static final int CLIENTS = -1;
 
-    private static final long KEEP_ALIVE_MICROS = 15_000_000;
     private static final long CONNECT_MICROS = 5_000_000;
 
+    final SimWires wires;
     private final SimWorld world;
     private final Random random;
     private final boolean[][] cut;
@@ -44,6 +46,7 @@ final class SimNetwork {
         final int from;
         final int to;
         private final long number;
+        private final SimWires.Wire wire;
         private final Runnable[] ends = new Runnable[2];
         private boolean broken;
         private long lastThere;
@@ -53,6 +56,8 @@ final class SimNetwork {
             this.from = from;
             this.to = to;
             this.number = number;
+            this.wire = wires.forReplication(from, to);
+            wire.users.add(() -> breakNow(5_000));
         }
 
         /// @param atFrom run once the node at that end notices that the connection is broken
@@ -62,11 +67,11 @@ final class SimNetwork {
         }
 
         void there(Runnable delivery) {
-            send(from, to, true, delivery);
+            send(from, to, true, 0, delivery);
         }
 
-        void back(Runnable delivery) {
-            send(to, from, false, delivery);
+        void back(int bytes, Runnable delivery) {
+            send(to, from, false, bytes, delivery);
         }
 
         /// The next message to the follower waits for the end of [#stallBatches], with all behind it.
@@ -74,12 +79,15 @@ final class SimNetwork {
             lastBack = Math.max(lastBack, batchesStalledUntilMicros[from]);
         }
 
-        private void send(int source, int target, boolean there, Runnable delivery) {
+        private void send(int source, int target, boolean there, int bytes, Runnable delivery) {
             if (broken) {
                 return;
             }
             if (isSilent(from, to)) {
-                hold(from, to, () -> send(source, target, there, delivery), () -> breakNow(5_000));
+                hold(from, to, () -> send(source, target, there, bytes, delivery), () -> breakNow(5_000));
+                return;
+            }
+            if (wire.holds(there, bytes, () -> send(source, target, there, bytes, delivery))) {
                 return;
             }
             var leavesAt = Math.max(world.nowMicros(), stalledUntilMicros[source][target]);
@@ -115,6 +123,7 @@ final class SimNetwork {
                 return;
             }
             broken = true;
+            wire.close();
             connections.remove(this);
             world.note("broken", from, to, number);
             for (var end : ends) {
@@ -128,6 +137,7 @@ final class SimNetwork {
     SimNetwork(SimWorld world, int nodes) {
         this.world = world;
         this.random = world.random("network");
+        this.wires = new SimWires(world);
         this.cut = new boolean[nodes + 1][nodes + 1];
         this.stalledUntilMicros = new long[nodes + 1][nodes + 1];
         this.batchesStalledUntilMicros = new long[nodes + 1];
@@ -194,6 +204,17 @@ final class SimNetwork {
         silences.putIfAbsent(new Link(caller, callee), new Silence(world.nowMicros(), new LinkedHashSet<>()));
     }
 
+    /// Silences or heals the calls of two nodes to each other.
+    void silenceBoth(int one, int other, boolean isSilent) {
+        if (isSilent) {
+            silence(one, other);
+            silence(other, one);
+        } else {
+            heal(one, other);
+            heal(other, one);
+        }
+    }
+
     boolean isSilent(int caller, int callee) {
         return !silences.isEmpty() && silences.containsKey(new Link(caller, callee));
     }
@@ -202,7 +223,7 @@ final class SimNetwork {
     void hold(int caller, int callee, Runnable send, Runnable timeOut) {
         var silence = Objects.requireNonNull(silences.get(new Link(caller, callee)));
         silence.held().add(send);
-        var keepAliveMicros = silence.sinceMicros() + KEEP_ALIVE_MICROS - world.nowMicros();
+        var keepAliveMicros = silence.sinceMicros() + SimWires.KEEP_ALIVE_MICROS - world.nowMicros();
         world.after(keepAliveMicros > 0 ? keepAliveMicros : CONNECT_MICROS, () -> {
             if (silence.held().remove(send)) {
                 timeOut.run();
@@ -224,6 +245,7 @@ final class SimNetwork {
             java.util.Arrays.fill(row, false);
         }
         slowUntilMicros = 0;
+        wires.heal();
     }
 
     /// Empty handed if the link is cut either way.

@@ -130,7 +130,9 @@ final class SimNode {
     }
 
     Optional<String> rack() {
-        return setup.flatMap(own -> own.config().cluster().rack());
+        return cluster.plan.has(Variation.RACKS)
+                ? Optional.of(SimRackFaults.rackOf(number()))
+                : setup.flatMap(own -> own.config().cluster().rack());
     }
 
     Endpoint clientEndpoint() {

@@ -84,7 +84,7 @@ record SimPlan(
         var nodes = random.nextInt(4) == 0 ? 4 + random.nextInt(2) : 3;
         var rollsBack = !Collections.disjoint(ingredients, Fault.ROLLBACKS);
         var headStartMicros = ingredients.contains(Workload.QUEUES) || undoes ? QUEUE_HEAD_START_MICROS : 0;
-        var linksMicros = ingredients.contains(Variation.BROKEN_LINKS) ? LINKS_HEAD_START_MICROS : 0;
+        var linksMicros = Collections.disjoint(ingredients, Variation.LINKS) ? 0 : LINKS_HEAD_START_MICROS;
         var partitions = random.nextInt(5) == 0 ? 2 : 1;
         var replicas = 2 + random.nextInt(nodes == 3 ? 2 : 3);
         var inSyncMin = 1 + random.nextInt(2);
@@ -92,7 +92,7 @@ record SimPlan(
         var syncs = random.nextInt(5) < 3 || rollsBack || undoes || ingredients.contains(Variation.BUILT_IN_DEFAULTS);
         return new SimPlan(
                 ingredients,
-                nodes,
+                ingredients.contains(Variation.RACKS) ? SimRackFaults.NODES : nodes,
                 partitions,
                 replicas,
                 Collections.disjoint(ingredients, Variation.DEFAULTS) ? inSyncMin : defaultMin,

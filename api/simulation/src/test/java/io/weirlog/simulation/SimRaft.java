@@ -30,6 +30,8 @@ final class SimRaft {
     private final List<Voter> voters;
     private Optional<Voter> leader = Optional.empty();
     private long term;
+    /// The last term in which a command was too large to leave the leader. Its heartbeats have their own connection.
+    private long stuckTerm;
 
     private static final class Voter {
         final SimNode node;
@@ -176,12 +178,19 @@ final class SimRaft {
         if (!(role(life) instanceof QuorumRole.Active)) {
             return CompletableFuture.completedFuture(new Submission.NotAppended("this member does not lead"));
         }
+        if (cluster.network.wires.loses(life.number(), command.length)) {
+            stuckTerm = term;
+        }
         return confirmed(life, () -> {
                     var reply = cluster.metadata.setUp(SimControllerTasks.decode(command));
                     replicate();
                     return (Submission) new Submission.Answered(reply);
                 })
                 .exceptionally(_ -> new Submission.Unknown("this member leads no longer"));
+    }
+
+    private boolean isStuck(Voter own) {
+        return stuckTerm == term && cluster.network.wires.loses(own.node.number(), Integer.MAX_VALUE);
     }
 
     /// Takes a step once a majority has confirmed this leader, and fails if the leader steps down first.
@@ -191,7 +200,7 @@ final class SimRaft {
         life.spawn(() -> {
             do {
                 life.sleep(COMMIT_MICROS);
-            } while (leader.equals(Optional.of(own)) && !reachesMajority(own));
+            } while (leader.equals(Optional.of(own)) && (!reachesMajority(own) || isStuck(own)));
             if (leader.equals(Optional.of(own))) {
                 answer.complete(step.get());
             } else {

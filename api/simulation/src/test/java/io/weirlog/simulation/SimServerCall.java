@@ -90,7 +90,7 @@ final class SimServerCall<Q, R> extends ServerCall<Q, R> {
         try {
             var bytes = SimCallEnd.bytes(getMethodDescriptor().streamResponse(message));
             unread++;
-            end.send(() -> client.receive(bytes, this::taken));
+            end.send(bytes.length, () -> client.receive(bytes, this::taken));
         } catch (IOException e) {
             // The transport can answer a read error only by ending the call.
             end.breakConnection();

@@ -48,7 +48,7 @@ final class SimSetUp {
                     metadata.newRequest(),
                     node.id(),
                     new UUID(node.number(), 0),
-                    Optional.empty(),
+                    node.rack(),
                     Map.of("client", new Endpoint("n" + node.number(), 7171)),
                     false,
                     Optional.empty(),

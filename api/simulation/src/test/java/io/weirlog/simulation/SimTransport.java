@@ -48,7 +48,7 @@ final class SimTransport implements ReplicaTransport {
                 .ifPresent(peer -> peer.here(() -> {
                     var found = peer.partitions().repairs().readForRepair(id, request);
                     cluster.world.count("repair answered: " + found.getClass().getSimpleName());
-                    connection.back(() -> life.here(() -> answer.complete(found)));
+                    connection.back(0, () -> life.here(() -> answer.complete(found)));
                 })));
         life.after(REPAIR_ANSWER_MICROS_MAX, () -> answer.complete(new RepairAnswer.Unavailable()));
         return answer;
@@ -139,6 +139,12 @@ final class SimTransport implements ReplicaTransport {
             @Override
             public void send(List<ToFollower> messages) {
                 var sender = java.util.Objects.requireNonNull(leaderLife);
+                // Encoding closes the slices.
+                var sizes = messages.stream()
+                        .map(message -> message instanceof ToFollower.Log log
+                                ? log.slice().length()
+                                : 0)
+                        .toList();
                 var encoded = messages.stream().map(Stream.this::encode).toList();
                 if (!sender.isAlive()) {
                     return;
@@ -150,10 +156,10 @@ final class SimTransport implements ReplicaTransport {
                         if (messages.get(i) instanceof ToFollower.Log) {
                             connection.holdBatches();
                         }
-                        deliver(List.of(encoded.get(i)));
+                        deliver(sizes.get(i), List.of(encoded.get(i)));
                     }
                 } else {
-                    deliver(encoded);
+                    deliver(sizes.stream().mapToInt(size -> size).sum(), encoded);
                 }
             }
 
@@ -164,12 +170,14 @@ final class SimTransport implements ReplicaTransport {
             }
         };
 
-        private void deliver(List<Runnable> messages) {
-            connection.back(() -> life.here(() -> {
-                if (!endedHere) {
-                    messages.forEach(Runnable::run);
-                }
-            }));
+        private void deliver(int bytes, List<Runnable> messages) {
+            connection.back(
+                    bytes,
+                    () -> life.here(() -> {
+                        if (!endedHere) {
+                            messages.forEach(Runnable::run);
+                        }
+                    }));
         }
 
         private Runnable encode(ToFollower message) {

@@ -25,12 +25,15 @@ final class SteadyLoad {
     private final List<Sent> sent = new ArrayList<>();
     private final List<Tally> tallies = new ArrayList<>();
     private final Map<String, Long> longestMillis = new TreeMap<>();
+    private final int paddingBytes;
     private Phase phase = Phase.WARM_UP;
     private long phaseMicros;
 
     enum Phase {
         WARM_UP,
         FAULT,
+        /// A fault that comes and goes has been recognised, and goes on.
+        RELAPSE,
         RETURN,
         OVER
     }
@@ -70,11 +73,11 @@ final class SteadyLoad {
             tallies.stream()
                     .filter(each -> each.equals(this) || each.topic.equals(to))
                     .forEach(each -> each.due.set(number));
-            return ByteString.copyFromUtf8(Integer.toString(number));
+            return ByteString.copyFromUtf8(number + " ".repeat(paddingBytes));
         }
 
         void handled(ByteString value) {
-            var number = Integer.parseInt(value.toStringUtf8());
+            var number = Integer.parseInt(value.toStringUtf8().strip());
             if (due.get(number)) {
                 due.clear(number);
                 hasHandled = true;
@@ -89,7 +92,8 @@ final class SteadyLoad {
         }
     }
 
-    SteadyLoad(ClusterSim cluster) {
+    SteadyLoad(ClusterSim cluster, int paddingBytes) {
+        this.paddingBytes = paddingBytes;
         this.cluster = cluster;
     }
 

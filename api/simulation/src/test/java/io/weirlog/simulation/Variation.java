@@ -26,9 +26,14 @@ enum Variation implements Ingredient {
     /// See [SimBrokenLinks]. It is no [Fault], because a new one of those changes the plan of every seed.
     BROKEN_LINKS(10),
     /// See [SimSmallAccounts].
-    SMALL_ACCOUNTS(10);
+    SMALL_ACCOUNTS(10),
+    /// Six brokers stand in three racks. See [SimRackFaults].
+    RACKS(4),
+    /// See [SimStuckConnections].
+    STUCK_CONNECTIONS(4);
 
     static final Set<Variation> DEFAULTS = EnumSet.range(BUILT_IN_DEFAULTS, SAFE_SWITCH);
+    static final Set<Variation> LINKS = EnumSet.of(BROKEN_LINKS, RACKS, STUCK_CONNECTIONS);
     static final Set<Variation> RETENTION = EnumSet.range(TIME_RETENTION, WRONG_TIMES);
 
     private static final long STREAM = 0x5DEECE66DL;
