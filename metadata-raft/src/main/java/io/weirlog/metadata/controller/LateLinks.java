@@ -274,6 +274,16 @@ final class LateLinks {
         return held != null && held.unreachable.contains(to);
     }
 
+    Set<BrokerId> unreachable(BrokerId from) {
+        var held = demoted.get(from);
+        return held == null ? Set.of() : Set.copyOf(held.unreachable);
+    }
+
+    Set<BrokerId> suspects(BrokerId from) {
+        var report = reports.get(from);
+        return report == null ? Set.of() : report.suspects();
+    }
+
     /// Whether the caller's last report has a long wait for the callee.
     boolean isSuspect(BrokerId from, BrokerId to) {
         var report = reports.get(from);

@@ -51,10 +51,13 @@ public final class LateReplicas {
     /// The factor by which another replica's disk must be faster to outpace a replica.
     private static final int FASTER = 4;
 
-    /// The least and the longest time between two reviews of the demoted replicas, which visit all partitions.
+    /// The least and the usual time between a change and the review of the demoted replicas, which visits all
+    /// partitions.
     private static final long REVIEW_MILLIS_MIN = 100;
 
     private static final long REVIEW_MILLIS_MAX = 500;
+    /// A review rests for a millisecond for so many partitions with demoted replicas, unless it had work to do.
+    private static final int REVIEWED_PER_MILLI = 200;
 
     private final long freshMillis;
     private final LateLinks links;
@@ -70,8 +73,20 @@ public final class LateReplicas {
     private record Review(
             List<Demotion> demotions,
             long atMillis,
+            long restMillis,
             long metadataIndex,
+            Map<BrokerId, Standing> standings,
             Map<BrokerId, Map<BrokerId, List<TopicPartition>>> bars) {}
+
+    /// What a review reads about a broker, beside the metadata.
+    ///
+    /// @param late the replicas whose disks miss their deadlines
+    private record Standing(
+            boolean isHeard,
+            boolean isAlive,
+            Set<TopicPartition> late,
+            Set<BrokerId> suspects,
+            Set<BrokerId> unreachable) {}
 
     private record Report(
             BrokerEpoch epoch, long atMillis, Map<TopicPartition, DiskDelay> disks, Set<TopicPartition> barred) {
@@ -159,9 +174,8 @@ public final class LateReplicas {
         links.judge(image, nowMillis);
         var demotions = links.demotions();
         review = review.filter(last -> last.demotions().equals(demotions));
-        boolean isCurrent = review.filter(last ->
-                        last.metadataIndex() == image.index() && nowMillis - last.atMillis() < REVIEW_MILLIS_MAX)
-                .isPresent();
+        boolean isCurrent =
+                review.filter(last -> isCurrent(last, image, nowMillis)).isPresent();
         if (demotions.isEmpty() || isCurrent) {
             return Optional.empty();
         }
@@ -170,22 +184,48 @@ public final class LateReplicas {
         return relief;
     }
 
+    private boolean isCurrent(Review last, MetadataImage image, long nowMillis) {
+        long ageMillis = nowMillis - last.atMillis();
+        return ageMillis < last.restMillis()
+                || (last.metadataIndex() == image.index()
+                        && (ageMillis < REVIEW_MILLIS_MAX || last.standings().equals(standings(image, nowMillis))));
+    }
+
+    private Map<BrokerId, Standing> standings(MetadataImage image, long nowMillis) {
+        var standings = new HashMap<BrokerId, Standing>();
+        reports.forEach((broker, report) -> {
+            var late = new HashSet<>(report.disks().keySet());
+            late.removeIf(report::meetsDeadlines);
+            standings.put(
+                    broker,
+                    new Standing(
+                            recentReport(image, nowMillis, broker, true).isPresent(),
+                            links.isAlive(image, nowMillis, broker),
+                            late,
+                            links.suspects(broker),
+                            links.unreachable(broker)));
+        });
+        return standings;
+    }
+
     /// Records that all commands of a [Relief] have succeeded or failed.
     public void reliefEnded() {
         relieving = false;
         // The next review is due at once, because a relief has only as many changes as fit into a command.
-        review = review.map(last -> new Review(last.demotions(), last.atMillis(), 0, last.bars()));
+        review = review.map(last -> new Review(last.demotions(), last.atMillis(), 0, 0, last.standings(), last.bars()));
     }
 
     private Relief review(MetadataImage image, long nowMillis) {
         var bars = new HashMap<BrokerId, Map<BrokerId, List<TopicPartition>>>();
         var relief = new Relief(new LinkedHashMap<>(), new FullLeaders.Handover(new TreeMap<>(), new HashMap<>()));
+        int reviewed = 0;
         for (var topic : image.topics()) {
             for (var partition : topic.partitions()) {
                 var demoted = demotedOf(partition);
                 if (demoted.isEmpty()) {
                     continue;
                 }
+                reviewed++;
                 var id = new TopicPartition(topic.id(), partition.partition());
                 var substitutes = substitutes(image, id, partition, demoted);
                 if (substitutes.size() >= image.minInSync(topic, partition)) {
@@ -203,7 +243,13 @@ public final class LateReplicas {
                 }
             }
         }
-        review = Optional.of(new Review(links.demotions(), nowMillis, image.index(), bars));
+        review = Optional.of(new Review(
+                links.demotions(),
+                nowMillis,
+                reviewed / REVIEWED_PER_MILLI,
+                image.index(),
+                standings(image, nowMillis),
+                bars));
         return relief;
     }
 
