@@ -79,6 +79,7 @@ public enum Tool {
                     + " && command -v fsfreeze && command -v perl && command -v setsid && unshare --mount --propagation private mount -o loop $d/i $d/m;"
                     + " works=$?; rm -r $d; exit $works"),
     FAKETIME("libfaketime (libfaketime)", "ls /usr/lib/*/faketime/libfaketimeMT.so.1"),
+    NFTABLES("nft and ss (nftables, iproute2)", "PATH=$PATH:/usr/sbin:/sbin; command -v nft && command -v ss"),
     NETWORK_NAMESPACES(
             "the right to make network namespaces (root, and iproute2)",
             "n=wlp$$; ip link add $n type bridge || exit 1; ip netns add $n; works=$?; ip netns del $n; ip link del"

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -22,6 +23,9 @@ import java.util.stream.Collectors;
 final class Chaos {
     /// Each run needs these.
     private static final List<Tool> NEEDED = List.of(Tool.SYSTEMD, Tool.NETWORK_NAMESPACES);
+
+    /// `.ci/chaos` sets it if the seed shall not choose the number of nodes.
+    private static final String NODES = System.getProperty("weirlog.nodes", "");
 
     private final PrintStream out = System.out;
     private final long seed;
@@ -43,6 +47,10 @@ final class Chaos {
         var names = Kind.all().stream().map(Kind::name).toList();
         if (!names.containsAll(only)) {
             System.out.println("check: --only takes some of " + String.join(",", names));
+            System.exit(2);
+        }
+        if (!NODES.matches("[346]?")) {
+            System.out.println("check: --nodes takes 3, 4 or 6");
             System.exit(2);
         }
         var chaos =
@@ -78,7 +86,8 @@ final class Chaos {
             throw new IllegalStateException("no step can be repeated; skipped: " + skipped);
         }
         out.println(command());
-        var schedule = new Schedule(seed, allowed);
+        var schedule = new Schedule(
+                seed, allowed, NODES.isEmpty() ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(NODES)));
         Evidence evidence;
         try (var stage = new Stage(results, schedule, tools)) {
             // An interrupted run must leave no process, mount or namespace behind.
@@ -130,6 +139,7 @@ final class Chaos {
     private String command() {
         return "./check chaos --seed " + seed + " --minutes " + minutes
                 + (only.isEmpty() ? "" : " --only " + String.join(",", only))
+                + (NODES.isEmpty() ? "" : " --nodes " + NODES)
                 + (Programs.BUG.isEmpty() ? "" : " --bug " + Programs.BUG);
     }
 

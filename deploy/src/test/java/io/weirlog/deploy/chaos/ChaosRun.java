@@ -51,7 +51,11 @@ final class ChaosRun {
             }
             var healed = true;
             for (var number = 1; healed && (number == 1 || now() < endMillis); number++) {
-                healed = take(schedule.next()) && awaitHealing(loads);
+                var step = schedule.next();
+                if (step.prelude().isPresent()) {
+                    healed = take(step.prelude().orElseThrow()) && awaitHealing(loads);
+                }
+                healed = healed && take(step) && awaitHealing(loads);
                 if (healed && (number % STEPS_PER_RESOURCE_SAMPLE == 0 || now() >= endMillis)) {
                     watch.sampleResources();
                 }
@@ -80,6 +84,9 @@ final class ChaosRun {
                     var episode = new Episode(Span.Type.FAULT, kind, step.length(), this::now);
                     if (fault.isTolerated() && !both) {
                         episode.demandProgress();
+                    }
+                    if (fault.leavesNoMajority()) {
+                        episode.noteNoMajority();
                     }
                     return record(episode.run(() -> new Faults(stage, episode, faultRandom).inject(fault)));
                 }));

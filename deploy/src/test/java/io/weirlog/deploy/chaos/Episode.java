@@ -14,6 +14,7 @@ final class Episode {
     private long startMillis;
     private long degradedMillis;
     private long servedMillis;
+    private boolean leavesNoMajority;
 
     Episode(Span.Type type, String kind, Duration length, LongSupplier clock) {
         this.type = type;
@@ -30,6 +31,11 @@ final class Episode {
     /// Makes the judge demand progress while the fault lasts.
     void demandProgress() {
         servedMillis = length.toMillis();
+    }
+
+    /// Makes the judge count waits from the fault's end.
+    void noteNoMajority() {
+        leavesNoMajority = true;
     }
 
     /// Marks the start, which may follow a wait for the target.
@@ -60,6 +66,8 @@ final class Episode {
         } catch (Exception | AssertionError e) {
             failure = e.toString();
         }
-        return new Span(type, kind, target, startMillis, clock.getAsLong(), degradedMillis, servedMillis, failure);
+        long downMillis = leavesNoMajority ? degradedMillis : 0;
+        return new Span(
+                type, kind, target, startMillis, clock.getAsLong(), degradedMillis, servedMillis, downMillis, failure);
     }
 }

@@ -29,12 +29,14 @@ final class Faults {
     void inject(Fault fault) throws Exception {
         int id = chooseNode();
         var disks = new DiskFaults(stage, episode, random, id);
+        var network = new NetworkFaults(stage, episode, random);
         switch (fault) {
             case KILL -> nodes.claim(id, () -> kill(List.of(id)));
             case KILL_OF_ALL -> nodes.claimAll(() -> kill(nodes.members()));
-            case PAUSE -> nodes.claim(id, () -> pause(id));
-            case SLOW_NODE -> nodes.claim(id, () -> slowDown(id));
-            case ISOLATION -> isolate(id);
+            case PAUSE, PAUSE_AFTER_RESTART -> nodes.claim(id, () -> pause(id));
+            case SLOW_NODE -> nodes.claim(id, () -> pauseRepeatedly(id, 900, 100));
+            case REPEATED_PAUSE -> nodes.claim(id, () -> pauseRepeatedly(id, 4000, 3000));
+            case ISOLATION -> isolate(List.of(id));
             case CUT_LINK -> {
                 var others = othersThan(id);
                 int directions = random.nextInt(3);
@@ -46,6 +48,16 @@ final class Faults {
                 cutLinks(id, othersThan(id), outgoing, !outgoing);
             }
             case FLAPPING_NETWORK -> flap(id);
+            case LARGE_PACKETS_LOST -> network.loseLargePackets();
+            case LOSSY_LINK -> network.loseSomePackets(id);
+            case SILENT_CONNECTIONS -> network.silenceConnections();
+            case RACK_CABLE -> {
+                var others = othersThan(id).stream()
+                        .filter(other -> !nodes.rackOf(id).contains(other))
+                        .toList();
+                network.cutCable(nodes.rackOf(id), nodes.rackOf(others.get(random.nextInt(others.size()))));
+            }
+            case RACK_UNPLUGGED -> isolate(nodes.rackOf(id));
             case POWER_CUT -> nodes.claim(id, () -> cutPower(List.of(id)));
             case POWER_CUT_OF_ALL -> nodes.claimAll(() -> cutPower(nodes.members()));
             case POWER_CUT_AFTER_MOVE ->
@@ -99,22 +111,21 @@ final class Faults {
         nodes.resume(id);
     }
 
-    /// The node runs for a tenth of each second.
-    private void slowDown(int id) throws Exception {
+    private void pauseRepeatedly(int id, long standsMillis, long runsMillis) throws Exception {
         episode.begin("node " + id);
-        for (long second = 0; second < episode.length().toSeconds(); second++) {
+        for (long left = episode.length().toMillis(); left > 0; left -= standsMillis + runsMillis) {
             nodes.pause(id);
-            Thread.sleep(900);
+            Thread.sleep(standsMillis);
             nodes.resume(id);
-            Thread.sleep(100);
+            Thread.sleep(runsMillis);
         }
     }
 
-    private void isolate(int id) throws Exception {
-        episode.begin("node " + id);
-        hosts.network().unplug(id);
+    private void isolate(List<Integer> ids) throws Exception {
+        episode.begin("nodes " + ids);
+        ids.forEach(hosts.network()::unplug);
         episode.lastVisibly();
-        hosts.network().plug(id);
+        ids.forEach(hosts.network()::plug);
     }
 
     private List<Integer> othersThan(int id) {

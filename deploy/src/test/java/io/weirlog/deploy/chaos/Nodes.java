@@ -69,9 +69,19 @@ final class Nodes {
         return List.copyOf(starts.keySet());
     }
 
-    /// Returns a node as `cluster init` takes it. Each has a rack of its own.
+    /// Returns a node as `cluster init` takes it.
     String argument(int id) {
-        return hosts.address(id) + "=rack-" + id;
+        return hosts.address(id) + "=rack-" + rack(id);
+    }
+
+    /// Six nodes share three racks, with one controller in each. Fewer nodes have a rack each.
+    private int rack(int id) {
+        return permanent.size() == Schedule.NODES_IN_THREE_RACKS ? (id - 1) % Stage.CONTROLLERS + 1 : id;
+    }
+
+    /// Returns the permanent nodes of this node's rack.
+    List<Integer> rackOf(int id) {
+        return permanent.stream().filter(other -> rack(other) == rack(id)).toList();
     }
 
     void claim(int id, Action action) throws Exception {

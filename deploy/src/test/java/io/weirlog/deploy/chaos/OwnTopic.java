@@ -50,6 +50,16 @@ final class OwnTopic {
         ensure("the topic exists", () -> admin.createTopic(wanted), ErrorReason.ERROR_REASON_TOPIC_EXISTS);
     }
 
+    int awaitLeader() throws Exception {
+        var leader = new int[1];
+        until("the topic has a leader", () -> {
+            var found = admin.describeTopic(name).partitions().getFirst().leader();
+            found.ifPresent(one -> leader[0] = one.broker().value());
+            return found.isPresent();
+        });
+        return leader[0];
+    }
+
     void write(List<ProducerRecord> records) throws Exception {
         var patient = ProducerOptions.builder().maxBlock(Patience.MAX).deliveryTimeout(Patience.MAX);
         try (var producer = stage.patientOperator().producer(patient.build())) {

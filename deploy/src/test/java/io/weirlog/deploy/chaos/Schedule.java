@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -14,6 +15,9 @@ import java.util.stream.Stream;
 /// The endless steps of a seed. Kinds are dealt like cards, so that each one occurs before any repeats. A kind that is
 /// left out changes no other step.
 final class Schedule {
+    /// No seed chooses so many nodes, because they would fill a small machine.
+    static final int NODES_IN_THREE_RACKS = 6;
+
     /// The shortest stays below most timeouts of clients, and the longest exceeds them.
     private static final List<Duration> LENGTHS =
             List.of(Duration.ofSeconds(4), Duration.ofSeconds(10), Duration.ofSeconds(22));
@@ -26,7 +30,14 @@ final class Schedule {
     /// @param lead how long the operation starts before the fault; negative if it starts during the fault
     /// @param length how long the fault lasts
     /// @param seed decides the targets and other details
-    record Step(Optional<Fault> fault, Optional<Operation> operation, Duration lead, Duration length, long seed) {}
+    record Step(Optional<Fault> fault, Optional<Operation> operation, Duration lead, Duration length, long seed) {
+        /// Returns the step from which the cluster must have just recovered.
+        Optional<Step> prelude() {
+            return fault.filter(Fault.PAUSE_AFTER_RESTART::equals)
+                    .map(_ -> new Step(
+                            Optional.of(Fault.KILL_OF_ALL), Optional.empty(), Duration.ZERO, LENGTHS.getFirst(), seed));
+        }
+    }
 
     /// The cluster's `cluster.defaults`.
     enum Defaults {
@@ -47,13 +58,14 @@ final class Schedule {
     private boolean upgradesNext;
 
     /// @param allowed has a kind besides the upgrade
-    Schedule(long seed, Set<Kind> allowed) {
+    /// @param nodes replaces the seed's number of nodes
+    Schedule(long seed, Set<Kind> allowed, OptionalInt nodes) {
         this.random = new SplittableRandom(seed);
         this.allowed = allowed;
         var choice = new SplittableRandom(seed).split();
         this.defaults =
                 choice.nextBoolean() ? Defaults.SAFE : choice.nextBoolean() ? Defaults.SWITCHED : Defaults.COMPATIBLE;
-        this.nodes = random.nextInt(3, 5);
+        this.nodes = nodes.orElse(random.nextInt(3, 5));
         var mild = Stream.of(Fault.values()).filter(Fault::suitsRelease).toList();
         this.upgrade = step(mild.get(random.nextInt(mild.size())), Optional.of(Operation.UPGRADE));
         this.upgradesNext = random.nextInt(3) == 0 && allowed.contains(Operation.UPGRADE);

@@ -8,6 +8,7 @@ import io.weirlog.deploy.chaos.Schedule.Step;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -18,13 +19,22 @@ class ScheduleTest {
     private static final int STEPS = 100;
 
     private static List<Step> steps(long seed, Set<Kind> allowed) {
-        return Stream.generate(new Schedule(seed, allowed)::next).limit(STEPS).toList();
+        return Stream.generate(new Schedule(seed, allowed, OptionalInt.empty())::next)
+                .limit(STEPS)
+                .toList();
     }
 
     @Test
     void theSeedDecidesTheSteps() {
         assertEquals(steps(1, ALL), steps(1, ALL));
         assertNotEquals(steps(1, ALL), steps(2, ALL));
+    }
+
+    @Test
+    void theNumberOfNodesChangesNoStep() {
+        var schedule = new Schedule(1, ALL, OptionalInt.of(Schedule.NODES_IN_THREE_RACKS));
+        assertEquals(Schedule.NODES_IN_THREE_RACKS, schedule.nodes());
+        assertEquals(steps(1, ALL), Stream.generate(schedule::next).limit(STEPS).toList());
     }
 
     @Test
@@ -40,7 +50,7 @@ class ScheduleTest {
             assertTrue(later.add(Operation.UPGRADE), "a later step upgrades");
             assertEquals(ALL, later);
             var upgrades = steps.getFirst().operation().equals(Optional.of(Operation.UPGRADE));
-            assertEquals(new Schedule(seed, ALL).upgradesNext(), upgrades);
+            assertEquals(new Schedule(seed, ALL, OptionalInt.empty()).upgradesNext(), upgrades);
             assertTrue(!upgrades || steps.getFirst().fault().orElseThrow().suitsRelease());
             first.add(upgrades);
         });

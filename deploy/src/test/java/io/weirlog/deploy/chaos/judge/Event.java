@@ -5,8 +5,8 @@ import java.util.List;
 /// One line of a history. As with [Entry], an invocation is recorded before its request, and an outcome after its
 /// answer.
 public sealed interface Event {
-    /// A series of calls that must make progress. A writer has a lane for each partition, and other clients only lane
-    /// 0.
+    /// A series of calls that must make progress. Writers and groups have a lane for each partition, and other clients
+    /// only lane 0.
     record Lane(String client, Activity activity, int number) {
         @Override
         public String toString() {

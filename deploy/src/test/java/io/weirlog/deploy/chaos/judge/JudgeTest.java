@@ -119,12 +119,48 @@ class JudgeTest {
 
     @Test
     void anOutageCountsInFullForTheFaultInWhichItBegan() {
-        var run = new SoundRun().at(130_000).add(new Event.Succeeded(LANE, 100_000));
+        var run = new SoundRun().in(STREAM).at(130_000).add(new Event.Succeeded(LANE, 100_000));
+        assertEquals(
+                List.of(new Outage("kill", 1, writes(100_000)), new Outage("rolling restart", 1, writes(5))),
+                Judge.judge(run.evidence()).outages());
+    }
+
+    private static Map<Activity, Outage.Wait> writes(long millis) {
+        return Map.of(Activity.WRITES, new Outage.Wait("stream client/0", millis));
+    }
+
+    @Test
+    void aWaitCountsFromTheEndOfEachFaultThatLeavesNoMajority() {
+        var run = new SoundRun().in(STREAM).at(190_000).add(new Event.Succeeded(LANE, 160_000));
+        run.spans.clear();
+        run.spans.addAll(List.of(
+                new Span(Span.Type.FAULT, "pause", "node 1", 29_000, 31_000, 0, ""),
+                new Span(Span.Type.FAULT, "kill of all", "all", 37_000, 62_000, 22_000, 0, 22_000, ""),
+                new Span(Span.Type.OPERATION, "password", "all", 99_000, 180_000, 0, ""),
+                new Span(Span.Type.FAULT, "power cut of all", "all", 100_000, 112_000, 10_000, 0, 10_000, "")));
+        run.at(170_000).add(new Event.Succeeded(LANE, 65_000));
+
+        var outages = Judge.judge(run.evidence()).outages();
         assertEquals(
                 List.of(
-                        new Outage("kill", 1, Map.of(Activity.WRITES, 100_000L)),
-                        new Outage("rolling restart", 1, Map.of(Activity.WRITES, 5L))),
-                Judge.judge(run.evidence()).outages());
+                        new Outage("kill of all", 1, writes(41_000)),
+                        new Outage("password", 1, writes(5)),
+                        new Outage("pause", 1, writes(7_000)),
+                        new Outage("power cut of all", 1, writes(80_000))),
+                outages);
+        assertEquals("41.0 s (stream client/0)", outages.getFirst().longest(Activity.WRITES));
+    }
+
+    @Test
+    void onlyThePatientGroupMayHaveOneSilentPartitionDuringAFault() {
+        for (var group : List.of("kafka-consumer-group", "grpc-group")) {
+            var run = new SoundRun();
+            var served = new Event.Succeeded(new Lane(group, Activity.GROUPS, 0), 5);
+            run.at(10_000).add(served, new Event.Succeeded(new Lane(group, Activity.GROUPS, 1), 5));
+            run.at(70_000).add(served);
+            assertEquals(
+                    group.equals("grpc-group"), !Judge.judge(run.evidence()).passed(), group);
+        }
     }
 
     @Test

@@ -44,6 +44,9 @@ final class ProgressRules {
         }
         findings.count("clients judged during long faults", silent.size());
         silent.removeAll(served);
+        if (served.stream().anyMatch(lane -> lane.client().equals(PATIENT_GROUP))) {
+            silent.removeIf(lane -> lane.client().equals(PATIENT_GROUP));
+        }
         silent.forEach(lane ->
                 findings.add(Kind.STALLED, "%s has no success in the last %d ms of %s", lane, STALL_MILLIS_MAX, span));
     }

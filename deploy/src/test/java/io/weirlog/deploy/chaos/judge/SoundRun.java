@@ -23,7 +23,7 @@ final class SoundRun {
     static final Event.Retention RETENTION = new Event.Retention(100_000, 1_000);
 
     final List<Span> spans = new ArrayList<>(List.of(
-            new Span(Span.Type.FAULT, "kill", "node 1", 20_000, 80_000, 30_000, 60_000, ""),
+            new Span(Span.Type.FAULT, "kill", "node 1", 20_000, 80_000, 30_000, 60_000, 0, ""),
             new Span(Span.Type.OPERATION, "rolling restart", "all", 100_000, 200_000, 0, "")));
     final List<HealthSample> health = new ArrayList<>(List.of(
             new HealthSample(21_000, HealthSample.State.HEALTHY, ""),

@@ -5,6 +5,7 @@ package io.weirlog.deploy.chaos.judge;
 /// @param kind groups the outages. A kind with the word "clock" excuses delayed jobs that come early meanwhile
 /// @param degradedMillis how long from the start the cluster's health must report a problem
 /// @param servedMillis how long from the start all clients must make progress
+/// @param downMillis how long from the start the fault leaves no majority, so that no client can make progress
 /// @param failure why an operation failed, or empty
 public record Span(
         Type type,
@@ -14,8 +15,9 @@ public record Span(
         long endMillis,
         long degradedMillis,
         long servedMillis,
+        long downMillis,
         String failure) {
-    /// Makes a span that demands no progress.
+    /// Makes a span that demands no progress, and leaves a majority.
     public Span(
             Type type,
             String kind,
@@ -24,7 +26,7 @@ public record Span(
             long endMillis,
             long degradedMillis,
             String failure) {
-        this(type, kind, target, startMillis, endMillis, degradedMillis, 0, failure);
+        this(type, kind, target, startMillis, endMillis, degradedMillis, 0, 0, failure);
     }
 
     public enum Type {

@@ -3,7 +3,6 @@ package io.weirlog.deploy.chaos.load;
 import io.weirlog.deploy.chaos.judge.Activity;
 import io.weirlog.deploy.chaos.judge.Entry;
 import io.weirlog.deploy.chaos.judge.Event;
-import io.weirlog.deploy.chaos.judge.Event.Lane;
 import io.weirlog.deploy.chaos.judge.Event.Row;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,21 +12,22 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Records what the members of one group read and commit.
+/// Records what the members of one group read and commit. Each partition must make progress by itself.
 final class Group {
     private final Recorder recorder;
-    private final Lane lane;
+    private final String name;
     private final Map<Integer, Long> readEnds = new HashMap<>();
     /// The pairs of member and partition that have had no record since their assignment.
     private final Set<Map.Entry<String, Integer>> fresh = new HashSet<>();
 
     Group(Recorder recorder, String name) {
         this.recorder = recorder;
-        this.lane = recorder.lane(name, Activity.GROUPS, 0);
+        this.name = name;
+        recorder.lane(name, Activity.GROUPS, 0);
     }
 
     String id() {
-        return "load-" + lane.client();
+        return "load-" + name;
     }
 
     synchronized void assigned(String member, int partition) {
@@ -43,7 +43,7 @@ final class Group {
                 member, row.partition(), row.offset(), row.item().value()));
         if (!hasReached(row)) {
             readEnds.put(row.partition(), row.offset() + 1);
-            recorder.received(lane, row.item());
+            recorder.received(recorder.lane(name, Activity.GROUPS, row.partition()), row.item());
         }
     }
 

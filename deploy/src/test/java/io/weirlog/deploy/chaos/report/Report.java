@@ -77,7 +77,8 @@ public final class Report {
         element(
                 "p",
                 "An outage is the longest wait of any client, with its retries, that began during the fault or operation. "
-                        + "It counts for all that were in progress. Readers and workers wait from a record's acknowledgement, "
+                        + "It counts for all that were in progress, but after a fault that left no majority only for that one, "
+                        + "and from its end. Readers and workers wait from a record's acknowledgement, "
                         + "so their figures include their pauses between polls. Groups also wait for their frequent rebalances.");
     }
 
