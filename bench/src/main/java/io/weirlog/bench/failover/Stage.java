@@ -101,7 +101,8 @@ final class Stage implements AutoCloseable {
     }
 
     private void createQueue(String name) throws IOException {
-        try (var client = cluster.client(nodes.addresses()).build()) {
+        try (var client =
+                cluster.client(nodes.addresses()).requestTimeout(HEALING_MAX).build()) {
             client.queues()
                     .create(
                             name,
