@@ -21,6 +21,9 @@ const UNHEARD_FAILURES_MAX = 4;
 const STEADY_MS = 10_000;
 const TICK_MS = 100;
 
+const shuffled = <T>(items: T[]) =>
+  items.map((item) => ({ item, rank: Math.random() })).sort((a, b) => a.rank - b.rank).map(({ item }) => item);
+
 export interface Watched {
   /** Returns the addresses that the client may use, given those that the brokers advertise. */
   addresses(advertised: string[]): string[];
@@ -60,7 +63,6 @@ export class BrokerWatch {
   verdict = new Verdict();
   readonly #watches = new Set<Watch>();
   readonly #pauses = new Map<string, { failures: number; until: number }>();
-  readonly #turn = Math.random();
   #neededAt = -Infinity;
   #refusedUntil = -Infinity;
   #timer?: NodeJS.Timeout;
@@ -129,13 +131,17 @@ export class BrokerWatch {
     // More connections would multiply the work of a broker that is only slow with its handshakes or logins.
     const opening = new Set(watches.filter(({ key, connection, last }) =>
       !last && (connection.isSpare || !(connection.answered || this.#pauses.has(key)))).map(({ connection }) => connection.address));
-    const start = Math.floor(this.#turn * known.length);
-    const found: Candidate[] = [
+    const direct: Candidate[] = [
       ...inUse.filter((one) => !watches.some(({ connection }) => connection === one) && !isWatched([...one.seen]))
         .map((one) => ({ key: one.address, address: one.address, inUse: one })),
-      ...[...known.slice(start), ...known.slice(0, start)]
+      // A random order spreads the clients' spare connections over the brokers.
+      ...shuffled(known)
         .filter((address) => !taken.has(address) && !isWatched(verdict.at(address)))
         .map((address) => ({ key: address, address })),
+    ];
+    const found: Candidate[] = [
+      // After a silent watch, the other slow calls may all be in that broker's rack.
+      ...watches.length > 0 && watched.length === 0 ? shuffled(direct) : direct,
       ...known.filter((address) => taken.has(address) && !opening.has(address) && verdict.at(address).length !== 1)
         .map((address) => ({ key: `another at ${address}`, address, atBalancer: true })),
     ].filter(({ address }) => !verdict.isFencedAt(address));

@@ -4,6 +4,7 @@ import net from 'node:net';
 import { describe, test } from 'node:test';
 import tls from 'node:tls';
 import { status } from '@grpc/grpc-js';
+import { BrokerWatch } from '../dist/broker-watch.js';
 import { Verdict } from '../dist/verdict.js';
 import { certificates, needsOpenssl } from './certificates.mjs';
 import { PLACE, scriptedCluster } from './scripted-cluster.mjs';
@@ -14,6 +15,25 @@ function message(brokerId, metadataIndex, { fenced = [], demoted = [], cutOff = 
     ({ brokerId: id, address: `b${id}`, fenced: fenced.includes(id), demoted: demoted.includes(id) }));
   return { brokerId, metadataIndex, brokers, cutOff };
 }
+
+// The rack has the oldest calls. A random order fails once in 3 ** 19 runs, or less.
+test('the search for a first watch soon leaves a large silent rack', (t) => {
+  let now = 0;
+  t.mock.method(performance, 'now', () => now);
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const tried = [];
+  const inUse = Array.from({ length: 99 }, (_, id) =>
+    ({ address: `b${id}`, seen: new Set([id]), answered: true, watch: () => new Promise(() => tried.push(id)) }));
+  const watch = new BrokerWatch({ addresses: () => [], inUse: () => inUse, oldestCallAt: () => 0 });
+  watch.callBegan();
+  while (tried.length < 20 && now < 60_000) {
+    now += 100;
+    t.mock.timers.tick(100);
+  }
+  watch.close();
+  assert.equal(tried[0], 0);
+  assert.ok(Math.max(...tried) >= 33, tried.join());
+});
 
 test('the newest word of another broker decides', () => {
   for (const [messages, fenced, shunned] of [

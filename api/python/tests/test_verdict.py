@@ -1,5 +1,6 @@
 """A client leaves a broker that the cluster has fenced or demoted. Its own timeouts are too long to help here."""
 
+import asyncio
 import os
 import queue
 import unittest
@@ -7,13 +8,14 @@ from collections.abc import Collection
 from concurrent.futures import ThreadPoolExecutor
 from time import monotonic
 from typing import Any
-from unittest.mock import patch
+from unittest.mock import Mock, patch
 
 import weirlog
 from fake_cluster import FakeCluster
 from support import DEADLINE, LoggingTest, until
 from weirlog._proto import cluster_pb2
 from weirlog._verdict import Verdict
+from weirlog._watch import BrokerWatch
 
 
 def message(
@@ -53,6 +55,26 @@ class RulesTest(unittest.TestCase):
             ("b1", set(), False, None),
         ):
             self.assertEqual(expected, verdict.leads(0, address, seen, answered), (address, seen, answered))
+
+
+class SearchTest(unittest.IsolatedAsyncioTestCase):
+    async def test_the_search_for_a_first_watch_soon_leaves_a_large_silent_rack(self) -> None:
+        """The rack has the oldest calls. A random order fails once in 3 ** 19 runs, or less."""
+        in_use = {f"b{one}": Mock(address=f"b{one}", oldest_call_at=one, seen={one}) for one in range(99)}
+        tried: asyncio.Queue[int] = asyncio.Queue()
+
+        async def log_in(connection: Mock, _timeout: float) -> None:
+            tried.put_nowait(connection.oldest_call_at)
+            await asyncio.Event().wait()
+
+        self.enterContext(patch.multiple("weirlog._watch", SLOW_SECONDS=0, _STAGGER_SECONDS=0, _TICK_SECONDS=0.001))
+        client = Mock(in_use=in_use, allowed=lambda _: list(in_use), oldest_call_at=lambda: 0)
+        watch = BrokerWatch(client, Mock(apply=log_in))
+        self.addCleanup(watch.close)
+        watch.call_began()
+        brokers = [await asyncio.wait_for(tried.get(), DEADLINE) for _ in range(20)]
+        self.assertEqual(0, brokers[0])
+        self.assertGreaterEqual(max(brokers), 33, brokers)
 
 
 class VerdictTest(LoggingTest):

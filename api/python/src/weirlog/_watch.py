@@ -81,7 +81,6 @@ class BrokerWatch:
         self._client, self._login = client, login
         self._watches: dict[_Watch, asyncio.Task[None]] = {}
         self._pauses: dict[_Candidate, _Pause] = {}
-        self._turn = random.random()
         self._needed_at = self._refused_until = -inf
         self._timer: asyncio.TimerHandle | None = None
 
@@ -151,10 +150,13 @@ class BrokerWatch:
         in_use = sorted(self._client.in_use.values(), key=lambda one: one.oldest_call_at)
         taken = {one.address for one in (*in_use, *watching)}
         known = self._client.allowed([one.address for one in verdict.brokers])
-        start = int(self._turn * len(known))
-        others = known[start:] + known[:start]
+        # A random order spreads the clients' spare connections over the brokers.
+        others = random.sample(known, len(known))
         found = [_Candidate(one.address) for one in in_use if one not in watching and one.seen not in watched]
         found += [_Candidate(one) for one in others if one not in taken and verdict.at(one) not in watched]
+        if self._silent and not watched:
+            # The other slow calls may all be in the silent broker's rack.
+            random.shuffle(found)
         # More connections would multiply the work of a broker that is only slow with its handshakes or logins.
         taken -= {
             one.connection.address

@@ -228,6 +228,10 @@ final class Watches {
         known.stream()
                 .filter(address -> !used.contains(address))
                 .forEach(address -> places.add(new Place(address, true)));
+        if (messages.isEmpty() && !open.isEmpty()) {
+            // The other slow calls may all be in the silent broker's rack.
+            Collections.shuffle(places);
+        }
         // An address that is not a single broker's own may be a balancer, which gives a new connection another broker.
         used.stream()
                 .filter(address -> !awaited.contains(address))

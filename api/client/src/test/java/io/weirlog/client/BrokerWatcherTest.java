@@ -9,8 +9,12 @@ import io.grpc.Metadata;
 import io.weirlog.client.ClusterIdentity.Cluster;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.ConsumerServiceGrpc;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -253,6 +257,33 @@ class BrokerWatcherTest {
             watches.complete(watches.messages(0), 0);
             return connections.isWorthTrying(second);
         });
+    }
+
+    /// All calls wait for the rack. A random order fails less than once in a million runs.
+    @Test
+    void theSearchForAFirstWatchLeavesALargeSilentRack() throws IOException {
+        var connections = connections(withTopic(cluster.start(1)));
+        var others = new ArrayList<Address>();
+        for (var id = 2; id <= 8; id++) {
+            others.add(Address.parse(withTopic(cluster.start(id)).address()));
+        }
+        connections.learn(others);
+        for (var i = 0; i < 33; i++) {
+            var silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+            opened.push(silent);
+            connections
+                    .channel(Address.parse("127.0.0.1:" + silent.getLocalPort()))
+                    .newCall(ConsumerServiceGrpc.getConsumeMethod(), CallOptions.DEFAULT)
+                    .start(new ClientCall.Listener<>() {}, new Metadata());
+        }
+        var watches = new Watches(connections, () -> {});
+        opened.push(watches::closeAll);
+        for (var attempt = 0; attempt < 33; attempt++) {
+            watches.complete(List.of(), attempt * 500L);
+        }
+        Await.until(
+                "a broker outside the rack is watched",
+                () -> !watches.messages(0).isEmpty());
     }
 
     @Test
