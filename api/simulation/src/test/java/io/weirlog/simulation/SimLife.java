@@ -484,6 +484,8 @@ final class SimLife extends SimHost {
         var grace = port.liveConfig().started().shutdownGrace();
         broker().drainStreams(grace);
         await(() -> calls.stream().noneMatch(SimCallEnd::servesClient), grace.toMillis());
+        // A take can reach a new coordinator after its worker has left. Only this node can give those leases back.
+        broker().awaitUnfinished(grace.dividedBy(3));
         port.leaveAround(broker()::close);
     }
 }

@@ -93,7 +93,7 @@ public final class OpenStreams implements AutoCloseable {
     }
 
     /// Waits for the work that was passed to [#delayStop], whether it succeeds or fails.
-    void awaitUnfinished(long nanosMax) throws InterruptedException {
+    public void awaitUnfinished(long nanosMax) throws InterruptedException {
         try {
             CompletableFuture.allOf(unfinished.values().toArray(CompletableFuture<?>[]::new))
                     .get(nanosMax, TimeUnit.NANOSECONDS);

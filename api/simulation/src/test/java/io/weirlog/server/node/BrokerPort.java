@@ -143,6 +143,14 @@ public final class BrokerPort {
         services.context.streams.drain(grace);
     }
 
+    public void awaitUnfinished(Duration waitMax) {
+        try {
+            services.context.streams.awaitUnfinished(waitMax.toNanos());
+        } catch (InterruptedException e) {
+            throw new IllegalStateException("nobody interrupts", e);
+        }
+    }
+
     public void close() {
         services.close();
     }
