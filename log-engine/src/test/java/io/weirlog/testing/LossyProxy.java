@@ -29,6 +29,7 @@ public final class LossyProxy implements AutoCloseable {
     private volatile int accepted;
     private volatile int deaf;
     private volatile long delayNanos;
+    private volatile int bytesMax = BUFFER_BYTES;
 
     /// @param clients where they connect to
     public LossyProxy(InetSocketAddress clients, InetSocketAddress server) throws IOException {
@@ -49,6 +50,11 @@ public final class LossyProxy implements AutoCloseable {
     /// nothing. So it is when a server moves to another address, and nobody has the former one.
     public void deafen() {
         deaf = accepted;
+    }
+
+    /// From now on a connection falls silent once more than this arrives at a time, as on a link with a wrong MTU.
+    public void loseAbove(int bytes) {
+        bytesMax = bytes;
     }
 
     /// From now on new connections lead to another server. Those that are open stay where they are.
@@ -124,7 +130,7 @@ public final class LossyProxy implements AutoCloseable {
                         Executors.newSingleThreadExecutor(Thread.ofVirtual().factory())) {
             for (var count = read(in, buffer); count >= 0; count = read(in, buffer)) {
                 // A stream with a hole in it would be no stream.
-                losesRest |= (answers && losing) || number <= deaf;
+                losesRest |= (answers && losing) || number <= deaf || count > bytesMax;
                 // Later bytes must not overtake delayed ones.
                 isDelayed |= delayNanos > 0;
                 if (losesRest) {

@@ -234,8 +234,10 @@ public final class MetadataQuorum implements AutoCloseable {
         return handOverIf(VoterRules::isLeaderDispensable, timeout);
     }
 
-    /// As [#handOver], for a member that goes on voting. The others need not be a majority without it.
+    /// As [#handOver], for a member with bad links, which goes on voting. The others need not be a majority without it.
+    /// If they are, and the heir cannot get the whole log, this member steps down instead.
     public CompletableFuture<Boolean> handOverAndStay(Duration timeout) {
+        node.doubtOwnLinks();
         return handOverIf(_ -> true, timeout);
     }
 

@@ -6,7 +6,7 @@ package io.weirlog.metadata.ratis;
 /// | event                                                     | timeout                               |
 /// |-----------------------------------------------------------|---------------------------------------|
 /// | the third new term without a lasting leader, and each next | doubles, up to eight times the base   |
-/// | this voter gives up leading because of its disk           | eight times the base                  |
+/// | this voter gives up leading because of its disk or links  | eight times the base                  |
 /// | a leader has lasted for another [#CALM_MILLIS]             | halves, down to the base              |
 ///
 /// A voter without a majority begins no terms (pre-vote), so an outage does not slow down the election that ends it.

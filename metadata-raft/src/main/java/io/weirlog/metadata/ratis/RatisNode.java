@@ -335,6 +335,11 @@ public final class RatisNode implements AutoCloseable {
         return membership.handOver(heir, timeout);
     }
 
+    /// Makes this member step down soon if it leads, and its entries do not reach the others ([StuckEntries]).
+    public void doubtOwnLinks() {
+        watch.doubtOwnLinks();
+    }
+
     /// Submits an encoded command. The future never fails, and completes on a thread that must not be blocked.
     public CompletableFuture<Submission> submit(byte[] command) {
         long callId = attempts.begin();

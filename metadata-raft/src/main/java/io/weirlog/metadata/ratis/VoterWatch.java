@@ -6,6 +6,7 @@ import io.weirlog.metadata.QuorumDescription.Progress;
 import io.weirlog.scheduler.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -15,8 +16,8 @@ import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Watches a voter's elections and flushes, and carries out what [ElectionBackoff], [LostMajority] and [LateFlush]
-/// decide.
+/// Watches a voter's elections, flushes and commits. It carries out what [ElectionBackoff], [LostMajority],
+/// [LateFlush] and [StuckEntries] decide.
 final class VoterWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(VoterWatch.class);
     private static final long LOOK_MILLIS = 100;
@@ -27,6 +28,7 @@ final class VoterWatch implements AutoCloseable {
     private final LateFlush flush;
     private final LeaderContact contact;
     private final LostMajority majority = new LostMajority();
+    private final StuckEntries stuck = new StuckEntries();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("metadata-watch").factory());
 
@@ -57,6 +59,10 @@ final class VoterWatch implements AutoCloseable {
         return flushWaitMillis;
     }
 
+    void doubtOwnLinks() {
+        stuck.doubtOwnLinks();
+    }
+
     Duration electionTimeout() {
         return Duration.ofMillis(electionMillis);
     }
@@ -74,16 +80,24 @@ final class VoterWatch implements AutoCloseable {
                 LOG.warn("elections keep failing: the election timeout is {} ms for now", wanted);
             }
             // Cap the elapsed time: a late check indicates a paused or starved process, not a slow disk.
-            var heir = flush.step(Math.min(now - lookedMillis, 2 * LOOK_MILLIS), sight(division));
+            long elapsedMillis = Math.min(now - lookedMillis, 2 * LOOK_MILLIS);
+            var heir = flush.step(elapsedMillis, sight(division));
+            var silences = othersSilenceMillis(division);
+            var log = division.getRaftLog();
+            boolean isStuck = stuck.step(
+                    elapsedMillis,
+                    new StuckEntries.Sight(log.getLastCommittedIndex() + 1, log.getFlushIndex() + 1, silences));
             lookedMillis = now;
             flushWaitMillis = flush.waitMillis();
-            adjustable.set(heir.isPresent() ? backoff.standBack(now) : wanted);
+            adjustable.set(heir.isPresent() || isStuck ? backoff.standBack(now) : wanted);
             electionMillis = adjustable.electionMillis();
             heir.ifPresent(voter -> handOver(voter, now));
-            long silenceMillis = majoritySilenceMillis(division);
+            long silenceMillis = LostMajority.silenceMillis(silences);
             adjustable.majoritySilentFor(silenceMillis);
             if (majority.step(contact.tick(), silenceMillis, electionMillis)) {
-                stepDown(silenceMillis);
+                stepDown("no majority of the controllers has answered for " + silenceMillis + " ms");
+            } else if (isStuck) {
+                stepDown("the other controllers answer, but do not get the new entries (check the MTU)");
             }
         } catch (RuntimeException e) {
             // Ratis throws if the member closes during the check.
@@ -93,22 +107,22 @@ final class VoterWatch implements AutoCloseable {
         }
     }
 
-    private long majoritySilenceMillis(RaftServer.Division division) {
+    private List<Long> othersSilenceMillis(RaftServer.Division division) {
         if (!division.getInfo().isLeader()) {
-            return 0;
+            return List.of();
         }
         var quorum = membership.describe(division);
-        return LostMajority.silenceMillis(quorum.voters().stream()
+        return quorum.voters().stream()
                 .filter(voter -> !voter.id().equals(quorum.self()))
                 .map(voter -> voter.progress()
                         .map(progress -> progress.lastContact().toMillis())
                         .orElse(0L))
-                .toList());
+                .toList();
     }
 
-    private void stepDown(long silenceMillis) {
+    private void stepDown(String why) {
         if (steppingDown.compareAndSet(false, true)) {
-            LOG.warn("no majority of the controllers has answered for {} ms: this one steps down", silenceMillis);
+            LOG.warn("{}: this one steps down", why);
             var _ = CompletableFuture.completedFuture(HAND_OVER_MAX)
                     .thenComposeAsync(membership::stepDown, Thread::startVirtualThread)
                     .orTimeout(HAND_OVER_MAX.toMillis(), TimeUnit.MILLISECONDS)

@@ -1,5 +1,7 @@
 package io.weirlog.metadata.quorum;
 
+import static io.weirlog.testing.Await.await;
+
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.image.Endpoint;
@@ -9,8 +11,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -73,6 +77,27 @@ class DeadConnectionsTest {
             cluster.stop(cluster.active());
             cluster.propose(Commands.create("clicks", 3, 1));
             cluster.awaitSameState();
+        }
+    }
+
+    @Test
+    void aLeaderWhoseLargeEntryIsStuckLetsTheOthersElect() throws Exception {
+        try (var cluster = cluster().startAll(1, 2, 3)) {
+            cluster.propose(Commands.register(1));
+            cluster.awaitSameState();
+            int faulty = cluster.active();
+            var leader = cluster.node(faulty);
+            proxies.forEach(proxy -> proxy.loseAbove(1_500));
+            var _ = leader.client().propose(Commands.create("large", 1, 1, Map.of("key", "x".repeat(4_000))));
+            await(
+                    "the entry is lost",
+                    () -> proxies.stream()
+                            .allMatch(proxy -> proxy.lostBytes() > 0 || proxies.indexOf(proxy) == faulty - 1));
+
+            var _ = leader.handOverAndStay(Duration.ofSeconds(2));
+
+            await("another controller is active", () -> cluster.active() != faulty);
+            cluster.propose(Commands.create("small", 1, 1));
         }
     }
 
