@@ -332,9 +332,15 @@ public final class LeaderLink {
 
     private void onTick(long nowMillis) {
         var open = connection;
-        silence = open == null || open.heard || nowMillis - heardMillis < SILENT_MILLIS_MIN
-                ? StreamSilence.NONE
-                : new StreamSilence(nowMillis - stalledMillis.orElse(heardMillis), stalledMillis.isPresent());
+        boolean isSilent = open != null && !open.heard && nowMillis - heardMillis >= SILENT_MILLIS_MIN;
+        // A silence that this broker causes itself says nothing about the link.
+        boolean isOwnFault = isSilent && transport.isReaderBlocked();
+        if (isOwnFault) {
+            stalledMillis = OptionalLong.empty();
+        }
+        silence = isSilent && !isOwnFault
+                ? new StreamSilence(nowMillis - stalledMillis.orElse(heardMillis), stalledMillis.isPresent())
+                : StreamSilence.NONE;
         if (open == null) {
             heardMillis = nowMillis;
             if (!users.isEmpty() && nowMillis >= nextAttemptMillis) {
@@ -354,7 +360,9 @@ public final class LeaderLink {
             if (open.outbound != null) {
                 open.outbound.close("the leader was silent for " + (nowMillis - heardMillis) + " ms");
             }
-            stalledMillis = OptionalLong.of(stalledMillis.orElse(heardMillis));
+            if (!isOwnFault) {
+                stalledMillis = OptionalLong.of(stalledMillis.orElse(heardMillis));
+            }
             lost(open, "it was silent for " + (nowMillis - heardMillis) + " ms");
         }
     }

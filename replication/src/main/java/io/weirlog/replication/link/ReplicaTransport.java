@@ -34,6 +34,11 @@ public interface ReplicaTransport {
         return otherwise;
     }
 
+    /// Returns whether a thread that reads streams from leaders is blocked. It is called at each tick of a silence.
+    default boolean isReaderBlocked() {
+        return false;
+    }
+
     /// Opens a stream to a leader's broker without blocking. If the connection fails, the listener sees the stream end.
     Outbound<ToLeader> connect(BrokerId leader, Listener listener);
 

@@ -123,6 +123,29 @@ class LeaderLinkTest {
     }
 
     @Test
+    void aBlockedReaderDoesNotBlameTheLeader() {
+        var blocked = new ReplicaTransport() {
+            @Override
+            public Outbound<ToLeader> connect(BrokerId leader, Listener listener) {
+                return transport.connect(leader, listener);
+            }
+
+            @Override
+            public boolean isReaderBlocked() {
+                return streams.size() < 3;
+            }
+        };
+        var own = new LeaderLink(
+                new BrokerId(2), blocked, LeaderLink.Timing.DEFAULT, Runnable::run, () -> new Random(1), () -> 1);
+        own.attach(PARTITION, user, 0);
+        for (var nowMillis = 0L; nowMillis <= 9_000; nowMillis += TICK_MILLIS) {
+            own.tick(nowMillis);
+            assertEquals(0, own.silence().repeatedMillis(), "at " + nowMillis + " ms");
+        }
+        assertEquals(3, streams.size());
+    }
+
+    @Test
     void aBatchThatArrivesSlowlyIsNoSilence() {
         link.attach(PARTITION, user, 0);
         tick(0, 60_000, streams.getFirst()::arriving);

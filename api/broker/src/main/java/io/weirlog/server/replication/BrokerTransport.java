@@ -79,6 +79,11 @@ public final class BrokerTransport implements ReplicaTransport, AutoCloseable {
     }
 
     @Override
+    public boolean isReaderBlocked() {
+        return threads.isFollowingBlocked();
+    }
+
+    @Override
     public Outbound<ToLeader> connect(BrokerId leader, Listener listener) {
         var broker = brokers.apply(leader);
         var address = broker.flatMap(addresses);

@@ -17,6 +17,9 @@ import io.weirlog.log.DelayedTasks;
 import io.weirlog.replication.execution.CallerRunsExecutor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /// The network threads of framed streams. The leader side and the follower side have separate threads.
@@ -30,9 +33,12 @@ import java.util.concurrent.TimeUnit;
 public final class StreamThreads implements AutoCloseable {
     private static final int END_SECONDS_MAX = 2;
     private static final int SMALL_PROCESSORS_MAX = 4;
+    private static final long BLOCKED_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final EventLoopGroup threads = start("weirlog-replica", count());
     private final EventLoopGroup following = start("weirlog-following", count());
+    /// The threads that have not yet run the task of [#isFollowingBlocked], with the time of that task.
+    private final Map<Executor, Long> askedNanos = new ConcurrentHashMap<>();
 
     private static EventLoopGroup start(String name, int count) {
         return new MultiThreadIoEventLoopGroup(
@@ -54,6 +60,17 @@ public final class StreamThreads implements AutoCloseable {
     /// Returns the threads of the streams on which this broker is the follower.
     EventLoopGroup following() {
         return following;
+    }
+
+    /// Returns whether a thread of the follower side has not reacted to an earlier call of this method for long.
+    boolean isFollowingBlocked() {
+        long nowNanos = System.nanoTime();
+        for (var thread : following) {
+            if (!thread.isShuttingDown() && askedNanos.putIfAbsent(thread, nowNanos) == null) {
+                thread.execute(() -> askedNanos.remove(thread));
+            }
+        }
+        return askedNanos.values().stream().anyMatch(asked -> nowNanos - asked >= BLOCKED_NANOS_MIN);
     }
 
     Class<? extends Channel> channelType() {

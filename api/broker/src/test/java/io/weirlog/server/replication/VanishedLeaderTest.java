@@ -13,6 +13,7 @@ import io.weirlog.replication.link.FromLeader;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.tls.NodeTls;
+import io.weirlog.testing.Await;
 import io.weirlog.wire.BufferSource;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -162,6 +163,18 @@ class VanishedLeaderTest {
         } finally {
             waits.countDown();
         }
+    }
+
+    @Test
+    void aBrokerNoticesThatItsOwnReaderIsBlocked() throws Exception {
+        var waits = new CountDownLatch(1);
+        threads.following().execute(() -> Await.awaitQuietly(waits));
+        try {
+            Await.await("the reader is blocked", threads::isFollowingBlocked);
+        } finally {
+            waits.countDown();
+        }
+        Await.await("the reader is free", () -> !threads.isFollowingBlocked());
     }
 
     /// Between the brokers is something that lets only HTTP through.
