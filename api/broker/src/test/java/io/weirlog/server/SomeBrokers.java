@@ -28,6 +28,7 @@ import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.config.CertificateRule;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.partition.BatchAppend;
+import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.request.ClientIdentity;
@@ -88,7 +89,12 @@ public final class SomeBrokers {
     public static Relay relayTo(Optional<Endpoint> others, int inFlightMax) {
         var meters = new SimpleMeterRegistry();
         return new Relay(
-                new NodeIdentity("c", new BrokerId(1)), NodeTls.off(meters), _ -> others, 1 << 20, inFlightMax, meters);
+                new NodeIdentity("c", new BrokerId(1)),
+                new NodeConnections(NodeTls.off(meters), Runnable::run),
+                _ -> others,
+                1 << 20,
+                inFlightMax,
+                meters);
     }
 
     /// Opens the partitions of broker 1, which cannot reach another node.

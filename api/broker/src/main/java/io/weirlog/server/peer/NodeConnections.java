@@ -13,7 +13,6 @@ import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.command.MetadataEvent;
-import io.weirlog.metadata.controller.LinkDelay;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.ListenerNames;
@@ -35,9 +34,12 @@ import java.util.stream.Stream;
 public final class NodeConnections implements AutoCloseable {
     static final int MESSAGE_BYTES_MAX = 16 << 20;
 
-    /// The connect timeout. A moved node's old address does not respond, and its name is resolved again only after the
-    /// timeout. A longer one would let TCP pause for seconds between its attempts.
-    private static final Duration CONNECT_MAX = Duration.ofSeconds(2);
+    /// The longest connect timeout. A moved node's old address does not respond, and its name is resolved again only
+    /// after the timeout.
+    private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
+
+    /// The interval of TCP's own keepalive. A replaced connection has no probes, but may still carry waiting streams.
+    private static final int TCP_KEEP_ALIVE_SECONDS = 1;
 
     private static final Duration KEEP_ALIVE_TIME = Duration.ofSeconds(10);
     private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(5);
@@ -46,6 +48,7 @@ public final class NodeConnections implements AutoCloseable {
     private final NodeTls tls;
     private final Executor executor;
     private final int unacknowledgedMillisMax;
+    private final int connectMillisMax;
     private final Map<Endpoint, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Map<Endpoint, CallErrors> errors = new ConcurrentHashMap<>();
     private final PendingCalls pending = new PendingCalls();
@@ -53,15 +56,19 @@ public final class NodeConnections implements AutoCloseable {
     private volatile Set<BrokerId> givenUp = Set.of();
     private volatile boolean closed;
 
+    /// Opens connections with the longest timeouts, for calls that no client waits for.
+    ///
     /// @param executor runs response callbacks
     public NodeConnections(NodeTls tls, Executor executor) {
-        this(tls, executor, LinkDelay.BROKEN_MILLIS_MIN);
+        this(tls, executor, Integer.MAX_VALUE);
     }
 
     /// @param brokenMillis Linux closes a connection whose packets the other host has not acknowledged for this long.
-    ///     The host of a paused process still acknowledges them, and so does one behind a narrow link
+    ///     A host behind a narrow link acknowledges them. So does that of a paused process, while it has room
     public NodeConnections(NodeTls tls, Executor executor, long brokenMillis) {
         this.unacknowledgedMillisMax = (int) Math.min(brokenMillis, KEEP_ALIVE_TIMEOUT.toMillis());
+        // A longer timeout would let TCP pause for seconds between its attempts.
+        this.connectMillisMax = (int) Math.min(brokenMillis * 4 / 5, CONNECT_MAX.toMillis());
         this.tls = tls;
         this.executor = executor;
     }
@@ -165,12 +172,14 @@ public final class NodeConnections implements AutoCloseable {
         errors.put(node, calls);
         var builder = tls.channel(node);
         if (Epoll.isAvailable()) {
-            builder.withOption(EpollChannelOption.TCP_USER_TIMEOUT, unacknowledgedMillisMax);
+            builder.withOption(EpollChannelOption.TCP_USER_TIMEOUT, unacknowledgedMillisMax)
+                    .withOption(EpollChannelOption.TCP_KEEPIDLE, TCP_KEEP_ALIVE_SECONDS)
+                    .withOption(EpollChannelOption.TCP_KEEPINTVL, TCP_KEEP_ALIVE_SECONDS);
         }
         return builder.userAgent("weirlog-node")
                 .executor(executor)
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_MAX.toMillis())
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillisMax)
                 .keepAliveTime(KEEP_ALIVE_TIME.toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 // Whether a call may be repeated is decided by its caller.

@@ -19,7 +19,6 @@ import io.weirlog.server.peer.Contact;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.request.ProblemException;
-import io.weirlog.server.tls.NodeTls;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Framed;
@@ -46,18 +45,19 @@ public final class Relay implements AutoCloseable {
     private final RelayMeters meters;
     private final ScheduledExecutorService timers = Timers.named("weirlog-relay-timer");
 
+    /// @param connections are closed with the relay. They must run callbacks on the network threads
     /// @param addresses returns a broker's internal endpoint, if known
     /// @param messageBytesMax the largest message that another broker may answer with
     /// @param inFlightMax the maximum number of in-flight requests of each kind
     public Relay(
             NodeIdentity identity,
-            NodeTls tls,
+            NodeConnections connections,
             Function<BrokerId, Optional<Endpoint>> addresses,
             int messageBytesMax,
             int inFlightMax,
             MeterRegistry registry) {
         this.identity = identity;
-        this.connections = new NodeConnections(tls, Runnable::run);
+        this.connections = connections;
         this.addresses = addresses;
         this.messageBytesMax = messageBytesMax;
         this.inFlight = new InFlight(inFlightMax);

@@ -92,9 +92,10 @@ final class BrokerContext {
         facts = new NodeFacts(identity.clusterId(), config.nodeId(), BuildInfo.VERSION, config.limits());
         topics = new TopicLookup(metadata.feed(), config.nodeId(), metadata::caughtUp, executor);
         monitor = resources.opened(new RequestMonitor(config.nodeId(), config.limits(), registry, clock));
+        var times = new LinkTimes(config.cluster().liveness().sessionTimeoutMillis());
         relay = resources.opened(new Relay(
                 identity,
-                metadata.tls(),
+                new NodeConnections(metadata.tls(), Runnable::run, times.brokenMillis()),
                 metadata::internalAddress,
                 NodeBroker.answerBytesMax(config.limits()),
                 config.limits().relayMaxInFlight(),
@@ -104,13 +105,13 @@ final class BrokerContext {
         requests = room.guarding(metadata.requests(), executor);
         openings = new TopicOpenings(identity, metadata.feed(), publisher, metadata.connections(), executor);
         fanOut = new BrokerFanOut(identity, metadata.connections(), executor);
-        var padded = resources.opened(new NodeConnections(metadata.tls(), Runnable::run));
+        var padded = resources.opened(new NodeConnections(metadata.tls(), Runnable::run, times.brokenMillis()));
         resources.opened(padded.follow(metadata.feed()));
         links = resources.opened(new BrokerLinks(
                 identity,
                 new BrokerLinks.Connections(metadata.connections(), relay.connections(), padded, partitions::silenceOf),
                 verdicts,
-                new LinkTimes(config.cluster().liveness().sessionTimeoutMillis()),
+                times,
                 relay.timers(),
                 metadata::unreachable));
     }
