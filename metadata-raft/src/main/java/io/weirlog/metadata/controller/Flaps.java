@@ -21,6 +21,7 @@ import java.util.function.ToLongFunction;
 /// | RETURNED | stays in service for its hold time               | SERVING           |
 /// | RETURNED | is fenced, and so are most brokers               | FENCED            |
 /// | RETURNED | is fenced                                        | RELAPSED          |
+/// | RELAPSED | is fenced, and so are most brokers               | FENCED            |
 /// | RELAPSED | is in service                                    | RETURNED, flapped |
 ///
 /// Only one process counts, so a restart or an upgrade is never a flap.
@@ -41,7 +42,8 @@ final class Flaps {
     List<BrokerImage> returned(MetadataImage image, long nowMillis, ToLongFunction<BrokerId> holdMillis) {
         lives.keySet().removeIf(broker -> image.broker(broker).isEmpty());
         long fenced = image.brokers().stream().filter(BrokerImage::fenced).count();
-        boolean mostAreFenced = 2 * fenced > image.brokers().size();
+        // The sessions of an outage of all brokers expire one after another.
+        var fencedAgain = 2 * fenced > image.brokers().size() ? State.FENCED : State.RELAPSED;
         var flapped = new ArrayList<BrokerImage>();
         for (var broker : image.brokers()) {
             var life = lives.get(broker.id());
@@ -51,10 +53,11 @@ final class Flaps {
             var next = switch (life.state()) {
                 case STARTING -> broker.fenced() ? State.STARTING : State.SERVING;
                 case SERVING -> broker.fenced() ? State.FENCED : State.SERVING;
-                case FENCED, RELAPSED -> broker.fenced() ? life.state() : State.RETURNED;
+                case FENCED -> broker.fenced() ? State.FENCED : State.RETURNED;
+                case RELAPSED -> broker.fenced() ? fencedAgain : State.RETURNED;
                 case RETURNED -> {
                     if (broker.fenced()) {
-                        yield mostAreFenced ? State.FENCED : State.RELAPSED;
+                        yield fencedAgain;
                     }
                     boolean isHeld = nowMillis - life.sinceMillis() < holdMillis.applyAsLong(broker.id());
                     yield isHeld ? State.RETURNED : State.SERVING;

@@ -67,15 +67,13 @@ final class LateLinks {
 
     private static final class Held {
         final Demotion demotion;
-        final String rack;
         /// The brokers that this one has been unable to call during the demotion.
         final Set<BrokerId> unreachable = new HashSet<>();
         /// When the broker last had a bad link.
         long badMillis;
 
-        Held(Demotion demotion, String rack, long nowMillis) {
+        Held(Demotion demotion, long nowMillis) {
             this.demotion = demotion;
-            this.rack = rack;
             this.badMillis = nowMillis;
         }
     }
@@ -134,7 +132,7 @@ final class LateLinks {
         var faults = faults(image, nowMillis);
         var blames = blames(image, faults, nowMillis);
         release(image, blames, nowMillis);
-        var own = demotedRack().map(blames::get);
+        var own = demotedRack(image).map(blames::get);
         int explained = own.map(Blame::pairs).orElse(0);
         blames.values().stream()
                 .filter(blame -> !blame.culprits().isEmpty() && blame.pairs() > explained)
@@ -169,7 +167,7 @@ final class LateLinks {
 
     private void release(MetadataImage image, Map<String, Blame> blames, long nowMillis) {
         demoted.forEach((broker, held) -> {
-            var blame = blames.get(held.rack);
+            var blame = blames.get(rack(image, broker));
             if ((blame != null && blame.suspects().contains(broker)) || !isAlive(image, nowMillis, broker)) {
                 held.badMillis = nowMillis;
             }
@@ -240,15 +238,14 @@ final class LateLinks {
         var broker = wanted.broker();
         if (hasRoomFor(image, broker)) {
             long holdMillis = Math.clamp(wanted.holdMillis(), times.holdMillis(), HOLD_FACTOR_MAX * times.holdMillis());
-            var held = new Held(
-                    new Demotion(broker, wanted.epoch(), holdMillis, wanted.flaps()), rack(image, broker), nowMillis);
+            var held = new Held(new Demotion(broker, wanted.epoch(), holdMillis, wanted.flaps()), nowMillis);
             demoted.put(broker, held);
             past.put(broker, held);
         }
     }
 
     private boolean hasRoomFor(MetadataImage image, BrokerId broker) {
-        return demoted.size() < demotedMax(image) && demotedRack().stream().allMatch(rack(image, broker)::equals);
+        return demoted.size() < demotedMax(image) && demotedRack(image).stream().allMatch(rack(image, broker)::equals);
     }
 
     private static int demotedMax(MetadataImage image) {
@@ -256,8 +253,8 @@ final class LateLinks {
                 1, image.brokers().stream().filter(broker -> !broker.fenced()).count() / 2);
     }
 
-    private Optional<String> demotedRack() {
-        return demoted.values().stream().findFirst().map(held -> held.rack);
+    private Optional<String> demotedRack(MetadataImage image) {
+        return demoted.keySet().stream().findFirst().map(broker -> rack(image, broker));
     }
 
     private static String rack(MetadataImage image, BrokerId broker) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Commands;
+import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.core.Feature;
 import java.util.List;
 import java.util.Set;
@@ -208,6 +209,52 @@ class DemotedRackTest extends DemotionFixture {
         }
 
         assertEquals(List.of(), history);
+    }
+
+    @Test
+    void theFirstBrokerToBeFencedInAnOutageOfAllDoesNotFlap() {
+        cluster("---", LEVEL);
+        for (int round = 0; round < 3; round++) {
+            apply(Commands.fence(1, epoch(1)));
+            awayFor(4_000, 1, 2, 3);
+            run(1_000);
+        }
+
+        assertEquals(List.of(), history);
+    }
+
+    @Test
+    void theDemotedBrokersRackJoinsItOnceTheLevelAllowsThat() {
+        cluster("abcabc", LEVEL - 1);
+        cut(B, C);
+        run(DEMOTED_MILLIS_MAX);
+        var rack = B.contains(demoted()) ? B : C;
+
+        apply(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), LEVEL));
+        run(BEAT_MILLIS);
+
+        assertEquals(rack, verdict());
+    }
+
+    @Test
+    void theLossOfAnotherRackLiftsTheBarsAndADemotedRackKeepsItsOwnPartitions() {
+        cluster("abcabc", LEVEL);
+        partition(1, 2);
+        partition(1, 5);
+        var spread = partition(2, 1, 2, 3);
+        var inside = partition(2, 3, 6);
+        cut(B, C);
+        run(10_000);
+        assertEquals(C, verdict());
+        assertEquals(Set.of(spread), barred(3));
+
+        B.forEach(broker -> apply(Commands.fence(broker, epoch(broker))));
+        run(BEAT_MILLIS);
+
+        assertEquals(Set.of(), barred(3));
+        assertTrue(roles(inside).endsWith(" leads [3, 6]"));
+        run(HOLD_MILLIS);
+        assertEquals(List.of(), verdict());
     }
 
     @ParameterizedTest
