@@ -304,9 +304,16 @@ final class LogRetention {
         }
     }
 
-    /// Returns whether a transaction with records in the trash ends in this segment or later.
-    private boolean hasMarkersForTrash(Segment segment) throws IOException {
-        var base = segment.baseOffset();
+    /// Returns whether a transaction with records in the trash may end in this segment or later.
+    private boolean hasMarkersForTrash(LogView view, int index) throws IOException {
+        var base = view.segment(index).baseOffset();
+        // The trash may have an earlier version of a rewritten segment, which it reads only up to the log's start.
+        var deletedEnd = Math.min(view.logStartOffset(), view.endOffset(index));
+        if (base < deletedEnd
+                && deletedEnd < view.endOffset(index)
+                && context.trash().hasRecords(OffsetRange.of(base, deletedEnd))) {
+            return true;
+        }
         return context.trash().hasRecords()
                 && producers.firstOpenTransactionAt(base).stream()
                         .anyMatch(start -> context.trash().hasRecords(OffsetRange.of(start, base)));
@@ -321,7 +328,7 @@ final class LogRetention {
         var gone = view.segmentIndexOf(offset);
         var withMarkers = new HashSet<Integer>();
         for (var i = 0; areCommitted && i < gone; i++) {
-            if (hasMarkersForTrash(view.segment(i))) {
+            if (hasMarkersForTrash(view, i)) {
                 withMarkers.add(i);
             }
         }

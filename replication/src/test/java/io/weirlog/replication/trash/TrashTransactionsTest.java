@@ -92,8 +92,8 @@ class TrashTransactionsTest {
         assertEquals(offsets(2, 4), one.read());
     }
 
-    @Test
-    void theTrashTakesTheSegmentsUpToAMarkerThatItNeeds() throws Exception {
+    /// Offsets 0 and 1 are in the trash, and so are the two later segments up to their marker.
+    private TrashedLog withSegmentsForAMarker() throws IOException {
         var one = new TrashedLog(disk, ROOT).open();
         one.append(one.nowMillis, 1);
         one.log().roll();
@@ -108,6 +108,12 @@ class TrashTransactionsTest {
         one.follow(new TrashPolicy.Internal(), 0);
         one.deleteBefore(7);
         one.upkeep.expire();
+        return one;
+    }
+
+    @Test
+    void theTrashTakesTheSegmentsUpToAMarkerThatItNeeds() throws Exception {
+        var one = withSegmentsForAMarker();
 
         assertEquals(List.of("0-2"), one.held());
         assertEquals(offsets(0, 2), one.read());
@@ -115,6 +121,40 @@ class TrashTransactionsTest {
         one.nowMillis += 2 * DAY;
         one.upkeep.expire();
         assertEquals(List.of(), one.trash.items(ID).segments());
+    }
+
+    @Test
+    void anErasureReachesTheSegmentsThatAreKeptForAMarker() throws Exception {
+        var one = withSegmentsForAMarker();
+
+        one.follow(new TrashPolicy.Internal(), 3);
+        one.erase(3);
+
+        assertEquals(List.of(), one.trash.items(ID).segments());
+        assertEquals(
+                List.of(), one.onDisk().stream().filter(offset -> offset < 3).toList());
+    }
+
+    @Test
+    void theTrashTakesARewrittenSegmentThatHasAMarker() throws Exception {
+        var one = new TrashedLog(disk, ROOT).open();
+        one.append(one.nowMillis, -1);
+        one.append(one.nowMillis, 1);
+        one.end(1, COMMIT);
+        one.log().roll();
+        one.append(one.nowMillis, -1);
+        one.deleteBefore(4);
+        one.follow(TrashedLog.UNLIMITED, 2);
+        one.erase(2);
+        assertEquals(offsets(2, 4), one.read());
+
+        one.follow(new TrashPolicy.Internal(), 2);
+        one.deleteBefore(5);
+        one.erase(2);
+
+        assertEquals(offsets(2, 4), one.read());
+        assertEquals(
+                List.of(), one.onDisk().stream().filter(offset -> offset < 2).toList());
     }
 
     @Test
