@@ -34,4 +34,7 @@ public sealed interface LeaderEffect {
 
     /// Confirm all proof requests up to `number`: no later leader had begun when they were made.
     record LeadershipProved(long number) implements LeaderEffect {}
+
+    /// Confirm also those proof requests up to `number` that need the followers.
+    record LogStartProved(long number) implements LeaderEffect {}
 }

@@ -44,7 +44,8 @@ public sealed interface LeaderEvent {
     /// A request needs proof that this broker still leads; answered by [LeaderEffect.LeadershipProved].
     ///
     /// @param number positive, and higher than that of any earlier request
-    /// @param needsFollowers whether every in-sync follower must answer, so that it has the log start
+    /// @param needsFollowers whether every in-sync follower must answer, so that it has the log start. Then the
+    ///     answer is [LeaderEffect.LogStartProved]
     record ProofWanted(long number, boolean needsFollowers) implements LeaderEvent {}
 
     record FollowerStillFollows(BrokerId follower, FollowerMessage.StillFollows answer) implements LeaderEvent {}

@@ -1,10 +1,9 @@
 package io.weirlog.replication.core;
 
 import io.weirlog.common.BrokerId;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /// Proves on request that this broker still leads the partition.
 ///
@@ -27,27 +26,33 @@ import java.util.Set;
 /// then only the controller's word counts. An unclean election can choose any replica; like acknowledgements, the
 /// proof does not cover it.
 ///
-/// A follower answers a probe after it has applied the earlier messages. So a round that *needs the followers* also
-/// proves that every in-sync replica has the leader's log start. There the controller's word replaces no answer.
+/// A follower answers a probe after it has applied the earlier messages. So the answers also prove that every in-sync
+/// replica has the leader's log start. There the controller's word replaces no answer. A request that needs this proof
+/// outlasts its round, because a hung follower of an idle partition stays in sync, and must not hold up later rounds.
 final class LeadershipProof {
     private static final long NONE = 0;
 
     private final BrokerId self;
     private final InSyncSet inSync;
     private final Map<BrokerId, ReplicaProgress> followers;
-    private final Set<BrokerId> answered = new HashSet<>();
+    /// The highest number that each follower has answered.
+    private final Map<BrokerId, Long> answered = new HashMap<>();
+
     private long newest = NONE;
     /// The number of the newest request that the current round serves.
     private long round = NONE;
+    /// The number of the last round that has ended.
+    private long proved = NONE;
+    /// The number of the newest request that needs the followers.
+    private long logStartWanted = NONE;
+
+    private long logStartProved = NONE;
 
     /// Whether a tick has passed in this round. Followers get a full tick interval to answer before the controller is
     /// asked, because its answer costs an entry in the metadata log.
     private boolean ticked;
 
     private boolean controllerAsked;
-    private boolean controllerAgrees;
-    private boolean needsFollowers;
-    private boolean nextNeedsFollowers;
 
     LeadershipProof(BrokerId self, InSyncSet inSync, Map<BrokerId, ReplicaProgress> followers) {
         this.self = self;
@@ -62,18 +67,17 @@ final class LeadershipProof {
         }
     }
 
-    /// As [#asked], but the proof waits until each in-sync follower has answered or has left the set.
+    /// As [#asked], and proves the log start once each in-sync follower has answered or has left the set.
     void askedOfFollowers(long number, List<LeaderEffect> effects) {
-        nextNeedsFollowers = true;
+        if (!awaitsLogStart()) {
+            logStartProved = number - 1;
+        }
+        logStartWanted = number;
         asked(number, effects);
     }
 
     private void begin(List<LeaderEffect> effects) {
         round = newest;
-        needsFollowers = nextNeedsFollowers;
-        nextNeedsFollowers = false;
-        controllerAgrees = false;
-        answered.clear();
         ticked = false;
         controllerAsked = false;
         settle(effects);
@@ -86,14 +90,18 @@ final class LeadershipProof {
         }
     }
 
-    /// Probes the follower if a round is in progress and its session supports probes.
+    /// Probes the follower if a proof is in progress and its session supports probes.
     void follows(BrokerId follower, List<LeaderEffect> effects) {
         var progress = followers.get(follower);
-        if (round != NONE && progress != null) {
+        if (!isIdle() && progress != null) {
             progress.provingSession()
                     .ifPresent(session ->
-                            effects.add(new LeaderEffect.Answer(follower, new LeaderMessage.Probe(session, round))));
+                            effects.add(new LeaderEffect.Answer(follower, new LeaderMessage.Probe(session, probed()))));
         }
+    }
+
+    private long probed() {
+        return Math.max(round, proved);
     }
 
     private boolean canBeProvedByFollowers() {
@@ -106,43 +114,58 @@ final class LeadershipProof {
     }
 
     void answered(BrokerId follower, long number, List<LeaderEffect> effects) {
-        if (round != NONE && number == round) {
-            answered.add(follower);
+        if (number <= probed()) {
+            answered.merge(follower, number, Math::max);
             settle(effects);
         }
     }
 
     /// Must be called whenever the in-sync set may have changed.
     void settle(List<LeaderEffect> effects) {
-        boolean byAll =
-                inSync.maximal().stream().allMatch(replica -> replica.equals(self) || answered.contains(replica));
-        boolean byController = controllerAgrees
-                && (!needsFollowers || inSync.maximal().stream().noneMatch(this::owesAnswer));
-        if (round != NONE && ((byAll && !inSync.isBelowMinimum()) || byController)) {
+        if (round != NONE
+                && !inSync.isBelowMinimum()
+                && inSync.maximal().stream().allMatch(replica -> answeredBy(replica) >= round)) {
             proved(effects);
+        }
+        if (awaitsLogStart()) {
+            long byAll = inSync.maximal().stream()
+                    .filter(this::mayAnswer)
+                    .mapToLong(this::answeredBy)
+                    .reduce(proved, Math::min);
+            if (byAll > logStartProved) {
+                logStartProved = byAll;
+                effects.add(new LeaderEffect.LogStartProved(byAll));
+            }
         }
     }
 
+    private long answeredBy(BrokerId replica) {
+        return replica.equals(self) ? newest : answered.getOrDefault(replica, NONE);
+    }
+
     /// A follower whose version lacks probes would never answer.
-    private boolean owesAnswer(BrokerId replica) {
+    private boolean mayAnswer(BrokerId replica) {
         var progress = followers.get(replica);
-        boolean lacksProbes = progress != null
-                && progress.followingSession().isPresent()
-                && progress.provingSession().isEmpty();
-        return !replica.equals(self) && !answered.contains(replica) && !lacksProbes;
+        return progress == null
+                || progress.followingSession().isEmpty()
+                || progress.provingSession().isPresent();
+    }
+
+    private boolean awaitsLogStart() {
+        return logStartProved < logStartWanted;
     }
 
     private void proved(List<LeaderEffect> effects) {
         effects.add(new LeaderEffect.LeadershipProved(round));
-        boolean othersWait = newest != round;
+        proved = round;
         round = NONE;
-        if (othersWait) {
+        if (newest != proved) {
             begin(effects);
         }
     }
 
     boolean isIdle() {
-        return round == NONE;
+        return round == NONE && !awaitsLogStart();
     }
 
     void tick(List<LeaderEffect> effects) {
@@ -150,8 +173,10 @@ final class LeadershipProof {
             askController(effects);
         }
         // An answer is ignored until this broker has learnt of the follower's registration, so ask again.
-        if (round != NONE && needsFollowers) {
-            inSync.maximal().stream().filter(this::owesAnswer).forEach(follower -> follows(follower, effects));
+        if (awaitsLogStart()) {
+            inSync.maximal().stream()
+                    .filter(replica -> answeredBy(replica) < probed())
+                    .forEach(follower -> follows(follower, effects));
         }
         ticked = true;
     }
@@ -168,7 +193,9 @@ final class LeadershipProof {
     void controllerAnswered(long number, boolean leads, List<LeaderEffect> effects) {
         if (round != NONE && number == round) {
             controllerAsked = leads;
-            controllerAgrees |= leads;
+            if (leads) {
+                proved(effects);
+            }
             settle(effects);
         }
     }

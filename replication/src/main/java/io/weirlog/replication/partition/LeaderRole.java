@@ -107,7 +107,7 @@ final class LeaderRole implements PartitionRole {
 
     /// See `ReplicaManager.confirmLeader`.
     void confirm(boolean needsFollowers, long deadlineNanos, CompletableFuture<Boolean> answer) {
-        if (proofRequests.add(deadlineNanos, answer)) {
+        if (proofRequests.add(needsFollowers, deadlineNanos, answer)) {
             step(new LeaderEvent.ProofWanted(proofRequests.newest(), needsFollowers));
         }
     }
@@ -224,7 +224,8 @@ final class LeaderRole implements PartitionRole {
                             this,
                             unchanged,
                             outcome -> step(new LeaderEvent.ControllerAnswered(number, isLedHere(outcome))));
-                case LeaderEffect.LeadershipProved(var number) -> proofRequests.proved(number);
+                case LeaderEffect.LeadershipProved(var number) -> proofRequests.proved(number, false);
+                case LeaderEffect.LogStartProved(var number) -> proofRequests.proved(number, true);
             }
         }
     }

@@ -7,7 +7,8 @@ import java.util.concurrent.CompletableFuture;
 final class ProofRequests {
     private static final int REQUESTS_MAX = 100_000;
 
-    private record Request(long number, long deadlineNanos, CompletableFuture<Boolean> answer) {}
+    private record Request(
+            long number, boolean needsFollowers, long deadlineNanos, CompletableFuture<Boolean> answer) {}
 
     private final ArrayDeque<Request> queue = new ArrayDeque<>();
     private long last;
@@ -17,13 +18,13 @@ final class ProofRequests {
     }
 
     /// Queues a request. If the queue is full, completes `answer` with false and returns false.
-    boolean add(long deadlineNanos, CompletableFuture<Boolean> answer) {
+    boolean add(boolean needsFollowers, long deadlineNanos, CompletableFuture<Boolean> answer) {
         if (queue.size() >= REQUESTS_MAX) {
             answer.complete(false);
             return false;
         }
         last++;
-        queue.add(new Request(last, deadlineNanos, answer));
+        queue.add(new Request(last, needsFollowers, deadlineNanos, answer));
         return true;
     }
 
@@ -32,10 +33,16 @@ final class ProofRequests {
         return last;
     }
 
-    void proved(long number) {
-        for (var first = queue.peek(); first != null && first.number <= number; first = queue.peek()) {
-            queue.remove();
-            first.answer.complete(true);
+    void proved(long number, boolean byFollowers) {
+        for (var requests = queue.iterator(); requests.hasNext(); ) {
+            var request = requests.next();
+            if (request.number > number) {
+                return;
+            }
+            if (byFollowers || !request.needsFollowers) {
+                requests.remove();
+                request.answer.complete(true);
+            }
         }
     }
 

@@ -72,10 +72,33 @@ class LeadershipProofTest {
         proof.controllerAnswered(1, true, effects);
         proof.tick(effects);
         proof.tick(effects);
-        assertEquals(List.of(probe(TWO, 1), probe(TWO, 1)), effects);
+        assertEquals(List.of(proved(1), probe(TWO, 1), probe(TWO, 1)), effects);
         effects.clear();
         proof.answered(TWO, 1, effects);
-        assertEquals(List.of(proved(1)), effects);
+        assertEquals(List.of(new LeaderEffect.LogStartProved(1)), effects);
+        assertTrue(proof.isIdle());
+    }
+
+    @Test
+    void aDeletionThatAwaitsAHungFollowerHoldsUpNoOtherRequest() {
+        follows(TWO);
+        var proof = proof(List.of(SELF, TWO), 2);
+        var effects = new ArrayList<LeaderEffect>();
+        proof.askedOfFollowers(1, effects);
+        proof.asked(2, effects);
+        effects.clear();
+        proof.controllerAnswered(1, true, effects);
+        proof.controllerAnswered(2, true, effects);
+        proof.askedOfFollowers(3, effects);
+        assertEquals(List.of(proved(1), probe(TWO, 2), proved(2), probe(TWO, 3)), effects);
+        effects.clear();
+
+        // This probe was sent before the second deletion.
+        proof.answered(TWO, 2, effects);
+        assertEquals(List.of(new LeaderEffect.LogStartProved(2)), effects);
+        effects.clear();
+        proof.answered(TWO, 3, effects);
+        assertEquals(List.of(proved(3), new LeaderEffect.LogStartProved(3)), effects);
     }
 
     @Test

@@ -242,7 +242,7 @@ final class ScenarioNode {
                 case LeaderEffect.StopSending(var to) -> self.sending.remove(to.value());
                 case LeaderEffect.OfferMore offer -> {}
                 case LeaderEffect.ProposeIsr(var proposal) -> cluster.propose(this, self.brokerEpoch, proposal);
-                case LeaderEffect.AskController _, LeaderEffect.LeadershipProved _ -> {}
+                case LeaderEffect.AskController _, LeaderEffect.LeadershipProved _, LeaderEffect.LogStartProved _ -> {}
             }
         }
         push(self);
