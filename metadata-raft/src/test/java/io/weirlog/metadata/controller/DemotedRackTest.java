@@ -257,6 +257,35 @@ class DemotedRackTest extends DemotionFixture {
         assertEquals(List.of(), verdict());
     }
 
+    @Test
+    void aReviewFollowsAHeartbeatThatChangesNoMetadata() {
+        cluster("ab-ab-", LEVEL);
+        var id = partition(2, 1, 2, 3);
+        silent.add(1);
+        cut(B, C);
+        run(10_000);
+        assertEquals(B, verdict());
+        assertEquals("1 leads [1, 2, 3]", roles(id));
+
+        silent.clear();
+        run(2 * BEAT_MILLIS);
+
+        assertEquals("1 leads [1, 3]", roles(id));
+    }
+
+    @Test
+    void oneOfTwoRacksIsDemotedAndStaysWhereTheMinimumNeedsIt() {
+        cluster("abab", LEVEL);
+        var id = partition(2, 1, 2, 4);
+        cut(List.of(1, 3), List.of(2, 4));
+        controller = 1;
+
+        run(10_000);
+
+        assertEquals(List.of(2, 4), verdict());
+        assertTrue(image().partition(id).orElseThrow().inSyncReplicas().size() >= 2, roles(id));
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void restartsAreNoFlaps(boolean drains) {
