@@ -82,7 +82,12 @@ final class SomeFindings {
                 new ClusterFinding.NoActiveController(CONTACTS),
                 new RecoveryFinding(Optional.empty(), List.of(BROKER), 1, Optional.empty()),
                 new ClusterFinding.SilentControllers(List.of(1), 3, CONTACTS),
-                new ClusterFinding.OutOfService(BROKER, Optional.empty(), 5, CONTACTS, Optional.of("a")),
+                new ClusterFinding.OutOfService(
+                        BROKER,
+                        Optional.empty(),
+                        5,
+                        CONTACTS,
+                        Optional.of(new ClusterFinding.LostRack("a", true, Optional.of("b")))),
                 new ClusterFinding.Silent(BROKER, CONTACTS),
                 new ClusterFinding.LinkLate(
                         new BrokerId(7), BROKER, "node-1:7172", true, 9_000, "Connection refused", Optional.empty()),

@@ -11,9 +11,18 @@ import java.util.stream.Collectors;
 /// @param lacksMetadata whether the node runs, but is a controller that waits because it has no metadata
 public record Contact(BrokerId node, String address, String outcome, boolean lacksMetadata) {
     private static final int NAMED_MAX = 5;
+    private static final String ANSWERS = "it answers at this port";
 
     public Contact(BrokerId node, String address, String outcome) {
         this(node, address, outcome, false);
+    }
+
+    public static Contact answering(BrokerId node, String address) {
+        return new Contact(node, address, ANSWERS);
+    }
+
+    public boolean answers() {
+        return outcome.equals(ANSWERS);
     }
 
     /// Returns the first contacts in parentheses after a space, to end a message; nothing if there is none.

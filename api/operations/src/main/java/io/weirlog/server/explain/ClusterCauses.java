@@ -60,7 +60,7 @@ public final class ClusterCauses {
                         snapshot.times().outOfService(broker.id()),
                         lacking.getOrDefault(broker.id(), 0),
                         snapshot.contactsOf(broker.id()),
-                        LinkCauses.lostRack(snapshot.image(), broker)))
+                        LinkCauses.lostRack(snapshot, broker)))
                 .forEach(findings::add);
         snapshot.voters()
                 .filter(voters -> !voters.silent().isEmpty())
@@ -127,7 +127,7 @@ public final class ClusterCauses {
                         snapshot.times().outOfService(broker.id()),
                         0,
                         snapshot.contactsOf(broker.id()),
-                        LinkCauses.lostRack(snapshot.image(), broker)));
+                        LinkCauses.lostRack(snapshot, broker)));
             } else if (snapshot.isSilent(broker.id()) && !LinkCauses.explainsSilenceOf(snapshot, broker.id())) {
                 away.add(new ClusterFinding.Silent(broker.id(), snapshot.contactsOf(broker.id())));
             }

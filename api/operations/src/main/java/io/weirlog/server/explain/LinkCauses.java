@@ -6,6 +6,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.server.explain.finding.ClusterFinding;
+import io.weirlog.server.peer.Contact;
 import io.weirlog.server.status.BrokerReport;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -72,10 +73,19 @@ final class LinkCauses {
     }
 
     /// Returns the broker's rack if that has several brokers, and all of them are fenced.
-    static Optional<String> lostRack(MetadataImage image, BrokerImage broker) {
+    static Optional<ClusterFinding.LostRack> lostRack(Snapshot snapshot, BrokerImage broker) {
+        var image = snapshot.image();
+        var controllerRack =
+                snapshot.voters().flatMap(Voters::active).flatMap(image::broker).flatMap(BrokerImage::rack);
         return broker.rack()
                 .filter(rack -> brokersOf(image, rack).count() > 1
-                        && brokersOf(image, rack).allMatch(BrokerImage::fenced));
+                        && brokersOf(image, rack).allMatch(BrokerImage::fenced))
+                .map(rack -> new ClusterFinding.LostRack(
+                        rack,
+                        brokersOf(image, rack)
+                                .allMatch(one ->
+                                        snapshot.contactsOf(one.id()).stream().anyMatch(Contact::answers)),
+                        controllerRack.filter(other -> !other.equals(rack))));
     }
 
     private static Stream<BrokerImage> brokersOf(MetadataImage image, String rack) {

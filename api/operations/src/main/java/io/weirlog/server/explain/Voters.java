@@ -15,7 +15,7 @@ import java.util.Optional;
 /// @param all the ids of the controllers that vote
 /// @param silent those of them that do not answer, or are far behind
 /// @param contacts the Raft addresses of the silent ones, and what the active controller knows of each
-public record Voters(List<Integer> all, List<Integer> silent, List<Contact> contacts) {
+public record Voters(List<Integer> all, List<Integer> silent, List<Contact> contacts, Optional<BrokerId> active) {
     public Voters {
         all = List.copyOf(all);
         silent = List.copyOf(silent);
@@ -23,7 +23,7 @@ public record Voters(List<Integer> all, List<Integer> silent, List<Contact> cont
     }
 
     public Voters(List<Integer> all, List<Integer> silent) {
-        this(all, silent, List.of());
+        this(all, silent, List.of(), Optional.empty());
     }
 
     /// Returns empty unless the response comes from the active controller.
@@ -41,7 +41,8 @@ public record Voters(List<Integer> all, List<Integer> silent, List<Contact> cont
         return Optional.of(new Voters(
                 voters.stream().map(Controller::getNodeId).toList(),
                 silent.stream().map(Controller::getNodeId).toList(),
-                silent.stream().map(Voters::contact).toList()));
+                silent.stream().map(Voters::contact).toList(),
+                Optional.of(new BrokerId(quorum.getActiveNodeId()))));
     }
 
     private static Contact contact(Controller voter) {

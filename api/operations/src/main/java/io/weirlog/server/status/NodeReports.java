@@ -95,7 +95,7 @@ public final class NodeReports {
     private Contact reach(BrokerId node, Endpoint address) {
         try {
             var _ = describe(node, address, false, CONTACT_MAX);
-            return new Contact(node, address.toString(), "it answers at this port");
+            return Contact.answering(node, address.toString());
         } catch (StatusRuntimeException e) {
             return e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
                             && EmptyControllers.isAt(connections.channel(address), node, ANSWER_MAX)

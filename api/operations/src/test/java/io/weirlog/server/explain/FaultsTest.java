@@ -23,6 +23,7 @@ import io.weirlog.server.explain.text.FindingTexts;
 import io.weirlog.server.health.ClusterHealth;
 import io.weirlog.server.metrics.SlowestAppends;
 import io.weirlog.server.partition.RefusedAppends;
+import io.weirlog.server.peer.Contact;
 import io.weirlog.server.status.NodeReport;
 import io.weirlog.server.status.ReplicaReport;
 import io.weirlog.server.status.Vitals;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// What can go wrong with brokers, disks and partitions: the first finding names the cause, and since when.
@@ -226,8 +228,24 @@ class FaultsTest {
         assertSays("All brokers of rack c are down", health());
     }
 
+    @Test
+    void aRackThatRunsButIsCutOffFromTheActiveControllerNamesTheLink() {
+        scene.inRack("a", false, 1).inRack("c", true, 4, 5).says(ONE, WELL);
+        var contacts = Stream.of(new BrokerId(4), new BrokerId(5))
+                .collect(Collectors.toMap(id -> id, id -> Contact.answering(id, "node:7172")));
+
+        assertSays("are down or cut off: check its power, and its network link to rack a, which has", health());
+        assertSays(
+                "rack c are fenced, but they run: unless they have just started, check its network link to rack a,",
+                health(scene.snapshot().withContacts(contacts)));
+    }
+
     private String health() {
-        return ClusterHealth.problems(scene.snapshot(), LATER).stream()
+        return health(scene.snapshot());
+    }
+
+    private static String health(Snapshot snapshot) {
+        return ClusterHealth.problems(snapshot, LATER).stream()
                 .map(HealthProblem::getMessage)
                 .collect(Collectors.joining("\n"));
     }

@@ -204,7 +204,7 @@ final class Scene {
         return new Snapshot(
                 MetadataImage.of(state),
                 true,
-                Optional.of(new Voters(List.of(1, 2, 3), List.of(silentVoters))),
+                Optional.of(new Voters(List.of(1, 2, 3), List.of(silentVoters), List.of(), Optional.of(ONE))),
                 new BrokerReports.Answers(reports, silent),
                 Map.of(),
                 times.known(),

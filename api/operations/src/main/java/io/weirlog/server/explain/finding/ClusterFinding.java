@@ -30,8 +30,12 @@ public sealed interface ClusterFinding extends Finding {
     /// @param lacking how many partitions have a replica there that is not in sync
     /// @param lostRack the broker's rack, if that has several brokers and all of them are fenced
     public record OutOfService(
-            BrokerId broker, Optional<Since> since, int lacking, List<Contact> contacts, Optional<String> lostRack)
+            BrokerId broker, Optional<Since> since, int lacking, List<Contact> contacts, Optional<LostRack> lostRack)
             implements ClusterFinding {}
+
+    /// @param runs whether all its brokers answer this node
+    /// @param controllerRack the active controller's rack, if that is known and is another one
+    public record LostRack(String name, boolean runs, Optional<String> controllerRack) {}
 
     /// The broker is not fenced, but did not answer.
     public record Silent(BrokerId broker, List<Contact> contacts) implements ClusterFinding {}

@@ -337,9 +337,17 @@ public final class ClusterTexts {
                         "This removes the broker from the cluster. Use it only if the broker will not return.");
     }
 
-    public static String lostRack(String rack) {
-        return "All brokers of rack " + rack
-                + " are down: check its power, and its network link to the active controller.";
+    public static String lostRack(ClusterFinding.LostRack rack) {
+        var link = "its network link to "
+                + rack.controllerRack()
+                        .map(other -> "rack " + other + ", which has ")
+                        .orElse("")
+                + "the active controller.";
+        return "All brokers of rack " + rack.name()
+                + (rack.runs()
+                        ? " are fenced, but they run: unless they have just started, check "
+                        : " are down or cut off: check its power, and ")
+                + link;
     }
 
     private static String evacuate(BrokerId broker) {
