@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -253,8 +254,16 @@ public final class BrokerLifecycleManager implements AutoCloseable {
                 older.cancel("the controller is silent");
             }
             // Nothing probes a node that is only a controller, and the next attempt may go to any of them.
-            controllers.addresses().values().forEach(connections::replaceSilent);
+            controllers.addresses().forEach((node, address) -> {
+                if (!node.equals(identity.nodeId())) {
+                    connections.replaceSilent(address);
+                }
+            });
             broken(life, "it is silent");
+        } else if (life.isLeftBehind.getAsBoolean() && silent.putIfAbsent(life.node, life) == null) {
+            // A new controller grants the former one's broker only half a session.
+            hint = Optional.of(life.node);
+            broken(life, "its connection has a successor");
         } else if (now >= life.nextBeatMillis) {
             life.beat(now);
         }
@@ -281,9 +290,12 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         var life = new HeartbeatStream(node, now);
         current = life;
         try {
-            connections.retryNow(controllers.address(node));
+            var address = controllers.address(node);
+            long successors = connections.successors(address);
+            life.isLeftBehind = () -> connections.successors(address) != successors;
+            connections.retryNow(address);
             // Each answer schedules the next heartbeat, so it must not wait behind the work of clients.
-            ControllerServiceGrpc.newStub(connections.channel(controllers.address(node)))
+            ControllerServiceGrpc.newStub(connections.channel(address))
                     .withExecutor(answer -> Timers.tryExecute(timer, answer))
                     .heartbeat(life);
             life.beat(now);
@@ -343,6 +355,9 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         private long heardMillis;
         private long nextBeatMillis;
         private long silenceMillisMax = SILENCE_MILLIS_MAX;
+        /// Whether the stream has had no answer yet, and its connection was replaced for its silence.
+        private BooleanSupplier isLeftBehind = () -> false;
+
         private @Nullable ClientCallStreamObserver<HeartbeatRequest> call;
 
         HeartbeatStream(BrokerId node, long now) {
@@ -409,6 +424,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
 
         private void stands(BrokerStanding now) {
             heardMillis = nowMillis();
+            isLeftBehind = () -> false;
             cancelSilent();
             if (outageTold) {
                 outageTold = false;

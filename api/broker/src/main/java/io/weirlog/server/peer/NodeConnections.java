@@ -51,6 +51,8 @@ public final class NodeConnections implements AutoCloseable {
     private final int connectMillisMax;
     private final Map<Endpoint, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Map<Endpoint, CallErrors> errors = new ConcurrentHashMap<>();
+    private final Map<Endpoint, SignsOfLife> signs = new ConcurrentHashMap<>();
+    private final Map<Endpoint, Long> successors = new ConcurrentHashMap<>();
     private final PendingCalls pending = new PendingCalls();
     private volatile Supplier<MetadataImage> metadata = () -> MetadataImage.EMPTY;
     private volatile Set<BrokerId> givenUp = Set.of();
@@ -184,8 +186,12 @@ public final class NodeConnections implements AutoCloseable {
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 // Whether a call may be repeated is decided by its caller.
                 .disableRetry()
-                .intercept(new IdleRaceRetry(), calls)
+                .intercept(new IdleRaceRetry(), calls, signsOf(node))
                 .build();
+    }
+
+    private SignsOfLife signsOf(Endpoint node) {
+        return signs.computeIfAbsent(node, _ -> new SignsOfLife());
     }
 
     /// Returns the node's address with the last error of the calls to it.
@@ -207,12 +213,20 @@ public final class NodeConnections implements AutoCloseable {
     ///
     /// Open calls stay, because the other node may only be slow. The old connection closes with its last call,
     /// when its packets stay unacknowledged, or by its keepalive. A connection that is still being established is
-    /// kept, so that a slow handshake can finish.
+    /// kept, so that a slow handshake can finish. So is one with [SignsOfLife].
     public void replaceSilent(Endpoint node) {
         var channel = channels.get(node);
-        if (channel != null && channel.getState(false) == ConnectivityState.READY) {
+        if (channel != null
+                && channel.getState(false) == ConnectivityState.READY
+                && !signsOf(node).areRecent()) {
             channel.enterIdle();
+            successors.merge(node, 1L, Long::sum);
         }
+    }
+
+    /// Returns how often [#replaceSilent] has replaced the connection to the node.
+    public long successors(Endpoint node) {
+        return successors.getOrDefault(node, 0L);
     }
 
     /// Returns a stub for an unfenced broker. If an earlier call could not connect, for example during the broker's

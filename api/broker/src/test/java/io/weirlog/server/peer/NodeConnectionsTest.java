@@ -4,6 +4,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
@@ -225,9 +226,19 @@ class NodeConnectionsTest {
             var open = stub.describeBroker(question);
             await(() -> firewall.lostBytes() > 0);
 
-            connections.replaceSilent(address);
+            await(() -> {
+                connections.replaceSilent(address);
+                return connections.successors(address) == 1;
+            });
+            long askedNanos = System.nanoTime();
             assertEquals(7, stub.describeBroker(question).get().getLoadingMillis());
             assertFalse(open.isDone());
+
+            await(() -> {
+                connections.replaceSilent(address);
+                return connections.successors(address) == 2;
+            });
+            assertTrue(System.nanoTime() - askedNanos >= 1_000_000_000, "a connection that answers is kept");
         } finally {
             node.shutdownNow().awaitTermination();
         }
