@@ -6,6 +6,7 @@ import com.google.common.collect.TreeRangeSet;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.replication.trash.Holdings;
 import java.util.List;
 import java.util.Map;
@@ -43,8 +44,19 @@ final class TrashCensus {
         byNode.putAll(now);
         union().forEach((id, left) ->
                 gone.getOrDefault(id, TreeRangeSet.create()).removeAll(left));
+        gone.forEach((id, offsets) -> archived(id).ifPresent(offsets::remove));
         gone.values().removeIf(RangeSet::isEmpty);
         return gone;
+    }
+
+    /// The trash does not list the offsets that the topic serves from its archive. A new archive can gain those that
+    /// another replica has deleted.
+    private Optional<Range<Long>> archived(TopicPartition id) {
+        return MetadataImage.of(cluster.metadata.latest())
+                .topic(id.topicId())
+                .filter(topic -> !TopicConfigs.effective(topic.configs()).isCompacted())
+                .map(topic -> topic.archive().heads().get(id.partition()))
+                .map(head -> Range.closedOpen(head.start().value(), head.end().value()));
     }
 
     /// Whether the last look has seen the whole trash of each broker.
