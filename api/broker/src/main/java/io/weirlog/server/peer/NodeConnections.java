@@ -42,7 +42,7 @@ public final class NodeConnections implements AutoCloseable {
     private static final int TCP_KEEP_ALIVE_SECONDS = 1;
 
     private static final Duration KEEP_ALIVE_TIME = Duration.ofSeconds(10);
-    private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration KEEP_ALIVE_TIMEOUT_MAX = Duration.ofSeconds(5);
     private static final Duration CLOSE_WAIT_MAX = Duration.ofSeconds(2);
 
     private final NodeTls tls;
@@ -68,7 +68,7 @@ public final class NodeConnections implements AutoCloseable {
     /// @param brokenMillis Linux closes a connection whose packets the other host has not acknowledged for this long.
     ///     A host behind a narrow link acknowledges them. So does that of a paused process, while it has room
     public NodeConnections(NodeTls tls, Executor executor, long brokenMillis) {
-        this.unacknowledgedMillisMax = (int) Math.min(brokenMillis, KEEP_ALIVE_TIMEOUT.toMillis());
+        this.unacknowledgedMillisMax = (int) Math.min(brokenMillis, KEEP_ALIVE_TIMEOUT_MAX.toMillis());
         // A longer timeout would let TCP pause for seconds between its attempts.
         this.connectMillisMax = (int) Math.min(brokenMillis * 4 / 5, CONNECT_MAX.toMillis());
         this.tls = tls;
@@ -174,8 +174,7 @@ public final class NodeConnections implements AutoCloseable {
         errors.put(node, calls);
         var builder = tls.channel(node);
         if (Epoll.isAvailable()) {
-            builder.withOption(EpollChannelOption.TCP_USER_TIMEOUT, unacknowledgedMillisMax)
-                    .withOption(EpollChannelOption.TCP_KEEPIDLE, TCP_KEEP_ALIVE_SECONDS)
+            builder.withOption(EpollChannelOption.TCP_KEEPIDLE, TCP_KEEP_ALIVE_SECONDS)
                     .withOption(EpollChannelOption.TCP_KEEPINTVL, TCP_KEEP_ALIVE_SECONDS);
         }
         return builder.userAgent("weirlog-node")
@@ -183,7 +182,8 @@ public final class NodeConnections implements AutoCloseable {
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillisMax)
                 .keepAliveTime(KEEP_ALIVE_TIME.toMillis(), TimeUnit.MILLISECONDS)
-                .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                // gRPC makes this the socket's TCP_USER_TIMEOUT, and overwrites a channel option of that name.
+                .keepAliveTimeout(unacknowledgedMillisMax, TimeUnit.MILLISECONDS)
                 // Whether a call may be repeated is decided by its caller.
                 .disableRetry()
                 .intercept(new IdleRaceRetry(), calls, signsOf(node))
