@@ -34,8 +34,6 @@ import java.util.concurrent.TimeUnit;
 /// for the partition to wake it. Thread-safe.
 public final class LocalOffers {
     static final long WAIT_MILLIS = 10_000;
-    /// The heap of a request that waits. Each partition of an idle queue has one.
-    private static final long WAITING_BYTES = 900;
 
     private static final int SLICE_BYTES = 8 << 20;
     /// A scan may hold one unpacked batch, so this bounds their memory.
@@ -46,6 +44,7 @@ public final class LocalOffers {
     private final PartitionReads reads;
     private final Executor executor;
     private final Semaphore scans = new Semaphore(SCANS_MAX, true);
+    private final WaitingOffers waiting;
 
     /// @param executor runs blocking tasks
     public LocalOffers(TopicLookup topics, ReplicaManager partitions, Executor executor) {
@@ -53,6 +52,9 @@ public final class LocalOffers {
         this.partitions = partitions;
         this.reads = new PartitionReads(partitions);
         this.executor = executor;
+        var heap = partitions.account().heap();
+        this.waiting = new WaitingOffers(
+                bytes -> heap.charge(Holder.QUEUES, bytes), bytes -> heap.release(Holder.QUEUES, bytes));
     }
 
     /// Fails with a [ProblemException].
@@ -167,11 +169,10 @@ public final class LocalOffers {
         var at = new Offset(Math.max(from, seen.value()));
         Runnable wake = () -> woken.complete(true);
         var watch = request.getCommittedOnly() ? partitions.watchStable(id, at, wake) : partitions.watch(id, at, wake);
-        var heap = partitions.account().heap();
-        heap.charge(Holder.QUEUES, WAITING_BYTES);
+        waiting.began();
         return Timers.completeOnTimeout(woken, false, WAIT_MILLIS, TimeUnit.MILLISECONDS)
                 .whenComplete((_, _) -> {
-                    heap.release(Holder.QUEUES, WAITING_BYTES);
+                    waiting.ended();
                     watch.close();
                 });
     }
