@@ -140,7 +140,10 @@ final class SimGroups implements Activity {
                 }
             });
             if (stopped) {
-                added.forEach(id -> fetchAdded(life, coordinated, id));
+                // A broker cannot answer for a partition that it does not know.
+                added.stream()
+                        .filter(id -> life.feed().image().partition(id).isPresent())
+                        .forEach(id -> fetchAdded(life, coordinated, id));
             }
         }
 

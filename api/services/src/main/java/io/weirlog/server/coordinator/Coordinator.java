@@ -150,7 +150,9 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
         var current = active;
         if (ended) {
             answer.complete(new Answer.NotCoordinator<>());
-        } else if (current == null || !unready.isOver()) {
+        } else if (current == null
+                || !unready.isOver()
+                || machine.lagsBehind(dependencies.newestImage().get(), request)) {
             answer.complete(new Answer.Given<>(loading()));
         } else if (kind.needsCommit(request) && cannotCommit(current)) {
             answer.complete(new Answer.Given<>(kind.cannotCommit()));

@@ -3,6 +3,7 @@ package io.weirlog.server.coordinator;
 import io.weirlog.coordinator.Decision;
 import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.coordinator.KeyedRecord;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -38,6 +39,11 @@ public interface CoordinatorMachine<Q, R> {
     /// Returns whether the request's step would now take less than about a millisecond, and never block. Such a step
     /// may run on a network thread or a sync thread, and so may the callbacks of its answer.
     default boolean isShort(Q request) {
+        return false;
+    }
+
+    /// Returns whether the answer depends on a change in this image of which the machine has yet to be told.
+    default boolean lagsBehind(MetadataImage image, Q request) {
         return false;
     }
 

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// The coordinators of one kind on this broker: one for each partition of their topic that it leads, as the metadata
 /// say. Thread-safe.
@@ -48,11 +49,13 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
     ///
     /// @param executor runs tasks that may block
     /// @param timers for short tasks that do not block
+    /// @param newestImage may be ahead of the image that the coordinators have been told of
     public record Dependencies(
             CoordinatorPartitions partitions,
             Executor executor,
             ScheduledExecutorService timers,
-            HeapAccount account) {}
+            HeapAccount account,
+            Supplier<MetadataImage> newestImage) {}
 
     public Coordinators(BrokerId self, CoordinatorKind<Q, R> kind, Dependencies dependencies) {
         this.self = self;

@@ -13,6 +13,7 @@ import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.coordinator.group.GroupResult;
 import io.weirlog.coordinator.group.Topics;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.server.coordinator.CoordinatorEvent;
 import io.weirlog.server.coordinator.CoordinatorMachine;
@@ -39,6 +40,7 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
     /// How many records this machine has produced.
     private long records;
 
+    private Optional<Topics> told = Optional.empty();
     private long quietUntilMillis = Long.MIN_VALUE;
 
     /// @param topics supplies this broker's newest topics, built once for all machines
@@ -80,6 +82,18 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
     @Override
     public boolean isShort(GroupRequest request) {
         return machine.isShort(request);
+    }
+
+    /// A reader that is told of no offset in an added partition may skip its first records.
+    @Override
+    public boolean lagsBehind(MetadataImage image, GroupRequest request) {
+        return request.bare() instanceof GroupRequest.FetchOffsets fetch
+                && fetch.partitions().stream()
+                        .flatMap(List::stream)
+                        .anyMatch(partition -> told.flatMap(known -> known.topic(partition.topicId()))
+                                .filter(topic -> partition.partition() >= topic.partitions()
+                                        && image.partition(partition).isPresent())
+                                .isPresent());
     }
 
     /// @param committed how many of this machine's records are committed
@@ -137,7 +151,10 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
         var now = event.now();
         return switch (event) {
             case CoordinatorEvent.Loaded<GroupRequest> _ -> new GroupEvent.Loaded(now);
-            case CoordinatorEvent.TopicsChanged<GroupRequest> _ -> new GroupEvent.TopicsChanged(now, topics.get());
+            case CoordinatorEvent.TopicsChanged<GroupRequest> _ -> {
+                told = Optional.of(topics.get());
+                yield new GroupEvent.TopicsChanged(now, told.get());
+            }
             case CoordinatorEvent.Tick<GroupRequest> _ -> new GroupEvent.Tick(now);
             case CoordinatorEvent.Requested<GroupRequest>(var _, var number, var request) ->
                 new GroupEvent.Requested(now, number, request);

@@ -10,6 +10,7 @@ import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.LocalFeed;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.Election;
 import io.weirlog.metadata.command.ElectionReason;
 import io.weirlog.metadata.command.MetadataEvent;
@@ -80,7 +81,10 @@ public final class LoneBroker implements AutoCloseable {
     /// Begins coordinators of that kind, which follow the metadata and end with this broker.
     public <Q, R> Coordinators<Q, R> coordinate(CoordinatorKind<Q, R> kind) {
         var all = new Coordinators<>(
-                SELF, kind, new Coordinators.Dependencies(faults, executor, timers, HeapAccount.unlimited()));
+                SELF,
+                kind,
+                new Coordinators.Dependencies(
+                        faults, executor, timers, HeapAccount.unlimited(), () -> MetadataImage.EMPTY));
         coordinators.add(all);
         all.onSnapshot(feed.image());
         return all;

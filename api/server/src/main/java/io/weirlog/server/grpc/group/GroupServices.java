@@ -87,7 +87,7 @@ public final class GroupServices implements AutoCloseable {
                 topics.self(),
                 new GroupKind(config),
                 new Coordinators.Dependencies(
-                        CoordinatorPartitions.of(partitions), executor, timers, partitions.account()));
+                        CoordinatorPartitions.of(partitions), executor, timers, partitions.account(), topics::image));
         var creation = new TopicCreation(OffsetsTopic.TOPIC, topics, metadata, openings::await, executor);
         this.confirmations = new TransactionConfirmations(transactions, topics, creation::attempt);
         this.local = new LocalGroups(coordinators, creation::attempt, confirmations);

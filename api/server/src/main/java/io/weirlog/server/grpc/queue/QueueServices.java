@@ -101,7 +101,7 @@ public final class QueueServices implements AutoCloseable {
                 topics.self(),
                 kind,
                 new Coordinators.Dependencies(
-                        CoordinatorPartitions.of(partitions), executor, timers, partitions.account()));
+                        CoordinatorPartitions.of(partitions), executor, timers, partitions.account(), topics::image));
         var stored = QueuesTopic.with(config.coordination().queueDurability());
         var creation = new TopicCreation(stored, topics, broker.metadata(), broker.openings()::await, executor);
         this.calls = new CoordinatorCalls<>(topics, coordinators, creation, relay, RelayedRpc.QUEUES, executor)

@@ -80,7 +80,8 @@ public final class SchemaServices implements AutoCloseable {
                         partitions,
                         executor,
                         broker.relay().timers(),
-                        broker.partitions().account()));
+                        broker.partitions().account(),
+                        topics::image));
         var creation = new TopicCreation(kind.topic(), topics, broker.metadata(), broker.openings()::await, executor);
         routes = new CoordinatorCalls<>(topics, coordinators, creation, broker.relay(), RelayedRpc.SCHEMAS, executor);
         calls = new SchemaCalls(topics, routes);

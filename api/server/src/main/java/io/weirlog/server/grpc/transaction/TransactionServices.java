@@ -69,7 +69,7 @@ public final class TransactionServices implements AutoCloseable {
                 new TransactionKind(
                         config(config), producerIds::nextForTransactions, new MarkerWriter(leaders, executor, timers)),
                 new Coordinators.Dependencies(
-                        CoordinatorPartitions.of(partitions), executor, timers, partitions.account()));
+                        CoordinatorPartitions.of(partitions), executor, timers, partitions.account(), topics::image));
         var creation = new TopicCreation(TransactionsTopic.TOPIC, topics, metadata, openings::await, executor);
         this.calls = new CoordinatorCalls<>(topics, coordinators, creation, relay, RelayedRpc.TRANSACTIONS, executor);
         this.writes = new AtomicWrites(topics, calls, relay, executor);
