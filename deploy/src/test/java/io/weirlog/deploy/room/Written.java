@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -134,22 +135,30 @@ final class Written {
         var next = new long[partitions];
         var left = new TreeSet<>(IntStream.range(0, partitions).boxed().toList());
         var errors = new TreeSet<Errors>();
-        await(() -> topic + " is read; " + left.size() + " partitions are left, " + errors, SmallNode.PATIENCE, () -> {
-            var answer = socket.ask(fetch(topic, left, next), 12, FetchResponseData.class);
-            for (var result : answer.responses().getFirst().partitions()) {
-                int partition = result.partitionIndex();
-                errors.add(Errors.forCode(result.errorCode()));
-                for (var record : FetchResponse.recordsOrFail(result).records()) {
-                    assertEquals(next[partition]++, record.offset());
-                    sums[partition] +=
-                            fingerprint(record.offset(), record.value().getLong());
-                }
-                if (result.errorCode() == Errors.NONE.code() && next[partition] == result.highWatermark()) {
-                    left.remove(partition);
-                }
-            }
-            return left.isEmpty();
-        });
+        // A large heap holds hundreds of thousands of segments, so the deadline is for each advance.
+        while (!left.isEmpty()) {
+            long before = LongStream.of(next).sum();
+            await(
+                    () -> topic + " is read; " + left.size() + " partitions are left, " + errors,
+                    SmallNode.PATIENCE,
+                    () -> {
+                        var answer = socket.ask(fetch(topic, left, next), 12, FetchResponseData.class);
+                        for (var result : answer.responses().getFirst().partitions()) {
+                            int partition = result.partitionIndex();
+                            errors.add(Errors.forCode(result.errorCode()));
+                            for (var record :
+                                    FetchResponse.recordsOrFail(result).records()) {
+                                assertEquals(next[partition]++, record.offset());
+                                sums[partition] += fingerprint(
+                                        record.offset(), record.value().getLong());
+                            }
+                            if (result.errorCode() == Errors.NONE.code() && next[partition] == result.highWatermark()) {
+                                left.remove(partition);
+                            }
+                        }
+                        return left.isEmpty() || LongStream.of(next).sum() > before;
+                    });
+        }
         return sums;
     }
 
