@@ -80,8 +80,12 @@ public record RestoredOffsets(long start, long end, List<TrashedPartition.Gap> g
         long began = now.filter(_ -> loss.getRangesCount() == 0)
                 .map(CheckpointPosition::getFirstOffset)
                 .orElse(loss.getFirstOffset());
+        // Jobs that an earlier copy has skipped are not finished, so `retention.queue` must not delete them here.
+        boolean skips = skipped > 0
+                || (!taken.equals(Span.NONE)
+                        && queueStart(now, loss, Span.NONE, isDeleted).skipped() > 0);
         return new QueueStart(
-                clamp(offset), skipped > 0 ? clamp(offset) : began, skipped, finishedFrom(offset, ranges), missing);
+                clamp(offset), skips ? clamp(offset) : began, skipped, finishedFrom(offset, ranges), missing);
     }
 
     /// Returns ascending ranges that are apart. Without any knowledge, all jobs count as unfinished.
