@@ -129,7 +129,7 @@ final class SimMistakes implements Activity {
             cluster.world.count("mistake harmless: " + plan.route());
             hasDeleted = true;
         } else {
-            await(plan.route() + " deletes nothing", oracle::lacksRecords);
+            await(plan.route() + " deletes nothing", this::hasDeletedRecords);
             hasDeleted = true;
             stage = Optional.of("the restore has not begun");
             restorer.undo(why -> stage = Optional.of("after " + plan + ", " + why));
@@ -235,7 +235,17 @@ final class SimMistakes implements Activity {
         }
     }
 
-    /// An unclean leader may still have the records.
+    /// A deletion with too few replicas in sync is undone if one of the others leads next.
+    private boolean hasDeletedRecords() {
+        if (oracle.lacksRecords()) {
+            return true;
+        }
+        if (plan.route() == Route.DELETED_RECORDS) {
+            purge();
+        }
+        return false;
+    }
+
     private void purge() {
         var offsets = List.copyOf(ledger.acknowledged.keySet());
         var last = offsets.get(caller.random().nextInt(offsets.size() * 3 / 4, offsets.size()));
