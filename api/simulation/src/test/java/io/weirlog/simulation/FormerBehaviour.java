@@ -83,7 +83,8 @@ public final class FormerBehaviour {
     public static void takeAnyOffset(Object order, RecordBatch batch, long successorOffset) {}
 
     /// [io.weirlog.replication.core.Bug#LEADERSHIP_NOT_PROVED]
-    public static boolean confirmAtOnce(Object requests, long deadlineNanos, CompletableFuture<Boolean> answer) {
+    public static boolean confirmAtOnce(
+            Object requests, boolean needsFollowers, long deadlineNanos, CompletableFuture<Boolean> answer) {
         answer.complete(true);
         return false;
     }
