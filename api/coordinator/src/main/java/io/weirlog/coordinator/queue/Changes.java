@@ -22,6 +22,7 @@ final class Changes {
     private final Moment now;
     private final int partRecordsTarget;
     private final boolean countsDeletedLetters;
+    private final int partitions;
     private final List<List<QueueRecord>> parts = new ArrayList<>();
     /// The last record of each key in the current part. The tombstone of a key serves as the map key.
     private final Map<QueueRecord, QueueRecord> part = new LinkedHashMap<>();
@@ -31,7 +32,8 @@ final class Changes {
     private final List<Decision.Reply<QueueReply>> replies = new ArrayList<>();
     private final List<Demand> demands = new ArrayList<>();
 
-    Changes(Moment now, int partRecordsTarget, boolean countsDeletedLetters) {
+    Changes(Moment now, int partRecordsTarget, boolean countsDeletedLetters, int partitions) {
+        this.partitions = partitions;
         this.countsDeletedLetters = countsDeletedLetters;
         this.partRecordsTarget = partRecordsTarget;
         this.now = now;
@@ -39,6 +41,11 @@ final class Changes {
 
     boolean countsDeletedLetters() {
         return countsDeletedLetters;
+    }
+
+    /// Returns the recent number of partitions in all queues of the machine.
+    int partitions() {
+        return partitions;
     }
 
     long nowMillis() {

@@ -19,10 +19,14 @@ import java.util.Set;
 /// Asks partition leaders for a queue's next records, and tracks retention and truncation in their logs.
 ///
 /// Each partition has at most one demand in flight. A partition with enough offered records asks only for the bounds of
-/// its log, at intervals.
+/// its log, at intervals. These intervals and the waits of drained partitions grow with the machine's number of
+/// partitions, so that idle queues cost a bounded amount of processor time. A new record still ends a wait at once.
 final class Feed {
     /// The longest time for which lower priorities wait for the leader of a higher-priority partition to offer records.
     static final long EXPECT_MILLIS = 250;
+
+    /// A machine with more partitions polls each of them less often.
+    static final int PARTITIONS_AT_FULL_PACE = 500;
 
     private static final long REFRESH_MILLIS = 2000;
     private static final int QUEUE_RECORDS_TARGET = 65_536;
@@ -59,7 +63,7 @@ final class Feed {
     /// Resumes polling the start and end offsets of an idle source's log.
     void watch(Source source, Changes changes) {
         if (due.atMillis(source.partition()).isEmpty()) {
-            due.set(source.partition(), changes.nowMillis() + REFRESH_MILLIS);
+            due.set(source.partition(), changes.nowMillis() + paced(REFRESH_MILLIS, changes));
         }
     }
 
@@ -85,8 +89,16 @@ final class Feed {
                 ahead.failed("the partition's leader did not answer", changes.wallMillis());
                 ask(source, changes);
             }
-            due.set(partition, changes.nowMillis() + (ahead.isExpected() ? EXPECT_MILLIS : Demand.ANSWER_MILLIS_MAX));
+            long millis = ahead.isExpected()
+                    ? EXPECT_MILLIS
+                    : ahead.inFlight().orElseThrow().answerMillisMax();
+            due.set(partition, changes.nowMillis() + millis);
         }
+    }
+
+    private static int paced(long millis, Changes changes) {
+        return Math.clamp(
+                millis * changes.partitions() / PARTITIONS_AT_FULL_PACE, (int) millis, Demand.WAIT_MILLIS_MAX);
     }
 
     private void ask(Source source, Changes changes) {
@@ -94,6 +106,7 @@ final class Feed {
         var cursor = source.cursor();
         boolean wantsRecords = wantsRecords(source);
         int records = wantsRecords && !needsEpoch(source) ? ahead.missingRecords(recordsTarget()) : 0;
+        boolean waits = records > 0 && !ahead.isExpected() && ahead.trouble().isEmpty();
         var demand = new Demand(
                 queue.name(),
                 source.partition(),
@@ -102,7 +115,7 @@ final class Feed {
                 cursor.unresolved().orElse(new Start.At(new Offset(ahead.isEmpty() ? source.offset() : ahead.next()))),
                 ahead.isEmpty() ? cursor.position().lastEpoch() : ahead.lastEpoch(),
                 records,
-                records > 0 && !ahead.isExpected() && ahead.trouble().isEmpty(),
+                waits ? paced(Demand.WAIT_MILLIS, changes) : 0,
                 queue.settings().ordered(),
                 joinsKeys(source),
                 queue.settings().committedOnly() || source.ofDeadTopic(),
@@ -228,7 +241,7 @@ final class Feed {
         if (isIdle) {
             due.remove(source.partition());
         } else {
-            due.set(source.partition(), changes.nowMillis() + REFRESH_MILLIS);
+            due.set(source.partition(), changes.nowMillis() + paced(REFRESH_MILLIS, changes));
         }
         consumed(source, changes);
     }

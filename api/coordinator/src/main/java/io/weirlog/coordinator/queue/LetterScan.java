@@ -143,7 +143,7 @@ final class LetterScan {
                         new Start.At(new Offset(part.next)),
                         position.lastEpoch().filter(_ -> part.next == position.offset()),
                         (int) Math.min(goal - found, QueueLimits.JOBS_MAX),
-                        false,
+                        0,
                         false,
                         false,
                         true,

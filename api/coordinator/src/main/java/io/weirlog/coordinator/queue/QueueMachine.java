@@ -2,6 +2,7 @@ package io.weirlog.coordinator.queue;
 
 import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.MemoryShares;
+import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
 import io.weirlog.coordinator.Timetable;
 import io.weirlog.coordinator.group.Topics;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
 /// A machine that throws an [io.weirlog.common.InvariantViolation] must not be used further.
 public final class QueueMachine {
     private static final QueueReply ACCEPTED = new QueueReply.Accepted();
+    private static final long RECOUNT_MILLIS = 1_000;
 
     private final NavigableMap<String, WorkQueue> queues = new TreeMap<>();
     private final Timetable<String> due = new Timetable<>();
@@ -40,6 +42,8 @@ public final class QueueMachine {
     /// The topics that all queues have followed.
     private Topics followed = Topics.NONE;
 
+    private int partitions;
+    private long recountMillis = Long.MIN_VALUE;
     private boolean loaded;
     private boolean topicsKnown;
 
@@ -74,7 +78,8 @@ public final class QueueMachine {
     }
 
     public QueueResult step(QueueEvent event) {
-        var changes = new Changes(event.now(), rules.partRecordsTarget(), topics.countsDeletedLetters());
+        var changes = new Changes(
+                event.now(), rules.partRecordsTarget(), topics.countsDeletedLetters(), partitions(event.now()));
         switch (event) {
             case QueueEvent.Loaded _ -> {
                 loaded = true;
@@ -96,6 +101,16 @@ public final class QueueMachine {
         }
         dying.serve(queue -> advance(queue, changes), changes);
         return changes.result();
+    }
+
+    private int partitions(Moment now) {
+        if (now.monotonicMillis() >= recountMillis) {
+            recountMillis = now.monotonicMillis() + RECOUNT_MILLIS;
+            partitions = queues.values().stream()
+                    .mapToInt(queue -> queue.sources().size())
+                    .sum();
+        }
+        return partitions;
     }
 
     /// Returns the minimal records that rebuild the state (Q10).

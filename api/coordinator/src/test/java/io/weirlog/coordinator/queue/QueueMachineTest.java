@@ -4,6 +4,7 @@ import static io.weirlog.coordinator.queue.QueueBench.QUEUE;
 import static io.weirlog.coordinator.queue.QueueBench.put;
 import static io.weirlog.coordinator.queue.QueueBench.settings;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.LeaderEpoch;
@@ -140,6 +141,23 @@ class QueueMachineTest {
         bench.silent.clear();
         bench.pass(Demand.ANSWER_MILLIS_MAX);
         assertEquals("urgent 0-1, mail 0-1, mail 1-2", bench.text(bench.take(5)));
+    }
+
+    @Test
+    void manyIdlePartitionsArePolledLessOftenAndStillDeliverAtOnce() {
+        IntStream.range(1, 3 * Feed.PARTITIONS_AT_FULL_PACE).forEach(_ -> bench.topics.addPartition("mail"));
+        bench.announceTopics();
+        bench.create(settings());
+        assertEquals(Demand.WAIT_MILLIS, bench.lastDemand(bench.mail).waitMillis());
+        bench.pass(Demand.ANSWER_MILLIS_MAX);
+        var waiting = bench.lastDemand(bench.mail);
+        put(bench.mail, 1);
+        assertEquals(1, bench.take(1).size());
+        assertNotEquals(waiting, bench.lastDemand(bench.mail));
+        waiting = bench.lastDemand(bench.mail);
+        assertEquals(3 * Demand.WAIT_MILLIS, waiting.waitMillis());
+        bench.pass(waiting.answerMillisMax() - 1);
+        assertEquals(waiting, bench.lastDemand(bench.mail));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.weirlog.server.queue;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.queue.message.Demand;
 import io.weirlog.internal.v1.OfferRecordsRequest;
 import io.weirlog.internal.v1.OfferRecordsResponse;
 import io.weirlog.log.LogClosedException;
@@ -33,8 +34,6 @@ import java.util.concurrent.TimeUnit;
 /// Tells coordinators which records follow in the partitions that this broker leads. A request that finds none waits
 /// for the partition to wake it. Thread-safe.
 public final class LocalOffers {
-    static final long WAIT_MILLIS = 10_000;
-
     private static final int SLICE_BYTES = 8 << 20;
     /// A scan may hold one unpacked batch, so this bounds their memory.
     private static final int SCANS_MAX = 8;
@@ -119,7 +118,7 @@ public final class LocalOffers {
 
     /// Waits for the archive, because an empty offer would say that the partition has no more jobs.
     private PartitionReadResult readDownloaded(PartitionRead read) {
-        var wait = ArchiveWait.ofMillis(WAIT_MILLIS);
+        var wait = ArchiveWait.ofMillis(Demand.WAIT_MILLIS);
         var result = reads.read(read).join();
         while (result instanceof PartitionReadResult.Data data
                 && data.download().isPresent()) {
@@ -170,7 +169,8 @@ public final class LocalOffers {
         Runnable wake = () -> woken.complete(true);
         var watch = request.getCommittedOnly() ? partitions.watchStable(id, at, wake) : partitions.watch(id, at, wake);
         waiting.began();
-        return Timers.completeOnTimeout(woken, false, WAIT_MILLIS, TimeUnit.MILLISECONDS)
+        int millis = Math.clamp(request.getWaitMillis(), Demand.WAIT_MILLIS, Demand.WAIT_MILLIS_MAX);
+        return Timers.completeOnTimeout(woken, false, millis, TimeUnit.MILLISECONDS)
                 .whenComplete((_, _) -> {
                     waiting.ended();
                     watch.close();

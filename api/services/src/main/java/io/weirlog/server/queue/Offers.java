@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// Sends a coordinator's demands for jobs to the partitions' leaders, on this or other brokers. Thread-safe.
 public final class Offers {
-    private static final long ANSWER_MILLIS_MAX = LocalOffers.WAIT_MILLIS + 5_000;
+    private static final long ANSWER_AFTER_WAIT_MILLIS_MAX = 5_000;
 
     private final TopicLookup topics;
     private final LocalOffers local;
@@ -42,7 +42,7 @@ public final class Offers {
                         () -> topics.isLedBy(leader, demand.partition()),
                         method,
                         request,
-                        ANSWER_MILLIS_MAX))
+                        Math.max(Demand.WAIT_MILLIS, demand.waitMillis()) + ANSWER_AFTER_WAIT_MILLIS_MAX))
                 .orElseGet(() -> local.offer(request))
                 .thenApply(Offers::offer)
                 .exceptionally(failure -> {
@@ -57,6 +57,7 @@ public final class Offers {
                 .setPartition(LeaseMessages.encode(demand.partition()))
                 .setRecordsMax(demand.recordsMax())
                 .setWaits(demand.waits())
+                .setWaitMillis(demand.waitMillis())
                 .setWithKeys(demand.keys())
                 .setJoinsKeys(demand.joinsKeys())
                 .setCommittedOnly(demand.committedOnly());

@@ -27,7 +27,11 @@ final class TotalsCodec {
                 .build();
     }
 
+    /// Zeros are shared, so that a queue's partitions take no more heap after a load than before.
     static Totals totals(QueueTotalsRecord record) {
+        if (record.equals(QueueTotalsRecord.getDefaultInstance())) {
+            return Totals.ZERO;
+        }
         return new Totals(
                 record.getDone(),
                 record.getDead(),

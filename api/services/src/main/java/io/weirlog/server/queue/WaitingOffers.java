@@ -1,5 +1,6 @@
 package io.weirlog.server.queue;
 
+import io.weirlog.coordinator.queue.message.Demand;
 import io.weirlog.server.Timers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -10,9 +11,9 @@ import java.util.function.LongConsumer;
 /// These requests end and return in waves, and a node must not admit more state between two waves. So the charge
 /// follows the highest number of the last one or two periods.
 final class WaitingOffers {
-    static final long REQUEST_BYTES = 900;
+    static final long REQUEST_BYTES = 1_100;
 
-    private static final long PERIOD_MILLIS = 2 * LocalOffers.WAIT_MILLIS;
+    private static final long PERIOD_MILLIS = 2L * Demand.WAIT_MILLIS;
 
     private final LongConsumer charge;
     private final LongConsumer release;

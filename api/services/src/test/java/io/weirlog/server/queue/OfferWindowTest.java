@@ -16,7 +16,18 @@ class OfferWindowTest {
 
     private static Demand demand(int partition, int records, boolean waits) {
         var id = new TopicPartition(new TopicId(new UUID(1, 1)), partition);
-        return new Demand("q", id, 0, Start.EARLIEST, Optional.empty(), records, waits, false, false, false, false);
+        return new Demand(
+                "q",
+                id,
+                0,
+                Start.EARLIEST,
+                Optional.empty(),
+                records,
+                waits ? Demand.WAIT_MILLIS : 0,
+                false,
+                false,
+                false,
+                false);
     }
 
     private int granted(int partition, int records) {

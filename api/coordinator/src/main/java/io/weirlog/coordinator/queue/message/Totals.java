@@ -13,6 +13,12 @@ public record Totals(
         long done, long dead, long gone, long skipped, long retried, long expired, GoneBy goneBy, Intake intake) {
     public static final Totals ZERO = new Totals(0, 0, 0, 0, 0, 0);
 
+    /// Most causes never occur, and each partition of each queue has totals.
+    public Totals {
+        goneBy = goneBy.equals(GoneBy.ZERO) ? GoneBy.ZERO : goneBy;
+        intake = intake.equals(Intake.ZERO) ? Intake.ZERO : intake;
+    }
+
     /// @param compaction also counts the holes that were left by skipping damaged records
     /// @param operator dropped singly, or with a topic that was removed from the queue
     /// @param deletion records whose topic was deleted
