@@ -33,7 +33,7 @@ public final class Journal implements Closeable {
     public static final String FILE = "journal";
 
     /// A log with more unsynced bytes syncs its own files, because writing them twice costs more than it saves.
-    static final int APPEND_BYTES_MAX = 32 << 10;
+    public static final int APPEND_BYTES_MAX = 32 << 10;
     /// The minimum number of logs for which one sync of the whole file system is worthwhile.
     static final int SHARING_LOGS_MIN = 32;
 

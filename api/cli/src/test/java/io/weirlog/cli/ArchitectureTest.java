@@ -391,6 +391,7 @@ class ArchitectureTest {
                 "ConfirmedReads",
                 "CoordinatorCalls",
                 "DelayedFetch",
+                "DiskSyncs",
                 "LeaderQuery",
                 "OwnRoom",
                 "PartitionLogs",

@@ -15,7 +15,7 @@
 /// | `open-N`, `logs-N` | opening logs at a start; other work on logs that waits for the disk |
 /// | `cleaner-N` | compaction |
 /// | `compress-N` | converting the batches of Kafka's producers to their topic's compression |
-/// | `janitor` | periodic work, such as checkpoints, retention and the trash; moves between disks |
+/// | `janitor` | periodic work, such as checkpoints, retention and the trash; moves between disks; pauses of syncs |
 /// | `controller`, `rebalancer`, `recovery` | the active controller's timers, rebalances and comparisons of logs |
 /// | `clock-watch` | comparing the clocks, on a controller without a broker |
 /// | `life` | a broker's heartbeats |
