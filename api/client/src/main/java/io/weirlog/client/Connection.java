@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 
 /// A channel that knows its open calls and the brokers that answer them, so that a [BrokerVerdict] can end the right
 /// ones.
@@ -37,18 +38,26 @@ final class Connection extends ManagedChannel {
     private final AtomicBoolean spare;
     private volatile boolean answered;
     private volatile boolean replaced;
+    private volatile long slowFrameNanos = System.nanoTime();
 
+    /// @param channels makes the channel, which must report the bytes of [SlowFrames]
     /// @param isSpare whether only a watch needs the connection
     /// @param onCall runs when a call has begun
-    Connection(Address address, ManagedChannel channel, boolean isSpare, Runnable onCall) {
+    Connection(
+            Address address, BiFunction<Address, Runnable, ManagedChannel> channels, boolean isSpare, Runnable onCall) {
         this.spare = new AtomicBoolean(isSpare);
         this.address = address;
-        this.channel = channel;
+        this.channel = channels.apply(address, () -> slowFrameNanos = System.nanoTime());
         this.onCall = onCall;
     }
 
     Address address() {
         return address;
+    }
+
+    /// Returns when bytes of a slow frame last arrived. The responses of all calls wait behind that frame.
+    long slowFrameNanos() {
+        return slowFrameNanos;
     }
 
     boolean isSpare() {

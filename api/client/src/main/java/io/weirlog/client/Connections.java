@@ -114,12 +114,12 @@ final class Connections implements AutoCloseable {
 
     private Connection open(Address address) {
         var spare = offered.remove(address);
-        return spare != null && spare.claim() ? spare : new Connection(address, build(address), false, watcher::called);
+        return spare != null && spare.claim() ? spare : new Connection(address, this::build, false, watcher::called);
     }
 
     /// Returns a new connection for a watch, which must [#release] it.
     Connection spare(Address address) {
-        var spare = new Connection(address, build(address), true, watcher::called);
+        var spare = new Connection(address, this::build, true, watcher::called);
         if (!channels.containsKey(address)) {
             offered.putIfAbsent(address, spare);
         }
@@ -140,10 +140,10 @@ final class Connections implements AutoCloseable {
         }
     }
 
-    private ManagedChannel build(Address address) {
+    private ManagedChannel build(Address address, Runnable onSlowFrame) {
         return config.tls()
-                .map(secure -> secure.to(address))
-                .orElseGet(() -> TunedNegotiator.plaintext(address.channel()))
+                .map(secure -> secure.to(address, onSlowFrame))
+                .orElseGet(() -> TunedNegotiator.plaintext(address.channel(), onSlowFrame))
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_TIMEOUT.toMillis())
                 .withOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER)
                 .userAgent("weirlog-java")

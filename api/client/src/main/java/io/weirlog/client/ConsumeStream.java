@@ -1,7 +1,9 @@
 package io.weirlog.client;
 
 import io.grpc.CallOptions;
+import io.grpc.ClientStreamTracer;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
@@ -29,7 +31,7 @@ final class ConsumeStream {
     private static final int QUEUE_SIZE_FIRST = 16;
 
     private final Address address;
-    private final ManagedChannel channel;
+    private final Connection channel;
     private final Inbox inbox;
     private final BlockingQueue<Waiting> arrived =
             new PriorityBlockingQueue<>(QUEUE_SIZE_FIRST, Comparator.comparingLong(Waiting::order));
@@ -71,14 +73,15 @@ final class ConsumeStream {
     /// @param order the priority; the lowest value is taken first
     private record Waiting(long order, Event event) {}
 
-    ConsumeStream(Address address, ManagedChannel channel, Inbox inbox) {
+    ConsumeStream(Address address, Connection channel, Inbox inbox) {
         this.address = address;
         this.channel = channel;
         this.inbox = inbox;
     }
 
     void open(DataPlane dataPlane, ConsumeInitial initial, CallOptions options) {
-        ClientCalls.asyncBidiStreamingCall(channel.newCall(dataPlane.consume(), options), responses);
+        var call = channel.newCall(dataPlane.consume(), options.withStreamTracerFactory(new Arrivals()));
+        ClientCalls.asyncBidiStreamingCall(call, responses);
         send(ConsumeRequest.newBuilder().setInitial(initial));
     }
 
@@ -115,9 +118,10 @@ final class ConsumeStream {
         return first != null && first.order() < 0;
     }
 
-    /// Returns the time of the broker's last message.
+    /// Returns when the broker's last bytes arrived. On a slow link, a whole message may take longer than any timeout.
     long heardNanos() {
-        return heardNanos;
+        long ownNanos = heardNanos;
+        return ownNanos + Math.max(0, channel.slowFrameNanos() - ownNanos);
     }
 
     /// Ends the stream; a [#take] that waits gets `Ended`.
@@ -161,6 +165,18 @@ final class ConsumeStream {
         var waiting = new Waiting(keepsItsPlace ? place : place + Long.MIN_VALUE, event);
         arrived.add(waiting);
         return waiting;
+    }
+
+    private final class Arrivals extends ClientStreamTracer.Factory {
+        @Override
+        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+            return new ClientStreamTracer() {
+                @Override
+                public void inboundWireSize(long bytes) {
+                    heardNanos = System.nanoTime();
+                }
+            };
+        }
     }
 
     private final class Responses extends CallObserver<ConsumeRequest, Framed<ConsumeResponse>> {

@@ -195,7 +195,7 @@ final class ReconnectingStream {
             connections.counters().retries.increment();
         }
         var address = broker.get();
-        var opened = new ConsumeStream(address, connections.channel(address), owner.inbox());
+        var opened = new ConsumeStream(address, connections.connection(address), owner.inbox());
         silenceNanosMax = shortestSilenceNanos();
         tookNanos = System.nanoTime();
         reachedNanos = tookNanos;

@@ -42,8 +42,9 @@ final class SecureChannels {
         }
     }
 
-    NettyChannelBuilder to(Address address) {
-        return TunedNegotiator.tls(address.channel(), context, this::reload).intercept(new EngineFallback());
+    NettyChannelBuilder to(Address address, Runnable onSlowFrame) {
+        return TunedNegotiator.tls(address.channel(), context, onSlowFrame, this::reload)
+                .intercept(new EngineFallback());
     }
 
     private void reload() {
