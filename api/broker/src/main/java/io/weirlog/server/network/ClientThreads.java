@@ -5,7 +5,6 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
@@ -30,7 +29,7 @@ public final class ClientThreads implements AutoCloseable {
     private Optional<EventLoopGroup> sending = Optional.empty();
 
     private static EventLoopGroup threads(String name, int count) {
-        return new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
+        return new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(name, true), SelectorWakeUps::new);
     }
 
     public NettyServerBuilder serve(NettyServerBuilder server) {
