@@ -1,5 +1,6 @@
 package io.weirlog.simulation;
 
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.weirlog.common.Backoff;
 import io.weirlog.common.Offset;
@@ -48,7 +49,7 @@ public final class SimHooks {
     private SimHooks() {}
 
     @Replaces(NodeConnections.class)
-    public static ManagedChannel open(NodeConnections connections, Endpoint address) {
+    public static ManagedChannel open(NodeConnections connections, Endpoint address, ClientInterceptor... watchers) {
         var host = SimHost.running();
         var callee = host.cluster.node(Integer.parseInt(address.host().substring(1)));
         return new SimNodeChannel(

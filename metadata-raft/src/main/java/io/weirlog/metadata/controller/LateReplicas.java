@@ -171,6 +171,7 @@ public final class LateReplicas {
             return Optional.empty();
         }
         judgedMillis = OptionalLong.of(nowMillis);
+        reports.keySet().removeIf(broker -> image.broker(broker).isEmpty());
         links.judge(image, nowMillis);
         var demotions = links.demotions();
         review = review.filter(last -> last.demotions().equals(demotions));

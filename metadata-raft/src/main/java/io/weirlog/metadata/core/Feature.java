@@ -223,6 +223,8 @@ public enum Feature {
             4, "A group notices that an unclean election has lost a whole leader epoch while it was away."),
     /// Heartbeats and their answers carry several demoted brokers, of which older versions would read only the first.
     DEMOTIONS_ARE_SETS(6, "A broken link between two racks demotes one of them, and a broker that flaps is demoted."),
+    /// Older versions know only the unary call.
+    PROBES_ARE_STREAMED(6, "Brokers need less processor time to watch their links."),
     /// Each node registers its room, which placement, creation and reassignment respect (ADR 121).
     /// Below the level, only the broker that takes a request compares the result with its own room.
     NODE_ROOM(6, "New replicas go only to brokers whose heap and limit of open files can hold them."),

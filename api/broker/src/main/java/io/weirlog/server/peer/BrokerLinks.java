@@ -31,6 +31,7 @@ import io.weirlog.tls.TlsFailure;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,6 +70,11 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
     private MetadataImage ticked = MetadataImage.EMPTY;
     /// The brokers to measure in `ticked`. Only the timer uses them.
     private Map<BrokerId, BrokerEpoch> others = Map.of();
+
+    /// Only the timer uses them.
+    private final Map<Route, ProbeStream> streams = new HashMap<>();
+
+    private record Route(BrokerId to, Lane lane) {}
 
     /// This broker's connections to the others; see [Lane].
     ///
@@ -113,6 +119,7 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
     public ServerServiceDefinition definition() {
         return new ServiceBuilder(LinkServiceGrpc.getServiceDescriptor())
                 .unary(LinkServiceGrpc.getProbeMethod(), this::answer)
+                .add(LinkServiceGrpc.getProbesMethod(), ProbeStream.answering(this::answer))
                 .build();
     }
 
@@ -131,6 +138,9 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
         if (!known.equals(ticked)) {
             others = othersIn(known);
             ticked = known;
+            List.copyOf(streams.keySet()).stream()
+                    .filter(route -> !others.containsKey(route.to()))
+                    .forEach(this::endStream);
         }
         List<LinkWatch.Probe> due;
         boolean isUnreachable;
@@ -168,24 +178,37 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
     private void send(LinkWatch.Probe probe, Endpoint address) {
         var answer = new Answer(probe);
         var lane = connections.of(probe.lane());
+        var route = new Route(probe.to(), probe.lane());
+        var request = ProbeRequest.newBuilder()
+                .setCaller(identity.callerTo(probe.to()))
+                .setPadding(PADDING.substring(0, probe.paddingBytes()))
+                .build();
         try {
             if (probe.needsSuccessor()) {
                 lane.replaceSilent(address);
             }
             lane.retryNow(address);
-            LinkServiceGrpc.newStub(lane.channel(address))
-                    .withExecutor(Runnable::run)
-                    .withDeadlineAfter(PROBE_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                    .probe(
-                            ProbeRequest.newBuilder()
-                                    .setCaller(identity.callerTo(probe.to()))
-                                    .setPadding(PADDING.substring(0, probe.paddingBytes()))
-                                    .build(),
-                            answer);
+            if (streams.containsKey(route) && !streams.get(route).isUsable(address)) {
+                endStream(route);
+            }
+            // A repeated probe needs a deadline of its own.
+            if (probe.needsSuccessor() || !Feature.PROBES_ARE_STREAMED.isIn(ticked.featureLevel())) {
+                LinkServiceGrpc.newStub(lane.channel(address))
+                        .withExecutor(Runnable::run)
+                        .withDeadlineAfter(PROBE_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                        .probe(request, answer);
+            } else {
+                streams.computeIfAbsent(route, _ -> new ProbeStream(lane, address, PROBE_MAX))
+                        .send(request, answer);
+            }
         } catch (IllegalStateException | IllegalArgumentException e) {
             // The node stops, or the address is invalid.
             answer.onError(e);
         }
+    }
+
+    private void endStream(Route route) {
+        Objects.requireNonNull(streams.remove(route)).end();
     }
 
     private final class Answer implements StreamObserver<ProbeResponse> {

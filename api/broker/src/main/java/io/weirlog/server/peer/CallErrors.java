@@ -34,6 +34,10 @@ final class CallErrors implements ClientInterceptor {
         return last;
     }
 
+    void clear() {
+        last = Optional.empty();
+    }
+
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
         return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
@@ -54,7 +58,7 @@ final class CallErrors implements ClientInterceptor {
     /// Returns the status for the caller. gRPC describes a failed connection only as "io exception".
     private Status ended(Status status, Metadata trailers) {
         if (status.isOk()) {
-            last = Optional.empty();
+            clear();
         } else if (isFailedConnection(status)) {
             var error = BrokerLinks.describe(status.asRuntimeException());
             last = Optional.of(error);

@@ -1,6 +1,7 @@
 package io.weirlog.server.peer;
 
 import io.grpc.Channel;
+import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
@@ -25,8 +26,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Keeps one connection to each node that this node calls. When the cluster fences a broker, the calls to it end at
@@ -49,14 +52,30 @@ public final class NodeConnections implements AutoCloseable {
     private final Executor executor;
     private final int unacknowledgedMillisMax;
     private final int connectMillisMax;
-    private final Map<Endpoint, ManagedChannel> channels = new ConcurrentHashMap<>();
-    private final Map<Endpoint, CallErrors> errors = new ConcurrentHashMap<>();
-    private final Map<Endpoint, SignsOfLife> signs = new ConcurrentHashMap<>();
-    private final Map<Endpoint, Long> successors = new ConcurrentHashMap<>();
+    private final Map<Endpoint, Peer> peers = new ConcurrentHashMap<>();
+    private final AtomicLong generations = new AtomicLong();
     private final PendingCalls pending = new PendingCalls();
     private volatile Supplier<MetadataImage> metadata = () -> MetadataImage.EMPTY;
     private volatile Set<BrokerId> givenUp = Set.of();
     private volatile boolean closed;
+
+    private final class Peer {
+        final CallErrors errors;
+        final SignsOfLife signs = new SignsOfLife();
+        final AtomicLong successors = new AtomicLong();
+        final ManagedChannel channel;
+        volatile long generation = generations.incrementAndGet();
+
+        Peer(Endpoint node) {
+            errors = new CallErrors(node, this::connectAnew);
+            channel = open(node, errors, signs);
+        }
+
+        void connectAnew() {
+            channel.enterIdle();
+            generation = generations.incrementAndGet();
+        }
+    }
 
     /// Opens connections with the longest timeouts, for calls that no client waits for.
     ///
@@ -83,6 +102,7 @@ public final class NodeConnections implements AutoCloseable {
 
     private final class Changes implements MetadataListener {
         private List<BrokerImage> inService = List.of();
+        private Set<Endpoint> registered = Set.of();
 
         @Override
         public void onSnapshot(MetadataImage image) {
@@ -93,7 +113,22 @@ public final class NodeConnections implements AutoCloseable {
                     .forEach(NodeConnections.this::connectAnew);
             inService =
                     image.brokers().stream().filter(broker -> !broker.fenced()).toList();
+            forgetFormerAddresses(image);
             pending.check();
+        }
+
+        /// A broker may have another address after each start. Open calls end by themselves.
+        private void forgetFormerAddresses(MetadataImage image) {
+            var present = image.brokers().stream()
+                    .flatMap(broker -> Stream.ofNullable(broker.endpoints().get(ListenerNames.INTERNAL)))
+                    .collect(Collectors.toSet());
+            for (var address : registered) {
+                var former = present.contains(address) ? null : peers.remove(address);
+                if (former != null) {
+                    former.channel.shutdown();
+                }
+            }
+            registered = present;
         }
 
         @Override
@@ -166,12 +201,10 @@ public final class NodeConnections implements AutoCloseable {
         if (closed) {
             throw new IllegalStateException("the node's connections are closed");
         }
-        return channels.computeIfAbsent(node, this::open);
+        return peers.computeIfAbsent(node, Peer::new).channel;
     }
 
-    private ManagedChannel open(Endpoint node) {
-        var calls = new CallErrors(node, () -> connectAnew(node));
-        errors.put(node, calls);
+    private ManagedChannel open(Endpoint node, ClientInterceptor... watchers) {
         var builder = tls.channel(node);
         if (Epoll.isAvailable()) {
             builder.withOption(EpollChannelOption.TCP_KEEPIDLE, TCP_KEEP_ALIVE_SECONDS)
@@ -186,26 +219,37 @@ public final class NodeConnections implements AutoCloseable {
                 .keepAliveTimeout(unacknowledgedMillisMax, TimeUnit.MILLISECONDS)
                 // Whether a call may be repeated is decided by its caller.
                 .disableRetry()
-                .intercept(new IdleRaceRetry(), calls, signsOf(node))
+                .intercept(new IdleRaceRetry())
+                .intercept(watchers)
                 .build();
     }
 
-    private SignsOfLife signsOf(Endpoint node) {
-        return signs.computeIfAbsent(node, _ -> new SignsOfLife());
+    private Optional<Peer> peer(Endpoint node) {
+        return Optional.ofNullable(peers.get(node));
+    }
+
+    /// Returns a number that changes whenever the connection to the node is replaced on purpose.
+    long generation(Endpoint node) {
+        return peer(node).map(peer -> peer.generation).orElse(0L);
+    }
+
+    /// Counts an answer on a lasting stream like a call that has succeeded.
+    void heardFrom(Endpoint node) {
+        peer(node).ifPresent(peer -> {
+            peer.signs.note();
+            peer.errors.clear();
+        });
     }
 
     /// Returns the node's address with the last error of the calls to it.
     public Contact contact(BrokerId node, Endpoint address) {
-        var error = Optional.ofNullable(errors.get(address)).flatMap(CallErrors::last);
+        var error = peer(address).flatMap(peer -> peer.errors.last());
         return new Contact(node, address.toString(), error.orElse("no call has failed"));
     }
 
     /// Drops a connection that leads to the wrong node, so that the next call resolves the name again.
     public void connectAnew(Endpoint node) {
-        var channel = channels.get(node);
-        if (channel != null) {
-            channel.enterIdle();
-        }
+        peer(node).ifPresent(Peer::connectAnew);
     }
 
     /// Gives a connection whose probe or heartbeat has waited too long a successor, which takes all new calls. A
@@ -215,18 +259,16 @@ public final class NodeConnections implements AutoCloseable {
     /// when its packets stay unacknowledged, or by its keepalive. A connection that is still being established is
     /// kept, so that a slow handshake can finish. So is one with [SignsOfLife].
     public void replaceSilent(Endpoint node) {
-        var channel = channels.get(node);
-        if (channel != null
-                && channel.getState(false) == ConnectivityState.READY
-                && !signsOf(node).areRecent()) {
-            channel.enterIdle();
-            successors.merge(node, 1L, Long::sum);
+        var peer = peers.get(node);
+        if (peer != null && peer.channel.getState(false) == ConnectivityState.READY && !peer.signs.areRecent()) {
+            peer.connectAnew();
+            peer.successors.incrementAndGet();
         }
     }
 
     /// Returns how often [#replaceSilent] has replaced the connection to the node.
     public long successors(Endpoint node) {
-        return successors.getOrDefault(node, 0L);
+        return peer(node).map(peer -> peer.successors.get()).orElse(0L);
     }
 
     /// Returns a stub for an unfenced broker. If an earlier call could not connect, for example during the broker's
@@ -247,20 +289,19 @@ public final class NodeConnections implements AutoCloseable {
     /// Makes the next call reconnect at once. Otherwise calls would fail throughout gRPC's reconnect backoff, and again
     /// while the new connection is being established.
     public void retryNow(Endpoint node) {
-        var channel = channels.get(node);
-        if (channel != null && channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            channel.enterIdle();
-        }
+        peer(node)
+                .filter(peer -> peer.channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE)
+                .ifPresent(Peer::connectAnew);
     }
 
     @Override
     public void close() {
         closed = true;
-        channels.values().forEach(ManagedChannel::shutdownNow);
+        peers.values().forEach(peer -> peer.channel.shutdownNow());
         long deadlineNanos = System.nanoTime() + CLOSE_WAIT_MAX.toNanos();
         try {
-            for (var channel : channels.values()) {
-                channel.awaitTermination(Math.max(0, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
+            for (var peer : peers.values()) {
+                peer.channel.awaitTermination(Math.max(0, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -10,14 +10,19 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.TimeUnit;
 
-/// Notes when the connection to a node last worked in both directions: it was established, or a call got its first
-/// answer. Such a connection needs no successor. On a busy node, each needless handshake would delay the probes and
+/// Notes when the connection to a node last worked in both directions: it was established, a call got its first
+/// answer, or a probe was answered. Such a connection needs no successor. On a busy node, each needless handshake would
+/// delay the probes and
 /// heartbeats further, and so cause the next one. Thread-safe.
 final class SignsOfLife extends ClientStreamTracer.Factory implements ClientInterceptor {
     /// Less than the wait of a probe whose connection gets a successor.
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private volatile long lastNanos = System.nanoTime() - RECENT_NANOS;
+
+    void note() {
+        lastNanos = System.nanoTime();
+    }
 
     boolean areRecent() {
         return System.nanoTime() - lastNanos < RECENT_NANOS;
@@ -41,13 +46,13 @@ final class SignsOfLife extends ClientStreamTracer.Factory implements ClientInte
             @Override
             public void streamCreated(Attributes transport, Metadata sent) {
                 if (awaitedConnection) {
-                    lastNanos = System.nanoTime();
+                    note();
                 }
             }
 
             @Override
             public void inboundHeaders() {
-                lastNanos = System.nanoTime();
+                note();
             }
         };
     }
