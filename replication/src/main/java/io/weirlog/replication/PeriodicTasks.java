@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 final class PeriodicTasks {
     private static final long LINK_TICK_MILLIS = 100;
     private static final long TICK_MILLIS = 500;
-    private static final long ALLOWANCE_MILLIS = 50;
 
     private final Execution.Timer janitor;
     /// The timers that checkpoint the watermarks, one for each data directory.
@@ -96,10 +95,17 @@ final class PeriodicTasks {
             bytesPerSecond.ifPresent(throttle::setRate);
         } else {
             var first = new ReassignmentThrottle(bytesPerSecond.orElseThrow(), services.clock()::nanoTime);
-            ticks.every(ALLOWANCE_MILLIS, "move-throttle", () -> followers.allow(first));
+            ticks.every(LINK_TICK_MILLIS, "move-throttle", () -> allow(first));
             throttle = first;
         }
         followers.rateChanged(bytesPerSecond.isPresent());
+    }
+
+    /// Shares the links' tick, so it wakes no thread unless a move waits. A move also gets an allowance between ticks.
+    private void allow(ReassignmentThrottle throttle) {
+        if (followers.allow(throttle)) {
+            ticks.schedule(() -> followers.allow(throttle), LINK_TICK_MILLIS / 2);
+        }
     }
 
     OptionalLong moveRate() {

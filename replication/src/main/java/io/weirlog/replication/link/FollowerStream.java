@@ -190,9 +190,10 @@ public final class FollowerStream {
         outbox.put(new Step.Flow(new ReplicationStream.Event.NewRate(throttles)));
     }
 
-    /// Gives waiting throttled partitions the allowance that has accrued.
-    void allow(ReassignmentThrottle throttle) {
-        if (awaitsAllowance) {
+    /// Gives waiting throttled partitions the allowance that has accrued. Returns false if none waits.
+    boolean allow(ReassignmentThrottle throttle) {
+        boolean waits = awaitsAllowance;
+        if (waits) {
             outbox.put(
                     ReassignmentThrottle.class,
                     new Step.Task(() -> {
@@ -202,6 +203,7 @@ public final class FollowerStream {
                     }),
                     (former, latter) -> latter);
         }
+        return waits;
     }
 
     /// Returns whether any step is queued, such as a deferred progress update.

@@ -112,14 +112,17 @@ public final class FollowerStreams implements AutoCloseable {
         streams.values().forEach(stream -> stream.rateChanged(throttles));
     }
 
-    /// Distributes the accrued allowance to throttled partitions, rotating the stream that is served first. Call it
-    /// about twenty times a second.
-    public void allow(ReassignmentThrottle throttle) {
+    /// Distributes the accrued allowance to throttled partitions, rotating the stream that is served first.
+    ///
+    /// @return whether any partition was waiting. Call it about twenty times a second while that holds.
+    public boolean allow(ReassignmentThrottle throttle) {
         var all = List.copyOf(streams.values());
         first = all.isEmpty() ? 0 : (first + 1) % all.size();
+        boolean anyWaited = false;
         for (int i = 0; i < all.size(); i++) {
-            all.get((first + i) % all.size()).allow(throttle);
+            anyWaited |= all.get((first + i) % all.size()).allow(throttle);
         }
+        return anyWaited;
     }
 
     /// Sends heartbeats on idle streams. Call it about twice a second.

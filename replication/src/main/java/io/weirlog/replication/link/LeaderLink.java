@@ -60,7 +60,7 @@ public final class LeaderLink {
     /// Only the outbox changes this map, but the transport's threads also read it.
     private final Map<TopicPartition, User> users = new ConcurrentHashMap<>();
 
-    private @Nullable Connection connection;
+    private volatile @Nullable Connection connection;
     private int failures;
     private long nextAttemptMillis;
     /// When the stream last worked, if it was given up for its silence and no successor has worked since. A successor
@@ -145,7 +145,7 @@ public final class LeaderLink {
         }
     }
 
-    private long heardMillis;
+    private volatile long heardMillis;
     private long connectedMillis;
 
     LeaderLink(
@@ -207,6 +207,12 @@ public final class LeaderLink {
 
     /// @param nowMillis monotonic
     void tick(long nowMillis) {
+        var open = connection;
+        boolean wasHeardLately = nowMillis - heardMillis < Math.min(SILENT_MILLIS_MIN, timing.silenceMillisMax());
+        if (open != null && !open.heard && wasHeardLately && silence.equals(StreamSilence.NONE)) {
+            // Between two heartbeats the tick would change nothing, so it wakes no thread.
+            return;
+        }
         outbox.put(LeaderLink.class, new Step.Task(() -> onTick(nowMillis)), (former, latter) -> latter);
     }
 
