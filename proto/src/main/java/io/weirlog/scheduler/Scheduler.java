@@ -1,25 +1,41 @@
 package io.weirlog.scheduler;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Repeats tasks even after they fail. An executor alone silently cancels a periodic task that throws.
 ///
 /// Tasks run on the caller's timer or event loop. Their names become labels of a metric, so they must be constants.
 public final class Scheduler {
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /// Tasks with longer pauses wake their threads too rarely to gain from the tick.
+    private static final long ALIGNED_NANOS_MAX = 10 * TICK_NANOS;
+
     private Scheduler() {}
 
     /// Runs the task with a pause before each run, until the result is cancelled or the timer shuts down.
+    ///
+    /// A pause of one to ten whole ticks of 100 ms becomes a period that starts on a tick. Such tasks fall due
+    /// together, so their thread wakes once for all of them. Missed runs are dropped, and at least half a tick
+    /// separates two runs.
     public static ScheduledFuture<?> every(Duration pause, ScheduledExecutorService timer, String name, Runnable task) {
-        return repeat(pause, pause, timer, name, task);
+        var run = guarded(timer, name, task);
+        // The conversion saturates, so a huge configured interval cannot overflow.
+        long nanos = NANOSECONDS.convert(pause);
+        return nanos % TICK_NANOS == 0 && nanos <= ALIGNED_NANOS_MAX
+                ? timer.scheduleAtFixedRate(withoutBursts(run), nanos + untilTickNanos(), nanos, NANOSECONDS)
+                : timer.scheduleWithFixedDelay(run, nanos, nanos, NANOSECONDS);
     }
 
-    /// Works like [#every], without the first pause.
+    /// Works like [#every], without the first pause and without the tick.
     public static ScheduledFuture<?> nowAndEvery(
             Duration pause, ScheduledExecutorService timer, String name, Runnable task) {
-        return repeat(Duration.ZERO, pause, timer, name, task);
+        return timer.scheduleWithFixedDelay(guarded(timer, name, task), 0, NANOSECONDS.convert(pause), NANOSECONDS);
     }
 
     /// Guards one run of a task that schedules its own next run.
@@ -34,8 +50,23 @@ public final class Scheduler {
         };
     }
 
-    private static ScheduledFuture<?> repeat(
-            Duration first, Duration pause, ScheduledExecutorService timer, String name, Runnable task) {
+    /// The simulator replaces this method, because all of its nodes read one clock and would tick in step.
+    static long untilTickNanos() {
+        return Math.floorMod(-System.nanoTime(), TICK_NANOS);
+    }
+
+    /// An executor makes up for missed runs all at once, which would mislead a task that counts its runs.
+    private static Runnable withoutBursts(Runnable run) {
+        var endedNanos = new AtomicLong(System.nanoTime());
+        return () -> {
+            if (System.nanoTime() - endedNanos.get() >= TICK_NANOS / 2) {
+                run.run();
+                endedNanos.set(System.nanoTime());
+            }
+        };
+    }
+
+    private static Runnable guarded(ScheduledExecutorService timer, String name, Runnable task) {
         TaskFailures.register(name);
         Runnable run = () -> {
             try {
@@ -47,9 +78,7 @@ public final class Scheduler {
                 }
             }
         };
-        // The conversion saturates, so a huge configured interval cannot overflow.
-        var unit = TimeUnit.NANOSECONDS;
-        return timer.scheduleWithFixedDelay(() -> succeeds(name, run), unit.convert(first), unit.convert(pause), unit);
+        return () -> succeeds(name, run);
     }
 
     private static boolean succeeds(String name, Runnable task) {

@@ -100,6 +100,12 @@ public final class SimHooks {
         return Scheduler.every(name.equals("queue-retention") ? pause.dividedBy(8) : pause, timer, name, task);
     }
 
+    /// The tasks keep the phases of their starts, as those of different machines do.
+    @Replaces(Scheduler.class)
+    public static long untilTickNanos() {
+        return 0;
+    }
+
     /// A run has few jobs, so its queue parks them early, and in tiny pages.
     @Replaces(QueueLimits.class)
     public static int waitingSlotsMax() {

@@ -138,7 +138,7 @@ public final class RatisNode implements AutoCloseable {
         this.membership = new RatisMembership(server, group.getGroupId(), ownId, answers);
         this.routes = new VoterRoutes(new VoterAddresses(config.voters(), !joins));
         routes.install(server);
-        this.connections = VoterConnections.watch(server, group.getGroupId(), membership, routes);
+        this.connections = new VoterConnections(server, group.getGroupId(), membership, routes);
         this.watch = new VoterWatch(membership, config.tuning().timeouts(), contact);
     }
 
@@ -165,6 +165,7 @@ public final class RatisNode implements AutoCloseable {
                 joiner.started();
             }
             node.watch.start(division);
+            node.connections.start(node.watch.timer());
             node.electEarly(division);
             node.machine.tellRole();
             return node;
@@ -459,7 +460,6 @@ public final class RatisNode implements AutoCloseable {
     }
 
     private void closeServer() {
-        connections.close();
         watch.close();
         requests.close();
         try {

@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -25,35 +24,30 @@ import org.slf4j.LoggerFactory;
 
 /// Replaces connections to voters that have another address ([VoterRoutes]) or are silent ([SilentVoters]). Ratis
 /// itself waits for a connection to break.
-final class VoterConnections implements AutoCloseable {
+final class VoterConnections {
     private static final Logger LOG = LoggerFactory.getLogger(VoterConnections.class);
-    private static final long LOOK_MILLIS = 250;
+    private static final Duration INTERVAL = Duration.ofMillis(200);
 
     private final RaftServer server;
     private final RaftGroupId groupId;
     private final RatisMembership membership;
     private final VoterRoutes routes;
     private final SilentVoters decision = new SilentVoters();
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("metadata-connections").factory());
     /// The voters whose silence has been logged.
     private final Set<BrokerId> told = new HashSet<>();
     /// The configuration whose addresses the routes have.
     private @Nullable RaftConfiguration routed;
 
-    private VoterConnections(RaftServer server, RaftGroupId groupId, RatisMembership membership, VoterRoutes routes) {
+    VoterConnections(RaftServer server, RaftGroupId groupId, RatisMembership membership, VoterRoutes routes) {
         this.membership = membership;
         this.routes = routes;
         this.server = server;
         this.groupId = groupId;
     }
 
-    static VoterConnections watch(
-            RaftServer server, RaftGroupId groupId, RatisMembership membership, VoterRoutes routes) {
-        var connections = new VoterConnections(server, groupId, membership, routes);
-        var _ = Scheduler.every(
-                Duration.ofMillis(LOOK_MILLIS), connections.timer, "voter-connections", connections::look);
-        return connections;
+    /// The server must have started. The checks never block, and end with the timer.
+    void start(ScheduledExecutorService timer) {
+        var _ = Scheduler.every(INTERVAL, timer, "voter-connections", this::look);
     }
 
     private void look() {
@@ -133,10 +127,5 @@ final class VoterConnections implements AutoCloseable {
                 .name("metadata-connection-" + voter)
                 .start(() -> server.getServerRpc()
                         .handleException(RatisMembership.peerId(voter), new IOException("the voter is silent"), true));
-    }
-
-    @Override
-    public void close() {
-        timer.shutdownNow();
     }
 }

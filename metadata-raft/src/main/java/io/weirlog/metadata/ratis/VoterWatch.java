@@ -55,6 +55,11 @@ final class VoterWatch implements AutoCloseable {
                 Duration.ofMillis(LOOK_MILLIS), timer, "voter-watch", () -> look(division, backoff, adjustable));
     }
 
+    /// Returns the watch's timer, which other checks may share if they never block.
+    ScheduledExecutorService timer() {
+        return timer;
+    }
+
     long flushWaitMillis() {
         return flushWaitMillis;
     }

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 /// discarded ones aside.
 public final class BrokerRecovery implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerRecovery.class);
-    private static final Duration INTERVAL = Duration.ofMillis(250);
+    private static final Duration INTERVAL = Duration.ofMillis(200);
     private static final List<CoordinatorTopic> INTERNAL_TOPICS = List.of(
             OffsetsTopic.TOPIC, TransactionsTopic.TOPIC, QueuesTopic.TOPIC, DelayedTopic.TOPIC, SchemaKind.TOPIC);
 

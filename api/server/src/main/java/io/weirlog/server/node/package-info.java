@@ -18,6 +18,7 @@
 /// | `janitor` | periodic work, such as checkpoints, retention and the trash; moves between disks; pauses of syncs |
 /// | `controller`, `rebalancer`, `recovery` | the active controller's timers, rebalances and comparisons of logs |
 /// | `clock-watch` | comparing the clocks, on a controller without a broker |
+/// | `relay-timer` | a broker's periodic checks that never block, such as probes of links; retries |
 /// | `life` | a broker's heartbeats |
 /// | `checkpoint`, `sweep` | the archive's checkpoints, and the deletion of its unused objects |
 /// | `archive`, `archive-probe` | the archive's timers, and the checks of its marker |
@@ -27,8 +28,11 @@
 /// | `disk-watchdog`, `disk-probe` | the deadlines of reads, writes and syncs |
 /// | `disk-ballast` | making and releasing a disk's ballast |
 ///
-/// A few threads have no prefix. `metadata-feed` delivers changes of the metadata to the rest of the node, and
-/// `request-deadlines` ends requests that time out.
+/// A few threads have no prefix. `metadata-feed` delivers changes of the metadata to the rest of the node,
+/// `metadata-watch` checks a voter's elections and connections, and `request-deadlines` ends requests that time out.
+///
+/// [io.weirlog.scheduler.Scheduler] aligns frequent tasks to a tick of 100 ms, so tasks that share a thread share its
+/// wake-ups. A task that may block needs a thread of its own.
 @NullMarked
 package io.weirlog.server.node;
 

@@ -1,0 +1,58 @@
+package io.weirlog.scheduler;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class SchedulerTest {
+    private static final long TICK_NANOS = MILLISECONDS.toNanos(100);
+
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+
+    @AfterEach
+    void stop() {
+        timer.shutdownNow();
+    }
+
+    @Test
+    void aTaskIsFirstDueOnATickAfterItsPause() {
+        long before = System.nanoTime();
+        var task = Scheduler.every(Duration.ofSeconds(1), timer, "aligned", () -> {});
+        long dueAtLeast = System.nanoTime() + task.getDelay(NANOSECONDS);
+        // The clock is read several times, so the result is only as exact as these calls are fast.
+        long slack = System.nanoTime() - before;
+        assertTrue(Math.floorMod(dueAtLeast + slack, TICK_NANOS) <= 2 * slack);
+        assertTrue(dueAtLeast + slack - before >= SECONDS.toNanos(1));
+    }
+
+    @Test
+    void aTaskThatWasHeldUpAndFailedGoesOnWithoutMakingUpForItsRuns() throws InterruptedException {
+        var startsNanos = new CopyOnWriteArrayList<Long>();
+        var runs = new CountDownLatch(3);
+        var task = Scheduler.every(Duration.ofMillis(100), timer, "held-up", () -> {
+            startsNanos.add(System.nanoTime());
+            runs.countDown();
+            if (startsNanos.size() == 1) {
+                try {
+                    assertFalse(runs.await(350, MILLISECONDS));
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                }
+                throw new IllegalStateException("injected");
+            }
+        });
+        assertTrue(runs.await(20, SECONDS));
+        task.cancel(false);
+        assertTrue(startsNanos.get(2) - startsNanos.get(1) >= TICK_NANOS / 2, startsNanos::toString);
+    }
+}
