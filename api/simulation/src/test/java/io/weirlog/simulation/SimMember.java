@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 /// One life's end of [SimRaft]. It stands in for the node's `MetadataQuorum`, and for the thread of its [LocalFeed].
 public final class SimMember {
     private final SimLife life;
+    private Runnable roleListener = () -> {};
     private final SimRaft raft;
     private final LocalFeed feed = new LocalFeed();
     private final Executor feedThread;
@@ -38,6 +39,14 @@ public final class SimMember {
 
     public LocalFeed feed() {
         return feed;
+    }
+
+    public void onRoleChange(Runnable listener) {
+        roleListener = listener;
+    }
+
+    void roleChanged() {
+        life.after(0, () -> roleListener.run());
     }
 
     public QuorumRole role() {

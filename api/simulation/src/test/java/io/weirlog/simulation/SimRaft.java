@@ -49,6 +49,13 @@ final class SimRaft {
             this.node = node;
         }
 
+        void become(QuorumRole next) {
+            if (!next.equals(role)) {
+                role = next;
+                node.life().flatMap(SimLife::member).ifPresent(SimMember::roleChanged);
+            }
+        }
+
         boolean runs() {
             return node.isRunning() && !node.isPaused();
         }
@@ -88,7 +95,7 @@ final class SimRaft {
         replicate();
         for (var voter : voters) {
             if (!voter.node.isRunning() || (voter.runs() && hasTimedOut(voter))) {
-                voter.role = new QuorumRole.Searching();
+                voter.become(new QuorumRole.Searching());
                 leader = leader.filter(other -> !other.equals(voter));
             }
         }
@@ -100,7 +107,7 @@ final class SimRaft {
         winner.former = winner.followed.map(last -> new FormerLeader(
                 last.node.id(), (world.nowMicros() - winner.heardMicros) / 1000, !last.node.isRunning()));
         winner.followed = Optional.empty();
-        winner.role = new QuorumRole.Active(++term);
+        winner.become(new QuorumRole.Active(++term));
         leader = Optional.of(winner);
         hear(winner);
         replicate();
@@ -121,7 +128,7 @@ final class SimRaft {
                                 .findFirst())
                         .ifPresent(heir -> {
                             replicate();
-                            own.role = new QuorumRole.Searching();
+                            own.become(new QuorumRole.Searching());
                             elect(heir);
                         }));
     }
@@ -158,7 +165,7 @@ final class SimRaft {
 
     private void replicate() {
         leader.ifPresent(own -> called(own).forEach(follower -> {
-            follower.role = new QuorumRole.Following(own.node.id());
+            follower.become(new QuorumRole.Following(own.node.id()));
             follower.followed = Optional.of(own);
             hear(follower);
         }));

@@ -49,8 +49,10 @@ import org.slf4j.LoggerFactory;
 /// ```
 public final class BrokerLifecycleManager implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerLifecycleManager.class);
-    /// The interval of polling for a silent controller and for a change of the active controller.
+    /// The interval of polling for a silent controller while a heartbeat has no answer.
     private static final long LOOK_MILLIS = 50;
+    /// At other times, polls only measure pauses of this process.
+    private static final Duration IDLE_LOOK = Duration.ofMillis(200);
     /// A longer gap between two polls is a pause of this process.
     private static final long LOOK_MILLIS_MAX = 250;
     private static final long SILENCE_MILLIS_MIN = 500;
@@ -80,6 +82,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
     private @Nullable HeartbeatStream current;
     private Optional<BrokerId> hint = Optional.empty();
     private long nextConnectMillis = nowMillis();
+    private long nextLookMillis = nowMillis();
     private long checkedMillis = nowMillis();
     private int retries;
     private long answeredMillis = nowMillis();
@@ -131,7 +134,8 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         this.epoch = epoch;
         this.incarnation = incarnation;
         this.subject = subject;
-        var _ = Scheduler.nowAndEvery(Duration.ofMillis(LOOK_MILLIS), timer, "broker-heartbeats", this::check);
+        controllers.onRoleChange(() -> Timers.tryExecute(timer, this::check));
+        var _ = Scheduler.nowAndEvery(IDLE_LOOK, timer, "broker-heartbeats", this::check);
     }
 
     public BrokerEpoch epoch() {
@@ -267,6 +271,10 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         } else if (now >= life.nextBeatMillis) {
             life.beat(now);
         }
+        if (current != null && current.awaitsAnswer && now >= nextLookMillis) {
+            nextLookMillis = now + LOOK_MILLIS;
+            checkIn(LOOK_MILLIS);
+        }
     }
 
     /// Logs the start of an outage once. `stands` logs its end.
@@ -354,6 +362,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         private final BrokerId node;
         private long heardMillis;
         private long nextBeatMillis;
+        private boolean awaitsAnswer;
         private long silenceMillisMax = SILENCE_MILLIS_MAX;
         /// Whether the stream has had no answer yet, and its connection was replaced for its silence.
         private BooleanSupplier isLeftBehind = () -> false;
@@ -374,6 +383,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
             var open = call;
             // The answer schedules the next heartbeat. If the answer is lost, the silence timeout causes a reconnect.
             nextBeatMillis = now + SILENCE_MILLIS_MAX;
+            awaitsAnswer = true;
             if (open != null) {
                 var request = HeartbeatRequest.newBuilder();
                 subject.links().map(LinkMessages::message).ifPresent(request::setLinks);
@@ -424,6 +434,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
 
         private void stands(BrokerStanding now) {
             heardMillis = nowMillis();
+            awaitsAnswer = false;
             isLeftBehind = () -> false;
             cancelSilent();
             if (outageTold) {

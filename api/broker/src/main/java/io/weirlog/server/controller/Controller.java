@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -66,6 +67,9 @@ public final class Controller implements Submitter, AutoCloseable {
     private final HeartbeatStreams streams = new HeartbeatStreams();
     /// The term in which this node is the active controller; empty while it is not.
     private OptionalLong term = OptionalLong.empty();
+    /// The ticks of that term. A controller that stands by needs none.
+    private Future<?> ticks = CompletableFuture.completedFuture(null);
+
     private long nextStream;
     private volatile Runnable unreachable = () -> {};
 
@@ -96,8 +100,13 @@ public final class Controller implements Submitter, AutoCloseable {
                 this::attempt,
                 this::execute,
                 Controller::nowMillis);
-        var _ = Scheduler.every(Duration.ofMillis(TICK_MILLIS), thread, "controller", this::tick);
+        roleChanged();
         var _ = Scheduler.every(TRASH_INTERVAL, thread, "trash-expiry", this::sweepTrash);
+    }
+
+    /// Makes this controller read its role now. Without this call, one that stands by reads it only once a second.
+    public void roleChanged() {
+        execute(this::followRole);
     }
 
     /// Replaces the rules by which leadership returns to preferred leaders.
@@ -261,6 +270,7 @@ public final class Controller implements Submitter, AutoCloseable {
 
     /// A sweep that fails is due again at the next turn, and one that is applied twice changes nothing.
     private void sweepTrash() {
+        followRole();
         var sweep = expiry.tick(feed.image(), clock.millis(), nowMillis());
         if (sweep.isPresent() && term.isPresent()) {
             var _ = attempt(new MetadataCommand.AlterTrash(Uuids.newRequestId(), sweep.get()));
@@ -281,7 +291,9 @@ public final class Controller implements Submitter, AutoCloseable {
             streams.endAll(notActive());
         }
         term = now;
+        ticks.cancel(false);
         if (term.isPresent()) {
+            ticks = Scheduler.nowAndEvery(Duration.ofMillis(TICK_MILLIS), thread, "controller", this::tick);
             LOG.info("this node is the active controller of term {}", term.getAsLong());
             step(new Event.Activated(nowMillis(), former.get()));
             moves.activate();
@@ -378,7 +390,9 @@ public final class Controller implements Submitter, AutoCloseable {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                LOG.error("a step of the controller failed", e);
+                if (!thread.isShutdown()) {
+                    LOG.error("a step of the controller failed", e);
+                }
             }
         });
     }

@@ -33,6 +33,7 @@ public final class Controllers implements MetadataListener {
     private static final Duration LOOK_MAX = Duration.ofSeconds(1);
 
     private final BrokerId self;
+    private volatile Runnable roleListener = () -> {};
     private final Map<BrokerId, Endpoint> configured;
     private Map<BrokerId, Endpoint> registered = Map.of();
     /// The role of this node's quorum member, if it has one.
@@ -75,6 +76,16 @@ public final class Controllers implements MetadataListener {
             case QuorumRole.Searching() -> Optional.empty();
             case QuorumRole.NotVoter() -> told();
         };
+    }
+
+    /// Reports that the role of this node's quorum member has changed, and so perhaps the active controller.
+    public void roleChanged() {
+        roleListener.run();
+    }
+
+    /// Sets the one listener, which must not block.
+    void onRoleChange(Runnable listener) {
+        roleListener = listener;
     }
 
     /// Returns whether this node is a voter, and so learns the active controller from its own quorum member.

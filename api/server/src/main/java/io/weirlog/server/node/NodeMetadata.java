@@ -98,8 +98,8 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     /// Whether this node had no metadata before.
     private final boolean startsEmpty;
 
-    /// Whether the port for nodes is open.
-    private volatile boolean listening;
+    /// Completes when the port for nodes is open.
+    private final CompletableFuture<Boolean> listening = new CompletableFuture<>();
 
     private volatile ToLongFunction<Path> trashBytes = _ -> 0;
 
@@ -162,7 +162,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
             var gate = new EraGate(quorum.get()::role, quorum.get()::submit, feed::image, this::isRegisteredIn);
             var controller = resources.opened(new Controller(
                     // Stay inactive until the port is open, or sessions would expire before heartbeats can arrive.
-                    () -> listening ? quorum.get().role() : new QuorumRole.Searching(),
+                    () -> listening.isDone() ? quorum.get().role() : new QuorumRole.Searching(),
                     quorum.get()::takeFormerLeader,
                     gate,
                     feed,
@@ -175,6 +175,11 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
                     liveConfig.clock()));
             liveConfig.watch(now -> controller.reconfigure(now.cluster().balance()));
             controller.onUnreachable(this::unreachable);
+            var _ = listening.thenRun(controller::roleChanged);
+            resources.opened(quorum.get().onRoleChange(_ -> {
+                controller.roleChanged();
+                controllers.roleChanged();
+            }));
             own.complete(controller);
             resources.opened(new InternalTopicMaintenance(
                     quorum.get()::role, gate, feed, config.coordination().topicCheckInterval()));
@@ -369,7 +374,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     /// Records the address of the port for nodes, once it is open.
     void listening(Endpoint own) {
         controllers.listening(own);
-        listening = true;
+        listening.complete(true);
     }
 
     @Override

@@ -135,6 +135,10 @@ public final class MetadataPort implements BrokerMetadata {
                 new LogReports(identity, connections, executor)::of,
                 config.clock());
         controller.onUnreachable(this::unreachable);
+        member.onRoleChange(() -> {
+            controller.roleChanged();
+            controllers.roleChanged();
+        });
         config.watch(now -> controller.reconfigure(now.cluster().balance()));
         var _ = new InternalTopicMaintenance(
                 member::role, gate, feed, config.started().coordination().topicCheckInterval());
