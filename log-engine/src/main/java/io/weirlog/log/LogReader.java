@@ -162,7 +162,7 @@ final class LogReader {
             if (segment.isKnownToAbortNothing()) {
                 continue; // This is the fast path for logs without aborted transactions.
             }
-            CachedReads.beforeFile();
+            CachedReads.beforeOpen();
             if (!segment.retain()) {
                 return false;
             }

@@ -254,7 +254,7 @@ final class Segment implements LogSlice.Pin {
     SegmentFile reader() throws IOException {
         var open = reader;
         if (open == null) {
-            CachedReads.beforeFile();
+            CachedReads.beforeOpen();
             synchronized (this) {
                 open = reader;
                 if (open == null) {

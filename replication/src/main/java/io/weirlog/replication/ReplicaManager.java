@@ -211,6 +211,10 @@ public final class ReplicaManager implements AutoCloseable {
         return hosted;
     }
 
+    public boolean hasOneDisk() {
+        return config.dataDirectories().size() == 1;
+    }
+
     public ReplicaDisks disks() {
         return disks;
     }

@@ -58,7 +58,7 @@ public final class ArchivedLog implements BackfillSource {
     /// begins at or after `upTo`.
     @Override
     public Read read(Offset from, int maxBytes, Offset upTo) throws IOException {
-        CachedReads.beforeFile();
+        CachedReads.beforeOpen();
         var open = indexes.objectAt(name, from).orElse(null);
         if (open == null) {
             throw failed(

@@ -8,6 +8,7 @@ public final class CachedReads {
 
     private enum Limit {
         PAGE_CACHE,
+        OPEN_FILES,
         MEMORY
     }
 
@@ -18,6 +19,14 @@ public final class CachedReads {
     /// @throws ColdReadException instead of waiting
     public static <T> T only(Supplier<T> reads) {
         return ScopedValue.where(ONLY, Limit.PAGE_CACHE).call(reads::get);
+    }
+
+    /// As [#only], but the reads use only files of the log that are open. They never use the archive's cache, which may
+    /// lie on another disk.
+    ///
+    /// @throws ColdReadException instead of using another file
+    public static <T> T inOpenFiles(Supplier<T> reads) {
+        return ScopedValue.where(ONLY, Limit.OPEN_FILES).call(reads::get);
     }
 
     /// As [#only], but the reads use no file at all. Even opening a file can hang with its disk.
@@ -36,6 +45,15 @@ public final class CachedReads {
         }
     }
 
+    /// As [#beforeFile], for a file that may have to be opened.
+    ///
+    /// @throws ColdReadException within [#inOpenFiles] and [#inMemory]
+    public static void beforeOpen() {
+        if (ONLY.isBound() && ONLY.get() != Limit.PAGE_CACHE) {
+            throw new ColdReadException();
+        }
+    }
+
     /// Returns whether this thread may wait in a system call. A virtual thread would hold its carrier meanwhile.
     public static boolean mayBlock() {
         return !Thread.currentThread().isVirtual() && !ONLY.isBound();
@@ -43,7 +61,7 @@ public final class CachedReads {
 
     /// Announces a wait for the disk.
     ///
-    /// @throws ColdReadException within [#only] and [#inMemory]
+    /// @throws ColdReadException within [#only], [#inOpenFiles] and [#inMemory]
     public static void beforeWait() {
         if (ONLY.isBound()) {
             throw new ColdReadException();

@@ -76,6 +76,7 @@ public final class ReopenedChannel implements Closeable {
     }
 
     private FileChannel reopen() throws IOException {
+        CachedReads.beforeOpen();
         FileChannel opened;
         boolean counts;
         synchronized (this) {

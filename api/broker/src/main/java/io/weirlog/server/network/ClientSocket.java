@@ -43,9 +43,12 @@ final class ClientSocket extends NioSocketChannel {
     }
 
     /// Returns a buffer with the slice's bytes. Any wait for the disk, and any read error, happens on this thread.
+    /// The network thread must bring only slices that it has found in the page cache.
     ByteBuf bufferOf(LogSlice slice) throws IOException {
         if (slice.length() >= REGION_BYTES_MIN && acceptsRegions()) {
-            slice.load();
+            if (!eventLoop().inEventLoop()) {
+                slice.load();
+            }
             return new SliceBuffer(slice, this, fileHeldMax);
         }
         return copyOf(slice);

@@ -11,6 +11,7 @@ import io.weirlog.server.request.Turn;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.ProducerServiceGrpc;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -245,14 +246,14 @@ public final class InboundRequest extends ServerStreamTracer {
             complete = method.equals(PRODUCE) || (method.equals(APPEND) && sentAll) ? 0 : wireBytes;
         });
         compressed = uncompressedBytes < 0;
-        hasHeavyMessage |= !oneMessage || compressed || wireBytes > LIGHT_BYTES_MAX;
+        hasHeavyMessage |= compressed || wireBytes > LIGHT_BYTES_MAX;
     }
 
     /// Returns whether this is the connection's thread, and it may deliver the events that are due. The caller must
     /// otherwise pass them to another thread. Thread-safe.
     ///
     /// A large or compressed request sends the rest of its call away, because its service starts at the half-close.
-    /// A stream's message is passed on whatever its size: its refusal waits for a send, which may wait for a disk.
+    /// On a stream it sends only itself away.
     public boolean takeLightTurn() {
         if (!connection.isOwnThread()) {
             return false;
@@ -260,6 +261,11 @@ public final class InboundRequest extends ServerStreamTracer {
         boolean isLight = !hasHeavyMessage;
         hasHeavyMessage &= oneMessage;
         return isLight;
+    }
+
+    /// Returns the connection's thread, as [NetworkThread#executeAfterOthers].
+    public Executor networkTurns() {
+        return new NetworkThread(connection.loop())::executeAfterOthers;
     }
 
     /// Counts the bytes of a compressed message as the reading thread decompresses it, piece by piece.

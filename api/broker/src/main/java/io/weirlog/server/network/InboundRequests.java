@@ -18,6 +18,7 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
+import io.netty.util.concurrent.EventExecutor;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.request.ClientIdentity;
@@ -236,11 +237,15 @@ final class InboundRequests extends Http2FrameListenerDecorator {
 
     /// Runs the task on the connection's thread. May be called from any thread.
     void execute(Runnable task) {
-        Objects.requireNonNull(own, "no call has come").executor().execute(task);
+        loop().execute(task);
+    }
+
+    EventExecutor loop() {
+        return Objects.requireNonNull(own, "no call has come").executor();
     }
 
     boolean isOwnThread() {
-        return Objects.requireNonNull(own, "no call has come").executor().inEventLoop();
+        return loop().inEventLoop();
     }
 
     /// Ends the call if it is still open. Thread-safe.

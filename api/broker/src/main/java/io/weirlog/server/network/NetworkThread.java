@@ -6,6 +6,8 @@ import io.weirlog.replication.execution.CallerRunsExecutor;
 import io.weirlog.replication.execution.DiskAffinity;
 import io.weirlog.server.Timers;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 
 /// Passes tasks to an event loop, and wakes it once for all that the caller's current work submits. One sync answers
 /// many appends, and the loop would otherwise fall asleep between their answers.
@@ -27,6 +29,21 @@ public record NetworkThread(EventExecutor loop) implements Executor {
             lazy.lazyExecute(task);
         } else {
             loop.execute(task);
+        }
+    }
+
+    /// As [#executeForAnyDisk], for work that may follow itself without end. The loop runs newly queued tasks for up to
+    /// a second before it looks at its sockets again, but takes scheduled ones only after such a look.
+    ///
+    /// @throws RejectedExecutionException if the loop is stopping, because it then drops scheduled tasks
+    void executeAfterOthers(Runnable task) {
+        if (loop.isShuttingDown()) {
+            throw new RejectedExecutionException("the network thread is stopping");
+        }
+        if (loop.inEventLoop()) {
+            var _ = loop.schedule(task, 0, TimeUnit.NANOSECONDS);
+        } else {
+            executeForAnyDisk(task);
         }
     }
 

@@ -7,6 +7,7 @@ import io.netty.channel.DefaultMessageSizeEstimator;
 import io.netty.channel.FileRegion;
 import io.netty.channel.MessageSizeEstimator;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.ssl.SslHandler;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -14,6 +15,11 @@ import java.util.function.LongSupplier;
 /// buffer. A slow link keeps the small one, because pings and other streams wait behind its contents.
 final class WriteBufferSizer extends ChannelOutboundHandlerAdapter {
     static final WriteBufferWaterMark LARGE = new WriteBufferWaterMark(512 << 10, 1 << 20);
+
+    private static final int TLS_RECORD_BYTES = 16 << 10;
+    /// Several TLS records share one buffer and one write. Netty copies the first wrap of a frame behind its header, so
+    /// a wrap must stay a small part of a large frame.
+    private static final int LARGE_WRAP_BYTES = 128 << 10;
 
     /// Netty's own estimate of a file region is zero.
     private static final MessageSizeEstimator.Handle SIZES = message -> message instanceof FileRegion region
@@ -46,6 +52,10 @@ final class WriteBufferSizer extends ChannelOutboundHandlerAdapter {
         boolean slow = nowNanos - countedSinceNanos > TimeUnit.SECONDS.toNanos(1);
         if (slow || countedBytes >= LargeFrames.FAST_BYTES) {
             context.channel().config().setWriteBufferWaterMark(slow ? WriteBufferWaterMark.DEFAULT : LARGE);
+            var tls = context.pipeline().get(SslHandler.class);
+            if (tls != null) {
+                tls.setWrapDataSize(slow ? TLS_RECORD_BYTES : LARGE_WRAP_BYTES);
+            }
             countedBytes = 0;
             countedSinceNanos = nowNanos;
         }

@@ -46,6 +46,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -108,16 +109,16 @@ class TieredLogTest {
     }
 
     @Test
-    void aReadInMemoryLeavesTheArchivesCacheAlone() {
-        assertThrows(
-                ColdReadException.class,
-                () -> CachedReads.inMemory(() -> {
-                    try {
-                        return read(log, 0);
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                }));
+    void aNetworkThreadLeavesTheArchivesCacheAlone() {
+        Supplier<CommittedRead> archived = () -> {
+            try {
+                return read(log, 0);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        };
+        assertThrows(ColdReadException.class, () -> CachedReads.inMemory(archived));
+        assertThrows(ColdReadException.class, () -> CachedReads.inOpenFiles(archived));
     }
 
     /// KAFKA-15388.

@@ -43,7 +43,7 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
         super(broker, ApiKeys.FETCH, 4, 18, (data, _) -> FetchResponse.of(data));
         declares(Operation.READ, ResourceType.TOPIC);
         var entries = broker.entries();
-        var oneDisk = entries.partitions().disks().dataDirectories().size() == 1
+        var oneDisk = entries.partitions().hasOneDisk()
                 && entries.partitions().archiveCache().isEmpty();
         this.sources =
                 new PartitionFetcher.Sources(partitions, cluster, entries.reads(), new PreferredReplicas(topics));

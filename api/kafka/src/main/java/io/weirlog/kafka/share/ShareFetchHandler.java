@@ -52,7 +52,7 @@ public final class ShareFetchHandler extends BrokerHandler<ShareFetchRequestData
                 broker,
                 partitions,
                 groups.sessions(),
-                broker.entries().partitions().disks().dataDirectories().size() == 1);
+                broker.entries().partitions().hasOneDisk());
     }
 
     @Override

@@ -6,11 +6,17 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.Problem;
+import org.jspecify.annotations.Nullable;
 
 /// A call that another thread may close while its service still sends. Later messages are dropped.
+///
+/// A send may wait for a disk, and a network thread may close the call. So a close never waits: it leaves its work to
+/// the sending thread.
 public final class AbortableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private boolean ended;
     private volatile boolean fromOutside;
+    private boolean sending;
+    private @Nullable Runnable closeAfterSend;
 
     public AbortableCall(ServerCall<Q, R> call) {
         super(call);
@@ -24,9 +30,25 @@ public final class AbortableCall<Q, R> extends SimpleForwardingServerCall<Q, R> 
     }
 
     @Override
-    public synchronized void sendMessage(R message) {
-        if (!ended) {
-            super.sendMessage(message);
+    public void sendMessage(R message) {
+        if (beginSend()) {
+            try {
+                super.sendMessage(message);
+            } finally {
+                endSend();
+            }
+        }
+    }
+
+    private synchronized boolean beginSend() {
+        sending = !ended;
+        return sending;
+    }
+
+    private synchronized void endSend() {
+        sending = false;
+        if (closeAfterSend != null) {
+            closeAfterSend.run();
         }
     }
 
@@ -34,7 +56,11 @@ public final class AbortableCall<Q, R> extends SimpleForwardingServerCall<Q, R> 
     public synchronized void close(Status status, Metadata trailers) {
         if (!ended) {
             ended = true;
-            super.close(status, trailers);
+            if (sending) {
+                closeAfterSend = () -> super.close(status, trailers);
+            } else {
+                super.close(status, trailers);
+            }
         }
     }
 

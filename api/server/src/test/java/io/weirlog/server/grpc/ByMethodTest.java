@@ -24,6 +24,7 @@ import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResponse;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitOffsetsResponse;
+import io.weirlog.v1.ConsumeInitial;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
@@ -195,14 +196,21 @@ class ByMethodTest {
         assertEquals(List.of(NETWORK, VIRTUAL, VIRTUAL, VIRTUAL), threadsOfCommit(10_000));
     }
 
-    @Test
-    void aConsumeStreamGetsItsRequestsElsewhere() throws Exception {
-        var threads = threads(
+    private List<String> threadsOfConsume(int rackChars) throws Exception {
+        var request = ConsumeRequest.newBuilder()
+                .setInitial(ConsumeInitial.newBuilder().setRack("x".repeat(rackChars)))
+                .build();
+        return threads(
                 ConsumerServiceGrpc.getConsumeMethod(),
                 CallOptions.DEFAULT,
-                ConsumeRequest.getDefaultInstance(),
+                request,
                 ConsumeResponse.getDefaultInstance());
+    }
+
+    @Test
+    void aConsumeStreamGetsOnlyItsLargeRequestsElsewhere() throws Exception {
+        assertEquals(List.of(NETWORK, NETWORK, NETWORK, NETWORK), threadsOfConsume(100));
         // Later events may join the virtual thread's turn.
-        assertEquals(List.of(NETWORK, VIRTUAL), threads.subList(0, 2));
+        assertEquals(List.of(NETWORK, VIRTUAL), threadsOfConsume(10_000).subList(0, 2));
     }
 }

@@ -17,6 +17,9 @@ import java.util.function.LongSupplier;
 /// Sends records to a Consume stream's client, in the requested form and within its credits. Runs on the stream's
 /// sequential executor.
 final class BatchSender {
+    /// A network thread may have to copy a message, and its other clients wait meanwhile.
+    private static final int QUICK_BYTES_MAX = 4 << 20;
+
     private final PartitionReader reader;
     private final Form form;
     private final ConsumeResponses responses;
@@ -25,7 +28,7 @@ final class BatchSender {
     /// The format in which the client wants its records.
     ///
     /// @param seeksOnDamage whether the client reports damage by a seek; earlier reads need no validation
-    record Form(boolean encoded, boolean columns, int batchBytesMax, boolean seeksOnDamage) {}
+    record Form(boolean encoded, boolean columns, boolean gzip, int batchBytesMax, boolean seeksOnDamage) {}
 
     BatchSender(PartitionReader reader, Form form, ConsumeResponses responses) {
         this.reader = reader;
@@ -51,6 +54,15 @@ final class BatchSender {
         return Math.min(Math.min(form.batchBytesMax(), credits.bytesMax()), responses.bytesMax());
     }
 
+    /// Returns whether the form needs so little work that a network thread may send the batches.
+    boolean isQuick() {
+        return form.encoded() && !form.gzip() && form.batchBytesMax() <= QUICK_BYTES_MAX;
+    }
+
+    boolean mustValidate(Cursor cursor) {
+        return !cursor.validated && (cursor.sought || !form.seeksOnDamage());
+    }
+
     /// Sends the result of a local read and closes its slice.
     ///
     /// @return the problem that prevented sending, if any
@@ -60,7 +72,7 @@ final class BatchSender {
         var aborted = AbortedBatches.ofLog(found.aborted());
         var end = slice.nextOffset().value();
         if (form.encoded()) {
-            if (!cursor.validated && (cursor.sought || !form.seeksOnDamage())) {
+            if (mustValidate(cursor)) {
                 var problem = reader.validate(cursor.id, slice, cursor.position);
                 if (problem.isPresent()) {
                     slice.close();

@@ -9,6 +9,7 @@ import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.group.GroupPort;
 import io.weirlog.server.grpc.OpenStreams;
+import io.weirlog.server.network.CallTurns;
 import io.weirlog.server.relay.Routes;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.security.CallRights;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// Handles the protocol of one Consume stream. [Delivery] sends the partitions' records.
 ///
 /// Everything happens on one sequential executor: requests, wake-ups from partitions, and the transport's readiness.
+/// Credits and wake-ups may get the network thread there, on which [Delivery] sends cached batches.
 final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams.OpenStream {
     /// How long a group member has to commit and leave at shutdown, unless the node's grace period is shorter.
     private static final java.time.Duration MEMBER_GRACE_MAX = java.time.Duration.ofSeconds(3);
@@ -50,7 +52,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
     private final Subscriptions subscriptions;
     private final PartitionReader reader;
     private final ConsumeResponses responses;
-    private final Executor sequential;
+    private final CallTurns sequential;
     private final Context context = Context.current();
     private final CallRights rights = CallRights.current();
     private final Optional<RemoteSources.Dependencies> remote;
@@ -84,7 +86,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
             PartitionReader reader,
             ServerCallStreamObserver<Framed<ConsumeResponse>> observer,
             UnreadAnswers unread,
-            Executor sequential,
+            CallTurns sequential,
             Optional<RemoteSources.Dependencies> remote,
             Optional<GroupPort> groups) {
         this.facts = facts;
@@ -104,7 +106,8 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
 
     @Override
     public void onNext(ConsumeRequest request) {
-        sequential.execute(() -> {
+        Executor turn = request.hasCredit() ? sequential::executeQuick : sequential;
+        turn.execute(() -> {
             if (!ended) {
                 handle(request);
                 if (explicit == null || !explicit.isWaiting()) {
@@ -138,7 +141,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
             return;
         }
         switch (request.getRequestCase()) {
-            case CREDIT -> active.grant(request.getCredit()).ifPresent(this::fail);
+            case CREDIT -> active.grant(request.getCredit()).ifPresent(this::refuseCredit);
             case SEEK -> active.seek(request.getSeek());
             case PAUSE -> forEach(request.getPause().getAssignmentsList(), active::pause);
             case RESUME -> forEach(request.getResume().getAssignmentsList(), assignment -> resume(active, assignment));
@@ -151,6 +154,15 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
             case INITIAL -> throw new IllegalStateException("handled before");
         }
         pump();
+    }
+
+    /// The stream's end leaves its group, which is no work for a network thread.
+    private void refuseCredit(Problem problem) {
+        if (sequential.isOnNetwork()) {
+            execute(() -> fail(problem));
+        } else {
+            fail(problem);
+        }
     }
 
     private void inGroup(Consumer<GroupMembership> action) {
@@ -227,7 +239,8 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
         var active = new Delivery(
                 reader,
                 subscriptions,
-                new BatchSender.Form(encoded, request.getColumns(), maxBytes, request.getSeeksOnDamage()),
+                new BatchSender.Form(
+                        encoded, request.getColumns(), request.getGzip(), maxBytes, request.getSeeksOnDamage()),
                 this,
                 asks,
                 new RemoteSources.Reader(request.getIsolation(), context, sequential));
@@ -258,7 +271,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
     /// Schedules a delivery pass. May be called on any thread.
     void wake() {
         if (pumpQueued.compareAndSet(false, true)) {
-            sequential.execute(this::pump);
+            sequential.executeQuick(this::pump);
         }
     }
 
@@ -288,7 +301,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
 
     /// Called on any thread when a partition has more records or its role has changed.
     void onWatermark(Cursor cursor) {
-        sequential.execute(() -> {
+        sequential.executeQuick(() -> {
             if (!ended && delivery != null) {
                 delivery.awaken(cursor);
             }
@@ -315,6 +328,10 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
             held = now;
             wake();
         }
+    }
+
+    CallTurns turns() {
+        return sequential;
     }
 
     CallRights rights() {

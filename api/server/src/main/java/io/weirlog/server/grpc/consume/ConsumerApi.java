@@ -14,6 +14,8 @@ import io.weirlog.server.group.GroupPort;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.memory.MemoryPlan;
 import io.weirlog.server.memory.Pool;
+import io.weirlog.server.network.CallTurns;
+import io.weirlog.server.network.InboundRequest;
 import io.weirlog.server.partition.ArchiveWait;
 import io.weirlog.server.partition.PartitionReads;
 import io.weirlog.server.partition.TopicLookup;
@@ -130,7 +132,7 @@ public final class ConsumerApi implements AutoCloseable {
                 reader,
                 (ServerCallStreamObserver<Framed<ConsumeResponse>>) responses,
                 unread(),
-                MoreExecutors.newSequentialExecutor(RequestOrigin.keptBy(executor)),
+                turns(),
                 relay.map(way -> new RemoteSources.Dependencies(
                         way,
                         topics,
@@ -139,6 +141,13 @@ public final class ConsumerApi implements AutoCloseable {
                         relayWindows.of(Optional.of(RequestOrigin.current().client())),
                         relayedRecords.of(Optional.of(RequestOrigin.current().client())))),
                 groups);
+    }
+
+    /// The network threads that serve other brokers carry heartbeats too, so they never read.
+    private CallTurns turns() {
+        var network = relay.flatMap(_ -> Optional.ofNullable(InboundRequest.KEY.get()))
+                .map(call -> RequestOrigin.keptBy(call.networkTurns()));
+        return new CallTurns(RequestOrigin.keptBy(executor), network);
     }
 
     /// Responses to other brokers are charged to no client, because the forwarding broker enforces the clients' shares.

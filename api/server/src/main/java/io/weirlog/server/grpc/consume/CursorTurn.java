@@ -7,6 +7,7 @@ import io.weirlog.server.relay.Routes;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Reads a cursor's next records, from the local log or from a remote leader's buffered messages, and sends them to the
 /// client. Runs on the stream's sequential executor.
@@ -35,8 +36,16 @@ final class CursorTurn {
         this.remote = remote;
     }
 
+    /// Returns whether the cursor's turn is no more than a read of the local log.
+    boolean isQuick(Cursor cursor) {
+        return cursor.unresolvedStart == null
+                && cursor.remote == null
+                && !sender.mustValidate(cursor)
+                && remote.flatMap(sources -> sources.elsewhere(cursor)).isEmpty();
+    }
+
     /// @param cursor must have a resolved position
-    /// @throws ColdReadException if the records must be loaded first
+    /// @throws ColdReadException if the records must be loaded first, or if a network thread cannot read them
     void take(Cursor cursor) {
         var reading = cursor.remote;
         if (reading != null) {
@@ -61,9 +70,7 @@ final class CursorTurn {
                 cursor.isolation,
                 cursor.epochReadFrom);
         int bytesMax = sender.batchBytesMax();
-        var reading = cursor.prefetched
-                ? reader.read(wanted, bytesMax)
-                : CachedReads.only(() -> reader.read(wanted, bytesMax));
+        var reading = withinLimits(cursor, () -> reader.read(wanted, bytesMax));
         cursor.prefetched = false;
         if (reading.isDone()) {
             deliver(cursor, reading.join());
@@ -78,6 +85,14 @@ final class CursorTurn {
                 deliver(cursor, outcome);
             }
         }));
+    }
+
+    /// With several disks the network thread reads no file, because a hung disk must not block the others' clients.
+    private <T> T withinLimits(Cursor cursor, Supplier<T> read) {
+        if (stream.turns().isOnNetwork()) {
+            return subscriptions.hasOneDisk() ? CachedReads.inOpenFiles(read) : CachedReads.inMemory(read);
+        }
+        return cursor.prefetched ? read.get() : CachedReads.only(read);
     }
 
     private void deliver(Cursor cursor, PartitionReader.Outcome outcome) {

@@ -36,12 +36,16 @@ import org.slf4j.LoggerFactory;
 /// halted    the client seeks or resumes -> ready
 /// paused    the client resumes -> ready
 /// ```
-/// Used on the stream's sequential executor only.
+/// Used on the stream's sequential executor only. A pass on the network thread only sends cached batches of local logs.
+/// At the first cursor that needs more, it leaves the rest to a thread that may wait.
 final class Delivery implements RemoteSources.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
 
     /// The stream yields the executor's thread after sending this many messages.
     private static final int MESSAGES_A_PUMP_MAX = 32;
+
+    /// A stream that has needed another thread will probably need it again, so it stays there for this many passes.
+    private static final int PASSES_AWAY = 16;
 
     private final Subscriptions subscriptions;
     private final ConsumeStream stream;
@@ -53,6 +57,7 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
     private final LagReports lags;
     private final Map<Integer, Cursor> cursors = new HashMap<>();
     private final ArrayDeque<Cursor> ready = new ArrayDeque<>();
+    private int passesAway;
 
     /// @param remote used to read partitions that other brokers lead; empty disables such reads
     Delivery(
@@ -231,10 +236,14 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
                 break;
             }
             cursor.queued = false;
-            if (cursor.wantsData()) {
-                deliverOrHalt(cursor);
-                makeReady(cursor);
+            if (cursor.wantsData() && !deliverOrHalt(cursor)) {
+                cursor.queued = true;
+                ready.addFirst(cursor);
+                passesAway = PASSES_AWAY;
+                stream.wake();
+                break;
             }
+            makeReady(cursor);
         }
         responses.endTurn();
         if (cold.areDue() && stream.canSend() && sender.hasCredit()) {
@@ -244,18 +253,31 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
         var wanted = responses.isHeld() ? 0 : sender.creditBytes();
         remote.ifPresent(sources -> sources.flush(wanted));
         stream.comeBackForRoom();
+        passesAway = Math.max(0, passesAway - 1);
+        var relays = remote.filter(RemoteSources::hasLinks).isPresent();
+        stream.turns().allowNetwork(passesAway == 0 && sender.isQuick() && !relays);
     }
 
     /// Delivers from one cursor. An exception halts only that partition and is reported to the client.
-    private void deliverOrHalt(Cursor cursor) {
+    ///
+    /// @return false if this is the network thread, and the cursor needs another
+    private boolean deliverOrHalt(Cursor cursor) {
+        boolean isOnNetwork = stream.turns().isOnNetwork();
+        if (isOnNetwork && !turn.isQuick(cursor)) {
+            return false;
+        }
         try {
             deliver(cursor);
         } catch (ColdReadException e) {
+            if (isOnNetwork) {
+                return false;
+            }
             cold.add(cursor);
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("{} could not be read for a consumer", cursor.id, e);
             halt(cursor, ServerProblems.internal("the partition could not be read: see the broker's log"));
         }
+        return true;
     }
 
     private void deliver(Cursor cursor) {

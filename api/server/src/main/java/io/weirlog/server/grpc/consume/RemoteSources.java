@@ -92,6 +92,10 @@ final class RemoteSources implements AutoCloseable {
                 : leader;
     }
 
+    boolean hasLinks() {
+        return !links.isEmpty();
+    }
+
     /// Starts reading the cursor from the given leader.
     void attach(Cursor cursor, BrokerId leader) {
         cursor.remote = linkTo(leader).join(cursor);

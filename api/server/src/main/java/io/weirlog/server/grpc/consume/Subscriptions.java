@@ -221,6 +221,10 @@ final class Subscriptions {
         return new PreferredReplicas(topics).sourceElsewhere(rack, id).orElse("");
     }
 
+    boolean hasOneDisk() {
+        return partitions.hasOneDisk();
+    }
+
     long metadataIndex() {
         return topics.image().index();
     }

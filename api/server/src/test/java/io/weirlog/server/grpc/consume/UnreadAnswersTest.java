@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.weirlog.log.LogConfig;
 import io.weirlog.memory.HeapAccount;
@@ -16,6 +15,7 @@ import io.weirlog.server.NodeFacts;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.fixture.LedPartition;
 import io.weirlog.server.grpc.OpenStreams;
+import io.weirlog.server.network.CallTurns;
 import io.weirlog.server.partition.PartitionReads;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestMemory;
@@ -305,7 +305,7 @@ class UnreadAnswersTest {
                 reader,
                 transport,
                 new UnreadAnswers(memory, PEER),
-                MoreExecutors.newSequentialExecutor(executor),
+                new CallTurns(executor, Optional.empty()),
                 Optional.empty(),
                 Optional.empty());
     }
