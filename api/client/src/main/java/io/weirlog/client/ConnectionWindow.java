@@ -8,6 +8,7 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.weirlog.wire.GrowingWindow;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Gives a connection and its streams one [GrowingWindow]. It needs no budget, because a consumer's credit bounds what
@@ -15,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionWindow extends Http2FrameListenerDecorator {
     /// The window with which the connection must begin.
     static final int BYTES_MIN = 1 << 20;
+
+    /// A near broker counts as this far, because both sides also wait for their threads and for whole messages. The
+    /// window then holds 20 ms of the connection's rate, and grows from 50 MiB/s on.
+    private static final long ROUND_TRIP_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final Http2ConnectionHandler handler;
     private final GrowingWindow window = new GrowingWindow(BYTES_MIN, bytes -> true, System.nanoTime());
@@ -50,7 +55,7 @@ final class ConnectionWindow extends Http2FrameListenerDecorator {
     @Override
     public int onDataRead(ChannelHandlerContext context, int streamId, ByteBuf data, int padding, boolean endOfStream)
             throws Http2Exception {
-        window.passed(data.readableBytes(), 0, roundTripNanos, System.nanoTime());
+        window.passed(data.readableBytes(), 0, Math.max(roundTripNanos, ROUND_TRIP_NANOS_MIN), System.nanoTime());
         resize(handler.connection().connectionStream());
         resize(handler.connection().stream(streamId));
         return super.onDataRead(context, streamId, data, padding, endOfStream);

@@ -28,7 +28,6 @@ final class ConsumeSession extends ReadingSession {
             Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_NOT_LEADER, "the partition's leader has changed");
 
     private final ConsumerOptions options;
-    private final String clientId;
     private final Map<PartitionRef, PartitionReading> readings = new LinkedHashMap<>();
     private final Map<Integer, PartitionReading> byAssignment = new HashMap<>();
     private final AddedPartitions added;
@@ -38,7 +37,6 @@ final class ConsumeSession extends ReadingSession {
     ConsumeSession(ConsumerOptions options, Connections connections) {
         super(new ReadOptions(options), connections);
         this.options = options;
-        this.clientId = connections.config().clientId();
         this.added = new AddedPartitions(options.topics(), new UnaryCalls(connections));
         routes.renew(Long.MAX_VALUE); // No other consumer can take these partitions, so the lease never ends.
     }
@@ -73,7 +71,7 @@ final class ConsumeSession extends ReadingSession {
         byAssignment.clear();
         joining.clear();
         troubles.forget(routes::isHome);
-        var initial = Subscription.initial(options, readings.values(), credit.open(), clientId);
+        var initial = Subscription.initial(options, readings.values(), credit.open(), connections.config());
         readings.values().forEach(PartitionReading::requested);
         return connections.config().bootstrapOnly()
                 ? initial.toBuilder().setRouting(Routing.ROUTING_ANY).build()
@@ -82,7 +80,7 @@ final class ConsumeSession extends ReadingSession {
 
     @Override
     public ConsumeInitial.Builder directInitial() {
-        return Subscription.common(new ReadOptions(options), clientId);
+        return Subscription.common(new ReadOptions(options), connections.config());
     }
 
     @Override

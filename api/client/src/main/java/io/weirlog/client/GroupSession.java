@@ -115,8 +115,7 @@ final class GroupSession extends ReadingSession {
                 .setAssignor(options.assignor().toProto())
                 .setSessionTimeout(ToProto.nanos(options.sessionTimeout().toNanos()))
                 .setRebalanceTimeout(ToProto.nanos(options.rebalanceTimeout().toNanos()));
-        return Subscription.common(
-                        new ReadOptions(options), connections.config().clientId())
+        return Subscription.common(new ReadOptions(options), connections.config())
                 .setGroup(group)
                 .setStart(ToProto.start(options.start().orElseGet(() -> StartAt.offset(NOWHERE))))
                 .setSeeksOnDamage(true)
@@ -126,8 +125,7 @@ final class GroupSession extends ReadingSession {
 
     @Override
     public ConsumeInitial.Builder directInitial() {
-        return Subscription.common(
-                        new ReadOptions(options), connections.config().clientId())
+        return Subscription.common(new ReadOptions(options), connections.config())
                 .setClusterId(clusterId);
     }
 

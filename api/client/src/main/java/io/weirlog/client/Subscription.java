@@ -11,6 +11,8 @@ import java.util.Collection;
 /// Builds the initial request of a consumer's stream.
 final class Subscription {
     private static final int BATCH_BYTES_MAX = 1024 * 1024;
+    /// A broker sends messages of this size only while the consumer reads fast.
+    private static final int LARGE_BATCH_BYTES_MAX = 2 * 1024 * 1024;
 
     private Subscription() {}
 
@@ -18,8 +20,8 @@ final class Subscription {
     ///
     /// @param readings the positions reached on earlier streams
     static ConsumeInitial initial(
-            ConsumerOptions options, Collection<PartitionReading> readings, Credit credit, String clientId) {
-        return common(new ReadOptions(options), clientId)
+            ConsumerOptions options, Collection<PartitionReading> readings, Credit credit, ClientConfig config) {
+        return common(new ReadOptions(options), config)
                 .setPartitions(readings.isEmpty() ? asOptionsSay(options) : onwards(options, readings))
                 .setStart(ToProto.start(options.start()))
                 // At a damaged batch, have the broker validate the first read: the last stream may have lost the seek.
@@ -30,14 +32,15 @@ final class Subscription {
     }
 
     /// Begins the request of any stream. Without `seeks_on_damage`, its broker validates each assignment's first read.
-    static ConsumeInitial.Builder common(ReadOptions options, String clientId) {
+    static ConsumeInitial.Builder common(ReadOptions options, ClientConfig config) {
+        var bytesMax = config.maxMessageBytes() >= 2 * LARGE_BATCH_BYTES_MAX ? LARGE_BATCH_BYTES_MAX : BATCH_BYTES_MAX;
         return ConsumeInitial.newBuilder()
-                .setClientId(clientId)
+                .setClientId(config.clientId())
                 .setIsolation(options.isolation().toProto())
                 .setForm(RecordForm.RECORD_FORM_BATCHES)
                 .setRack(options.rack())
                 // Cap the message size, because the last message may exceed the remaining credit by its own size.
-                .setMaxBatchBytes(Math.min(BATCH_BYTES_MAX, Math.max(1, options.bufferBytes() / 2)));
+                .setMaxBatchBytes(Math.min(bytesMax, Math.max(1, options.bufferBytes() / 2)));
     }
 
     private static ExplicitPartitions asOptionsSay(ConsumerOptions options) {

@@ -10,6 +10,7 @@ import io.weirlog.v1.EndOfPartition;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.Resume;
 import io.weirlog.wire.Framed;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,18 @@ import java.util.function.Consumer;
 /// The simulator's way into the Java consumer of one partition: where it is, what it asks of a stream, and what it
 /// makes of the messages. Connections, threads and pauses are the simulator's.
 public final class ReaderPort {
+    private static final ClientConfig CONFIG = new ClientConfig(
+            List.of(Address.parse("unused:1")),
+            false,
+            false,
+            "consumer",
+            Duration.ZERO,
+            Duration.ZERO,
+            1 << 20,
+            Optional.empty(),
+            Optional.empty(),
+            Tracing.OFF);
+
     private static final int BUFFER_RECORDS = 20;
     private static final int BUFFER_BYTES = 4_000;
 
@@ -45,7 +58,7 @@ public final class ReaderPort {
 
     /// The first message of another stream, which goes on where the last one ended.
     public ConsumeInitial begin() {
-        var initial = Subscription.initial(options, reading.stream().toList(), credit.open(), "consumer");
+        var initial = Subscription.initial(options, reading.stream().toList(), credit.open(), CONFIG);
         reading.ifPresent(PartitionReading::requested);
         return initial;
     }

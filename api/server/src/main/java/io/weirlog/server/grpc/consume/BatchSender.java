@@ -24,6 +24,7 @@ final class BatchSender {
     private final Form form;
     private final ConsumeResponses responses;
     private final Credits credits = new Credits();
+    private final MessageSizer sizer = new MessageSizer(System.nanoTime());
 
     /// The format in which the client wants its records.
     ///
@@ -51,7 +52,8 @@ final class BatchSender {
 
     /// Returns the size limit of the next message.
     int batchBytesMax() {
-        return Math.min(Math.min(form.batchBytesMax(), credits.bytesMax()), responses.bytesMax());
+        int wanted = form.encoded() ? Math.min(form.batchBytesMax(), sizer.bytesMax()) : form.batchBytesMax();
+        return Math.min(Math.min(wanted, credits.bytesMax()), responses.bytesMax());
     }
 
     /// Returns whether the form needs so little work that a network thread may send the batches.
@@ -190,6 +192,7 @@ final class BatchSender {
         cursor.lastEpoch = lastEpoch;
         cursor.endAnnounced = false;
         credits.take(records, bytes);
+        sizer.sent(bytes, System.nanoTime());
     }
 
     /// Notifies the client once that it has reached the end of the partition.
