@@ -13,12 +13,14 @@ import org.slf4j.LoggerFactory;
 /// Thread-safe: a race only loses a remembered range.
 ///
 /// A probe takes five system calls, so it covers the next read too, and its result is trusted for a second. Bytes that
-/// are appended within that second need no probe either.
+/// are appended within that second need no probe either. Probes that continue each other look further and further
+/// ahead, so a fast reader needs few.
 public final class CachedPages {
     private static final Logger LOG = LoggerFactory.getLogger(CachedPages.class);
     private static final AtomicBoolean REFUSAL_LOGGED = new AtomicBoolean();
     private static final long TRUSTED_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long AHEAD_BYTES = 2 << 20;
+    private static final long AHEAD_BYTES_MAX = 16 << 20;
 
     private final ReopenedChannel channel;
 
@@ -30,6 +32,11 @@ public final class CachedPages {
     private record Range(long from, long to, long seenNanos) {
         boolean covers(long start, long end, long nowNanos) {
             return from <= start && end <= to && nowNanos - seenNanos < TRUSTED_NANOS;
+        }
+
+        /// A read looks at the header of its last batch first, which may lie a whole message behind this range.
+        boolean leadsTo(long start, long end, long nowNanos) {
+            return covers(start, to, nowNanos) && to < end && start - to <= 2 * AHEAD_BYTES;
         }
     }
 
@@ -83,20 +90,25 @@ public final class CachedPages {
         if (!tail.covers(size, size, nowNanos)) {
             tail = new Range(size, Long.MAX_VALUE, nowNanos);
         }
-        long end = Math.min(size, to + AHEAD_BYTES);
+        var last = latest;
+        var known = last.leadsTo(from, to, nowNanos) ? last : new Range(from, from, nowNanos);
+        long start = Math.min(from, known.to());
+        long end = Math.min(size, to + Math.clamp(known.to() - known.from(), AHEAD_BYTES, AHEAD_BYTES_MAX));
+        // A longer range keeps the age of its oldest part.
+        var found = new Range(known.from(), end, known.seenNanos());
         try (var arena = Arena.ofConfined()) {
-            var pages = file.map(FileChannel.MapMode.READ_ONLY, from, end - from, arena);
+            var pages = file.map(FileChannel.MapMode.READ_ONLY, start, end - start, arena);
             if (!hold(pages)) {
-                if (!hold(pages.asSlice(0, to - from))) {
+                if (!hold(pages.asSlice(from - start, to - from))) {
                     return false;
                 }
-                end = to;
+                found = new Range(from, to, nowNanos);
             }
         }
-        if (end == size) {
-            tail = new Range(from, Long.MAX_VALUE, nowNanos);
+        if (found.to() == size) {
+            tail = new Range(found.from(), Long.MAX_VALUE, found.seenNanos());
         } else {
-            latest = new Range(from, end, nowNanos);
+            latest = found;
         }
         return true;
     }
