@@ -5,6 +5,7 @@
 // cached gets an answer that fits the model. Writes and memory maps are not slowed.
 //
 // SLOW_DISK_STATE names the file that holds `struct state`. SLOW_DISK_PATHS is a glob of the files with slow reads.
+// If it is empty, reads make no additional system call.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
@@ -93,7 +94,7 @@ static bool is_cached(int file, off_t from, off_t to) {
 static bool load(int file, off_t from, size_t bytes, bool may_wait) {
     static char discarded[BLOCK_BYTES];
     struct stat status;
-    if (from < 0 || !is_slow(file) || fstat(file, &status) != 0) {
+    if (from < 0 || *slow_paths == 0 || !is_slow(file) || fstat(file, &status) != 0) {
         return true;
     }
     // The kernel's read-ahead would load blocks for free.

@@ -39,14 +39,14 @@ public final class Figures {
         return new Figures(contenders, peer, true);
     }
 
-    public void add(String row, String contender, double value) {
+    public synchronized void add(String row, String contender, double value) {
         rows.computeIfAbsent(row, _ -> new LinkedHashMap<>())
                 .computeIfAbsent(contender, _ -> new ArrayList<>())
                 .add(value);
     }
 
     /// @param isFull whether the processors were full in this round, which the table then says
-    public void add(String row, String contender, double value, boolean isFull) {
+    public synchronized void add(String row, String contender, double value, boolean isFull) {
         add(row, contender, value);
         if (isFull) {
             fullRounds.merge(new Cell(row, contender), 1, Integer::sum);
@@ -60,8 +60,16 @@ public final class Figures {
         other.fullRounds.forEach((cell, count) -> fullRounds.merge(cell, count, Integer::sum));
     }
 
+    /// Returns the rows that another contender has, with that one as the peer.
+    public Figures beside(String otherPeer) {
+        var copy = new Figures(contenders, otherPeer, byRounds);
+        copy.addAll(this);
+        copy.rows.values().removeIf(byContender -> !byContender.containsKey(otherPeer));
+        return copy;
+    }
+
     /// Prints one row per figure, with each contender's median, its ratio to the peer's, and the range of the samples.
-    public void print(PrintStream out) {
+    public synchronized void print(PrintStream out) {
         out.println("| | " + String.join(" | ", contenders) + " |");
         out.println("|---" + "|---".repeat(contenders.size()) + "|");
         rows.forEach((row, byContender) -> {
@@ -101,11 +109,11 @@ public final class Figures {
         return peer;
     }
 
-    /// The figure as a multiple of the peer's; empty if one of them was not measured.
+    /// The figure as a multiple of the peer's; empty if one of them was not measured, or a round is unfinished.
     public OptionalDouble ratio(String row, String contender) {
         var values = values(row, contender);
         var peers = values(row, peer);
-        return values.isEmpty() || peers.isEmpty() || median(peers) == 0
+        return values.isEmpty() || peers.isEmpty() || median(peers) == 0 || (byRounds && values.size() != peers.size())
                 ? OptionalDouble.empty()
                 : OptionalDouble.of(byRounds ? RoundRatios.of(values, peers).median() : median(values) / median(peers));
     }

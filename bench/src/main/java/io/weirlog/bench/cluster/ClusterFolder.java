@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// The folder that `weirlog cluster init` writes. Kafka's nodes take their certificates from it too, and accept the
 /// administrator's token as a password.
@@ -24,11 +25,17 @@ public record ClusterFolder(Path path) {
 
     /// Runs the command for these hosts, and lets the first three be the controllers.
     public static ClusterFolder init(Path path, Network network, int hosts) throws IOException, InterruptedException {
+        var machines = IntStream.rangeClosed(1, hosts).mapToObj(id -> network.address(id) + "=" + Network.rack(id));
+        return init(path, machines.toList(), "");
+    }
+
+    /// @param javaOptions may name another build, whose command then writes the bundles
+    public static ClusterFolder init(Path path, List<String> machines, String javaOptions)
+            throws IOException, InterruptedException {
         var arguments = new ArrayList<>(List.of("cluster", "init", "--kafka", "--out", path.toString()));
-        for (int id = 1; id <= hosts; id++) {
-            arguments.add(network.address(id) + "=" + Network.rack(id));
-        }
-        WeirlogNodes.command(arguments, path.resolveSibling("init.out")).awaitEnd(INIT_SECONDS_MAX);
+        arguments.addAll(machines);
+        WeirlogNodes.command(arguments, javaOptions, path.resolveSibling("init.out"))
+                .awaitEnd(INIT_SECONDS_MAX);
         return new ClusterFolder(path);
     }
 

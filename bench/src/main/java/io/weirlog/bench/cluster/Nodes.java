@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 /// Nodes of one cluster, each a process, numbered from 1 on.
 public abstract class Nodes implements AutoCloseable {
     private static final Polling DELETION = new Polling(120, 100);
-    private static final long EVICTION_SECONDS_MAX = 300;
+    private static final long COMMAND_SECONDS_MAX = 300;
 
     private final Path folder;
     private final int count;
@@ -50,7 +50,7 @@ public abstract class Nodes implements AutoCloseable {
         return network.map(hosts -> hosts.address(id)).orElse("127.0.0.1");
     }
 
-    /// Gives the nodes TLS, logins and racks. This must follow [#placeIn], and precede the first start.
+    /// Gives the nodes TLS, logins and racks. This must follow any [#placeIn], and precede the first start.
     public void secureWith(ClusterFolder cluster) throws IOException {
         throw new UnsupportedOperationException("these nodes have no logins");
     }
@@ -121,7 +121,7 @@ public abstract class Nodes implements AutoCloseable {
                 new ArrayList<>(List.of("find", data, "-ignore_readdir_race", "-type", "f", "-path", "*/" + glob));
         command.addAll(
                 List.of("-exec", "dd", "of={}", "oflag=nocache", "conv=nocreat,notrunc,fdatasync", "count=0", ";"));
-        NodeProcess.start(command, Map.of(), folder.resolve("evict.out")).awaitEnd(EVICTION_SECONDS_MAX);
+        NodeProcess.start(command, Map.of(), folder.resolve("evict.out")).awaitEnd(COMMAND_SECONDS_MAX);
     }
 
     /// The addresses of all nodes, separated by commas.
@@ -152,6 +152,26 @@ public abstract class Nodes implements AutoCloseable {
     /// Returns the total CPU time of the running nodes.
     public final Duration cpu() {
         return running.values().stream().map(NodeProcess::cpu).reduce(Duration.ZERO, Duration::plus);
+    }
+
+    /// Returns the part of [#cpu] that the JIT compilers' threads have used. Without Linux's `/proc` it is zero.
+    public final Duration compilersCpu() {
+        return Duration.ofNanos(
+                compilers().values().stream().mapToLong(nanos -> nanos).sum());
+    }
+
+    /// Lets the compilers run only on an idle processor, so that those of one cluster do not slow another's turn.
+    public final void idleCompilers() throws IOException, InterruptedException {
+        for (var thread : compilers().keySet()) {
+            var command = List.of("chrt", "--idle", "--pid", "0", thread);
+            NodeProcess.start(command, Map.of(), folder.resolve("chrt.out")).awaitEnd(COMMAND_SECONDS_MAX);
+        }
+    }
+
+    private Map<String, Long> compilers() {
+        var all = new TreeMap<String, Long>();
+        running.values().forEach(node -> all.putAll(ThreadUse.compilersOf(node)));
+        return all;
     }
 
     /// Returns the bytes that all running nodes have allocated on their heaps.

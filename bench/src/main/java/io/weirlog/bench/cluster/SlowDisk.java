@@ -23,6 +23,8 @@ public final class SlowDisk {
     private final Path state;
 
     /// Compiles the library, which the node loads from its next start on.
+    ///
+    /// @param topic the topic with slow reads; empty if only syncs are to be slow
     public SlowDisk(Nodes nodes, int id, String topic) throws IOException, InterruptedException {
         var source = WeirlogNodes.launcher().resolveSibling("bench/programs/slow-disk.c");
         var library = nodes.folder().resolve("slow-disk-" + id + ".so").toString();
@@ -37,7 +39,7 @@ public final class SlowDisk {
                         "SLOW_DISK_STATE",
                         state.toString(),
                         "SLOW_DISK_PATHS",
-                        "*/" + topic + "-*.log"));
+                        topic.isEmpty() ? "" : "*/" + topic + "-*.log"));
     }
 
     /// Lets each further sync of any file occupy the disk for this long.

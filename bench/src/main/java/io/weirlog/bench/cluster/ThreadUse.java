@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -48,8 +49,7 @@ public final class ThreadUse {
     private void count(Path thread) throws IOException {
         try {
             var kind = Files.readString(thread.resolve("comm")).strip().replaceAll("[-#0-9]+$", "");
-            var cpuNanos =
-                    Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", 2)[0]);
+            var cpuNanos = cpuNanos(thread);
             var status = Files.readAllLines(thread.resolve("status"));
             var wakeUps = switches(status, "voluntary_ctxt_switches:");
             var switches = wakeUps + switches(status, "nonvoluntary_ctxt_switches:");
@@ -59,6 +59,26 @@ public final class ThreadUse {
                 throw e;
             }
         }
+    }
+
+    private static long cpuNanos(Path thread) throws IOException {
+        return Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", 2)[0]);
+    }
+
+    /// Returns the nanoseconds of each compiler's thread by its id. A process that has ended has none.
+    static Map<String, Long> compilersOf(NodeProcess node) {
+        var nanos = new HashMap<String, Long>();
+        var tasks = node.procFolder().resolve("task");
+        for (var id : Objects.requireNonNullElse(tasks.toFile().list(), new String[0])) {
+            try {
+                if (isCompiler(Files.readString(tasks.resolve(id, "comm")))) {
+                    nanos.put(id, cpuNanos(tasks.resolve(id)));
+                }
+            } catch (IOException _) {
+                // The thread has ended meanwhile.
+            }
+        }
+        return nanos;
     }
 
     private static long switches(List<String> status, String label) {

@@ -1,6 +1,7 @@
 package io.weirlog.bench.cluster;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +20,7 @@ public final class WeirlogNodes extends Nodes {
     /// The first start after a build includes the training for fast starts.
     private static final long READY_SECONDS_MAX = 300;
 
-    private static final int PORTS_EACH = 4;
+    private static final int PORTS_EACH = 5;
     private static final String CLIENT_HOST = "client.advertised.host";
     /// This JVM option selects another checkout's `deploy/target/weirlog` as the program to run.
     private static final Pattern OTHER_BUILD = Pattern.compile("-Dweirlog\\.build=(\\S+)");
@@ -27,6 +28,7 @@ public final class WeirlogNodes extends Nodes {
     private final List<String> roles;
     private final Map<String, String> settings;
     private final Extras extras;
+    private Optional<ClusterFolder> secured = Optional.empty();
 
     /// Optional node settings.
     ///
@@ -72,34 +74,42 @@ public final class WeirlogNodes extends Nodes {
 
     /// Starts a `weirlog` command of this run's build.
     static NodeProcess command(List<String> arguments, Path output) throws IOException {
+        return command(arguments, "", output);
+    }
+
+    /// @param javaOptions may name another build
+    static NodeProcess command(List<String> arguments, String javaOptions, Path output) throws IOException {
         var command = new ArrayList<>(arguments);
         command.addFirst(launcher().toString());
-        return NodeProcess.start(command, home(), output);
+        return NodeProcess.start(command, home(javaOptions), output);
     }
 
     static Path launcher() {
         return Path.of(System.getProperty("weirlog.launcher", "weirlog"));
     }
 
-    /// Makes the launcher use this run's build, even if it looks outdated. Training runs first, because in the
+    /// Makes the launcher use this run's build or the one that the options name, even if it looks outdated. Training
+    /// runs first, because in the
     /// background it would disturb the measurement.
-    private static Map<String, String> home() {
+    private static Map<String, String> home(String javaOptions) {
+        var other = OTHER_BUILD.matcher(javaOptions).results().map(option -> option.group(1));
         return Map.of(
                 "WEIRLOG_HOME",
-                launcher().resolveSibling("deploy/target/weirlog").toString(),
+                other.reduce(launcher().resolveSibling("deploy/target/weirlog").toString(), (_, last) -> last),
                 "WEIRLOG_TRAIN",
                 System.getenv().getOrDefault("WEIRLOG_TRAIN", "first"));
     }
 
-    /// Each node has the settings of its bundle, except for its ports.
+    /// Each node has the settings of its bundle, except for its ports. Nodes on one host share a bundle.
     @Override
     public void secureWith(ClusterFolder cluster) throws IOException {
         for (int id = 1; id <= count(); id++) {
             var bundle = cluster.weirlogNode(host(id));
-            bundle.keySet().removeAll(List.of("controller.quorum", "kafka.port"));
+            bundle.keySet().removeAll(List.of("controller.quorum", "kafka.port", "node.id"));
             ownSettings(id).putAll(bundle);
-            configure(id, "http.port", "7180");
+            configure(id, "http.port", Integer.toString(port(id, 4)));
         }
+        secured = Optional.of(cluster);
     }
 
     @Override
@@ -138,11 +148,7 @@ public final class WeirlogNodes extends Nodes {
         }
         all.put("controller.quorum", quorum());
         all.putAll(ownSettings(id));
-        var environment = new TreeMap<>(home());
-        OTHER_BUILD
-                .matcher(extras.javaOptions())
-                .results()
-                .forEach(option -> environment.put("WEIRLOG_HOME", option.group(1)));
+        var environment = new TreeMap<>(home(extras.javaOptions()));
         var options = Optional.ofNullable(System.getenv("WEIRLOG_JAVA_OPTS")).orElse("-Xmx1g");
         environment.put("WEIRLOG_JAVA_OPTS", String.join(" ", options, NodeProcess.LOCAL_JMX, extras.javaOptions()));
         // A deleted topic must free its memory and its disk for the next round, as it does at Kafka.
@@ -203,12 +209,28 @@ public final class WeirlogNodes extends Nodes {
 
     @Override
     public Map<String, Object> kafkaClientConfig() {
-        return KafkaNodes.clientConfig(kafkaAddresses(), authority().map(Path::toString));
+        try {
+            return secured.isPresent()
+                    ? secured.get().kafkaClient(kafkaAddresses())
+                    : KafkaNodes.clientConfig(kafkaAddresses(), authority().map(Path::toString));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Returns the token that clients must send, if the nodes ask for logins.
+    public Optional<String> token() {
+        try {
+            return secured.isPresent() ? Optional.of(secured.get().token()) : Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /// Returns the certificate that clients must trust, if the nodes use TLS.
     public Optional<Path> authority() {
-        return Optional.ofNullable(settings.get("tls.ca")).map(Path::of);
+        return secured.map(ClusterFolder::authority)
+                .or(() -> Optional.ofNullable(settings.get("tls.ca")).map(Path::of));
     }
 
     /// Sends SIGTERM, and waits for the node to exit.

@@ -4,8 +4,10 @@ import com.google.protobuf.ByteString;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.bench.cluster.WeirlogNodes;
 import io.weirlog.v1.AppendRequest;
@@ -40,6 +42,8 @@ final class Stubs implements Client.Requester {
             .build();
 
     private static final long ENDLESS_CREDIT = 1L << 40;
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     private final ManagedChannel channel;
     private final String topic;
@@ -47,7 +51,10 @@ final class Stubs implements Client.Requester {
 
     /// @param number spreads the connections over the nodes
     Stubs(WeirlogNodes nodes, int number, String topic, Tally tally) throws IOException {
+        var login = new Metadata();
+        nodes.token().ifPresent(token -> login.put(AUTHORIZATION, "Bearer " + token));
         this.channel = NettyChannelBuilder.forTarget(nodes.address(1 + number % nodes.count()), credentials(nodes))
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(login))
                 .directExecutor()
                 .build();
         this.topic = topic;

@@ -10,6 +10,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
@@ -40,6 +43,7 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
     private static final int WARM_UP_RATE = 4_000;
     private static final Duration WARM_UP_STEP = Duration.ofSeconds(2);
     private static final Duration LATENCY_LEAD = Duration.ofSeconds(1);
+    private static final long BULK_MINUTES_MAX = 5;
     /// Makes topic names unique, because contenders may share a cluster and clients cache topics by name.
     private static final AtomicInteger TOPICS = new AtomicInteger();
 
@@ -86,29 +90,26 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
         contender.nodes().awaitGone(topic);
     }
 
-    /// Sends small and large requests of each kind, in turns, until the time is over. Three nodes on two processors
-    /// need minutes until their code is compiled, and the compiler takes a third of the CPU time meanwhile.
+    /// Sends small and large requests of each kind once. Three nodes on two processors need minutes of this until
+    /// their code is compiled, and the compiler takes a third of the CPU time meanwhile.
     ///
     /// @param transactions whether to include transactions
-    void warmUp(Contender contender, Duration duration, boolean transactions) throws Exception {
-        var endNanos = System.nanoTime() + duration.toNanos();
-        while (System.nanoTime() - endNanos < 0) {
-            withTopic(contender, WARM_UP_RECORD_BYTES, workload -> {
-                var records = records(WARM_UP_MEBIBYTES, WARM_UP_RECORD_BYTES);
-                workload.produce(writing(DEFAULT_LINGER, WARM_UP_BATCH_BYTES), records);
-                workload.produce(writing(DEFAULT_LINGER, FULL_BATCH_BYTES), records);
-                workload.consume(2 * records);
-                workload.latency(writingAtOnce(), WARM_UP_RATE, Duration.ZERO, WARM_UP_STEP);
-                if (transactions) {
-                    inTransactions(contender, workload, load -> {
-                        load.commit(partitions, Duration.ZERO, WARM_UP_STEP);
-                        var _ = load.write(TRANSACTION_LEAD, WARM_UP_STEP.dividedBy(2));
-                    });
-                }
-                new Workload(contender, workload.topic(), WARM_UP_SMALL_RECORD_BYTES)
-                        .produce(writing(DEFAULT_LINGER, FULL_BATCH_BYTES), 4 * records);
-            });
-        }
+    void warmUp(Contender contender, boolean transactions) throws Exception {
+        withTopic(contender, WARM_UP_RECORD_BYTES, workload -> {
+            var records = records(WARM_UP_MEBIBYTES, WARM_UP_RECORD_BYTES);
+            workload.produce(writing(DEFAULT_LINGER, WARM_UP_BATCH_BYTES), records);
+            workload.produce(writing(DEFAULT_LINGER, FULL_BATCH_BYTES), records);
+            workload.consume(2 * records);
+            workload.latency(writingAtOnce(), WARM_UP_RATE, Duration.ZERO, WARM_UP_STEP);
+            if (transactions) {
+                inTransactions(contender, workload, load -> {
+                    load.commit(partitions, Duration.ZERO, WARM_UP_STEP);
+                    var _ = load.write(TRANSACTION_LEAD, WARM_UP_STEP.dividedBy(2));
+                });
+            }
+            new Workload(contender, workload.topic(), WARM_UP_SMALL_RECORD_BYTES)
+                    .produce(writing(DEFAULT_LINGER, FULL_BATCH_BYTES), 4 * records);
+        });
     }
 
     /// Writes at full speed, and reports that before the topic is deleted.
@@ -143,30 +144,63 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
         figures.add(row + ", MiB/s", name, measured.mebibytesPerSecond());
         figures.add(row + ", CPU s/million, client", name, measured.clientCpuSecondsPerMillion());
         figures.add(row + ", CPU s/million, all nodes", name, measured.nodesCpuSecondsPerMillion());
+        figures.add(
+                row + ", CPU s/million, all nodes without compilers",
+                name,
+                measured.nodesCpuSecondsPerMillionWithoutCompilers());
+        figures.add(row + ", " + COMPILING, name, measured.compilersPercent());
         figures.add(row + ", % busy, the client's calling thread", name, measured.callerBusyPercent());
         figures.add(row + ", client allocates B/record", name, measured.clientAllocatedBytesPerRecord());
     }
 
-    void latency(String name, Contender contender, int recordBytes, int rate, Duration measured) throws Exception {
-        latency(name, contender, recordBytes, 0, rate, measured);
-    }
-
     void latency(String name, Contender contender, int recordBytes, int keys, int rate, Duration measured)
             throws Exception {
-        withTopic(contender, recordBytes, keys, workload -> {
-            var before = ThreadUse.of(contender.nodes());
-            var machineBefore = ProcessorUse.now();
-            var micros = workload.latency(writingAtOnce(), rate, LATENCY_LEAD, measured);
-            var machine = ProcessorUse.now();
-            var isFull = machine.isFullSince(machineBefore);
-            var used = ThreadUse.of(contender.nodes()).since(before);
-            var row = keysRow(keys) + latencyRow(recordBytes, rate);
-            figures.add(row + "p50 ms", name, micros.getValueAtPercentile(50) / 1e3, isFull);
-            figures.add(row + "p99 ms", name, micros.getValueAtPercentile(99) / 1e3, isFull);
-            figures.add(row + "p99.9 ms", name, micros.getValueAtPercentile(99.9) / 1e3, isFull);
-            figures.add(row + "% of the processors busy", name, machine.busyPercentSince(machineBefore));
-            addUse(row, name, used, rate * LATENCY_LEAD.plus(measured).toSeconds() * nodes);
+        var row = keysRow(keys) + latencyRow(recordBytes, rate);
+        withTopic(contender, recordBytes, keys, workload -> latency(row, name, contender, workload, rate, measured));
+    }
+
+    /// Measures records of 1 KiB, while another producer writes large batches to another topic of the same cluster.
+    ///
+    /// @param condition the beginning of the rows' names
+    /// @param bulkRate the other producer's mebibytes per second; 0: there is none
+    void latencyBeside(String condition, String name, Contender contender, int rate, int bulkRate, Duration measured)
+            throws Exception {
+        var bytes = LargeWrites.RECORD_BYTES;
+        var row = condition + (bulkRate == 0 ? "" : "beside " + bulkRate + " MiB/s: ") + latencyRow(bytes, rate);
+        withTopic(contender, bytes, workload -> {
+            if (bulkRate == 0) {
+                latency(row, name, contender, workload, rate, measured);
+                return;
+            }
+            withTopic(contender, bytes, bulk -> {
+                var isOver = new AtomicBoolean();
+                var writing = writing(DEFAULT_LINGER, FULL_BATCH_BYTES);
+                var written = new FutureTask<>(() -> bulk.produceUntil(writing, bulkRate, isOver::get));
+                Thread.ofPlatform().daemon().start(written);
+                try {
+                    latency(row, name, contender, workload, rate, measured);
+                } finally {
+                    isOver.set(true);
+                }
+                var reached = written.get(BULK_MINUTES_MAX, TimeUnit.MINUTES).mebibytesPerSecond();
+                figures.add(row + "MiB/s of the bulk writer", name, reached);
+            });
         });
+    }
+
+    private void latency(String row, String name, Contender contender, Workload workload, int rate, Duration measured)
+            throws IOException {
+        var before = ThreadUse.of(contender.nodes());
+        var machineBefore = ProcessorUse.now();
+        var micros = workload.latency(writingAtOnce(), rate, LATENCY_LEAD, measured);
+        var machine = ProcessorUse.now();
+        var isFull = machine.isFullSince(machineBefore);
+        var used = ThreadUse.of(contender.nodes()).since(before);
+        figures.add(row + "p50 ms", name, micros.getValueAtPercentile(50) / 1e3, isFull);
+        figures.add(row + "p99 ms", name, micros.getValueAtPercentile(99) / 1e3, isFull);
+        figures.add(row + "p99.9 ms", name, micros.getValueAtPercentile(99.9) / 1e3, isFull);
+        figures.add(row + "% of the processors busy", name, machine.busyPercentSince(machineBefore));
+        addUse(row, name, used, rate * LATENCY_LEAD.plus(measured).toSeconds() * nodes);
     }
 
     /// @param appends the total number of appends on all nodes

@@ -4,6 +4,7 @@ import static io.weirlog.bench.load.Contenders.FSYNC;
 import static io.weirlog.bench.load.Contenders.KAFKA;
 import static io.weirlog.bench.load.Contenders.KAFKA_PORT;
 import static io.weirlog.bench.load.Contenders.KAFKA_PORT_FSYNC;
+import static io.weirlog.bench.load.Contenders.KAFKA_PORT_RELEASE;
 import static io.weirlog.bench.load.Contenders.KAFKA_SYNC;
 import static io.weirlog.bench.load.Contenders.KAFKA_TLS;
 import static io.weirlog.bench.load.Contenders.PAGE_CACHE;
@@ -11,11 +12,16 @@ import static io.weirlog.bench.load.Contenders.RELEASE;
 import static io.weirlog.bench.load.Contenders.TLS;
 import static io.weirlog.bench.load.Contenders.TLS_FSYNC;
 
+import io.weirlog.bench.cluster.ClusterFolder;
 import io.weirlog.bench.cluster.KafkaNodes;
+import io.weirlog.bench.cluster.Nodes;
+import io.weirlog.bench.cluster.SlowDisk;
 import io.weirlog.bench.cluster.WeirlogNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -33,16 +39,20 @@ final class Clusters {
     private final Setup setup;
     private final Map<Kind, WeirlogNodes> weirlog = new HashMap<>();
     private final Map<Kind, KafkaNodes> kafka = new HashMap<>();
+    private final List<SlowDisk> slowDisks = new ArrayList<>();
 
+    /// @param tls whether the cluster needs certificates besides those of a bundle
     private record Kind(boolean tls, String options, boolean cachedQueues) {}
 
     /// The properties that all clusters have, whatever their contenders' names say.
     ///
+    /// @param logins whether the nodes have the bundle of `weirlog cluster init`, which includes TLS
     /// @param archive whether Weirlog's topics are archived; Kafka's never are
     /// @param disks the number of each node's data directories
     /// @param release the program that the contender [Contenders#RELEASE] runs
-    record Setup(boolean tls, boolean archive, int disks, Optional<Path> release) {
-        static final Setup PLAIN = new Setup(false, false, 1, Optional.empty());
+    /// @param slowSyncs whether [#delaySyncs] has an effect
+    record Setup(boolean tls, boolean logins, boolean archive, int disks, Optional<Path> release, boolean slowSyncs) {
+        static final Setup PLAIN = new Setup(false, false, false, 1, Optional.empty(), false);
     }
 
     /// @param forQueues whether each durability class gets its own cluster, because all queues of a cluster share
@@ -63,8 +73,8 @@ final class Clusters {
         var options = optionsAt < 0 ? "" : name.substring(optionsAt + 1);
         var kind = optionsAt < 0 ? name : name.substring(0, optionsAt);
         var cachedQueues = forQueues && List.of(PAGE_CACHE, KAFKA_PORT).contains(kind);
-        var plain = new Kind(setup.tls(), options, cachedQueues);
-        var encrypted = new Kind(true, options, cachedQueues);
+        var plain = new Kind(setup.tls() && !setup.logins(), options, cachedQueues);
+        var encrypted = new Kind(!setup.logins(), options, cachedQueues);
         return switch (kind) {
             case FSYNC -> new WeirlogContender(weirlog(plain), topics("fsync"));
             case PAGE_CACHE -> new WeirlogContender(weirlog(plain), topics("page-cache"));
@@ -72,6 +82,7 @@ final class Clusters {
             case TLS -> new WeirlogContender(weirlog(encrypted), topics("page-cache"));
             case TLS_FSYNC -> new WeirlogContender(weirlog(encrypted), topics("fsync"));
             case KAFKA_PORT_FSYNC -> KafkaContender.withWeirlog(weirlog(plain), topics("fsync"));
+            case KAFKA_PORT_RELEASE -> KafkaContender.withWeirlog(weirlog(released(plain)), topics("fsync"));
             case KAFKA_PORT -> KafkaContender.withWeirlog(weirlog(plain), topics("page-cache"));
             case KAFKA -> KafkaContender.withKafka(kafka(plain), Map.of());
             case KAFKA_SYNC -> KafkaContender.withKafka(kafka(plain), Map.of("flush.messages", "1"));
@@ -104,8 +115,7 @@ final class Clusters {
             }
             var roles = Collections.nCopies(nodes, "controller,broker");
             cluster = new WeirlogNodes(folder, roles, settings, new WeirlogNodes.Extras(true, kind.options()));
-            cluster.useDirectories(setup.disks());
-            cluster.startAll();
+            start(cluster, folder, kind);
             weirlog.put(kind, cluster);
         }
         return cluster;
@@ -114,10 +124,31 @@ final class Clusters {
     private KafkaNodes kafka(Kind kind) throws IOException, InterruptedException {
         var cluster = kafka.get(kind);
         if (cluster == null) {
-            cluster = KafkaContender.startKafka(newFolder(), nodes, kind.tls(), setup.disks(), kind.options());
+            var folder = newFolder();
+            cluster = KafkaContender.newKafka(folder, nodes, kind.tls(), kind.options());
+            start(cluster, folder, kind);
             kafka.put(kind, cluster);
         }
         return cluster;
+    }
+
+    private void start(Nodes cluster, Path folder, Kind kind) throws IOException, InterruptedException {
+        cluster.useDirectories(setup.disks());
+        if (setup.logins()) {
+            var machine = List.of("127.0.0.1=rack");
+            cluster.secureWith(ClusterFolder.init(folder.resolve("bundles"), machine, kind.options()));
+        }
+        for (var id = 1; id <= nodes && setup.slowSyncs(); id++) {
+            slowDisks.add(new SlowDisk(cluster, id, ""));
+        }
+        cluster.startAll();
+    }
+
+    /// Adds this time to each further sync of every node.
+    void delaySyncs(Duration delay) throws IOException {
+        for (var disk : slowDisks) {
+            disk.delaySyncs(delay);
+        }
     }
 
     private Path newFolder() throws IOException {

@@ -6,6 +6,7 @@ import io.weirlog.bench.cluster.TemporaryDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,6 +37,7 @@ final class Contenders implements AutoCloseable {
     static final String KAFKA_PORT = "kafka port page-cache";
 
     static final String KAFKA_PORT_FSYNC = "kafka port fsync";
+    static final String KAFKA_PORT_RELEASE = "kafka port release";
 
     private final TemporaryDirectory folder;
     private final int nodes;
@@ -109,13 +111,25 @@ final class Contenders implements AutoCloseable {
         running.values().removeAll(unused);
     }
 
+    /// Lets only these running contenders take turns from now on. All clusters stay up.
+    void narrow(List<String> names) {
+        selected.clear();
+        names.forEach(name -> selected.put(name, Objects.requireNonNull(running.get(name), name)));
+    }
+
+    void delaySyncs(Duration delay) throws IOException {
+        shared.delaySyncs(delay);
+    }
+
     Contender get(String name) {
         return Objects.requireNonNull(selected.get(name), name);
     }
 
     /// Gives each cluster that is still cold the same warm-up time, which its contenders share. A warm-up ends with a
     /// whole cycle and so runs over. Kafka therefore comes last, and gets at least as long as any other cluster.
-    void warmUp(Cases cases, Duration eachNode, boolean transactions) throws Exception {
+    ///
+    /// @param restPercent a warm-up ends once the compilers' share is below this for each contender
+    void warmUp(Cases cases, Duration eachNode, double restPercent, boolean transactions) throws Exception {
         var clusters = selected.values().stream()
                 .map(Contender::nodes)
                 .sorted(Comparator.comparing(cluster -> cluster instanceof KafkaNodes))
@@ -125,22 +139,37 @@ final class Contenders implements AutoCloseable {
         for (var cluster : clusters) {
             if (warm.add(cluster) && plannedNanos > 0) {
                 var nanos = cluster instanceof KafkaNodes ? longestNanos : plannedNanos;
-                longestNanos = Math.max(longestNanos, warmUpCluster(cluster, cases, nanos, transactions));
+                longestNanos = Math.max(longestNanos, warmUpCluster(cluster, cases, nanos, restPercent, transactions));
             }
         }
     }
 
-    /// Returns the nanoseconds that it took. A contender's overrun shortens the next one's share.
-    private long warmUpCluster(Nodes cluster, Cases cases, long nanos, boolean transactions) throws Exception {
+    /// Returns the nanoseconds that it took. The cluster's contenders take turns, and each gets at least one cycle.
+    private long warmUpCluster(Nodes cluster, Cases cases, long nanos, double restPercent, boolean transactions)
+            throws Exception {
         var names = selected.keySet().stream()
                 .filter(name -> get(name).nodes().equals(cluster))
                 .toList();
         var beganNanos = System.nanoTime();
-        for (var i = 0; i < names.size(); i++) {
-            System.err.printf("warm-up: %s%n", names.get(i));
-            var leftNanos = beganNanos + nanos * (i + 1) / names.size() - System.nanoTime();
-            cases.warmUp(get(names.get(i)), Duration.ofNanos(leftNanos), transactions);
+        var shares = new HashMap<String, Double>();
+        for (var cycle = 0;
+                cycle < names.size()
+                        || (System.nanoTime() - beganNanos < nanos && Collections.max(shares.values()) >= restPercent);
+                cycle++) {
+            var name = names.get(cycle % names.size());
+            var watch = new Measured.Watch(cluster);
+            cases.warmUp(get(name), transactions);
+            var used = watch.stop(0, 0);
+            shares.put(name, used.compilersPercent());
+            System.err.printf(
+                    "warm-up: %s, %d s, %.1f %s%n",
+                    name, used.wall().toSeconds(), used.compilersPercent(), Cases.COMPILING);
         }
+        var seconds = (System.nanoTime() - beganNanos) / 1e9;
+        shares.forEach((name, share) -> {
+            cases.figures().add("warm-up, seconds of the cluster", name, seconds);
+            cases.figures().add("warm-up, last cycle, " + Cases.COMPILING, name, share);
+        });
         return System.nanoTime() - beganNanos;
     }
 

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,6 @@ import picocli.CommandLine.Option;
 public final class Everyday extends Benchmark {
     private static final int REPLICATED_NODES = 3;
     private static final int PARTITIONS = 6;
-    private static final int LATENCY_RATE = 1_000;
 
     private static final Map<EverydayLoad, Double> CPU_RATIOS_MAX = Map.of(
             EverydayLoad.LZ4, 1.1,
@@ -51,8 +51,9 @@ public final class Everyday extends Benchmark {
 
     private enum Case {
         LOADS,
-        LATENCY,
         LARGE,
+        IDLE,
+        LATENCY,
         SUSTAINED
     }
 
@@ -88,6 +89,15 @@ public final class Everyday extends Benchmark {
     private List<String> only = List.of();
 
     @Option(
+            names = "--for",
+            description = "Measure a case only with these of the contenders, separated by commas.",
+            paramLabel = "CASE=CONTENDERS")
+    private Map<Case, String> onlyFor = new EnumMap<>(Case.class);
+
+    @Option(names = "--beside", split = ",", description = "Also print ratios to these.", paramLabel = "CONTENDER")
+    private List<String> otherPeers = new ArrayList<>();
+
+    @Option(
             names = "--release",
             description = "Also measure this deploy/target/weirlog of another version, with fsync.",
             paramLabel = "FOLDER")
@@ -95,6 +105,9 @@ public final class Everyday extends Benchmark {
 
     @Option(names = "--tls", description = "Encrypt every connection.")
     private boolean tls;
+
+    @Option(names = "--logins", description = "Give the nodes the bundle of cluster init, with TLS and logins.")
+    private boolean logins;
 
     @Option(names = "--archive", description = "Archive Weirlog's topics in a folder.")
     private boolean archive;
@@ -119,7 +132,7 @@ public final class Everyday extends Benchmark {
     @Option(
             names = "--seconds",
             defaultValue = "1.5",
-            description = "The length of a turn; default ${DEFAULT-VALUE}. The case LATENCY rounds it up.")
+            description = "The length of a turn; default ${DEFAULT-VALUE}. LATENCY and IDLE round it up.")
     private double seconds;
 
     @Option(
@@ -127,6 +140,34 @@ public final class Everyday extends Benchmark {
             defaultValue = "48",
             description = "For each cluster, before the loads and before the other cases; default ${DEFAULT-VALUE}.")
     private int warmUpSeconds;
+
+    @Option(
+            names = "--rest-percent",
+            description = "End the warm-up of the other cases once the compilers have less of the nodes' CPU.")
+    private double restPercent;
+
+    @Option(names = "--idle-compilers", description = "After that warm-up, give the nodes' compilers only idle time.")
+    private boolean idleCompilers;
+
+    @Option(names = "--rate", defaultValue = "1000", description = "Records per second of LATENCY; default 1000.")
+    private int rate;
+
+    @Option(
+            names = "--bulk-rate",
+            split = ",",
+            defaultValue = "0",
+            description = "Measure LATENCY beside a writer of each of these MiB/s; default 0, for none.")
+    private List<Integer> bulkRates = List.of();
+
+    @Option(
+            names = "--sync-millis",
+            split = ",",
+            defaultValue = "0",
+            description = "Measure LATENCY with each of these times added to every sync; default 0.")
+    private List<Integer> syncMillis = List.of();
+
+    @Option(names = "--no-floor", description = "Do not measure the disk's floor.")
+    private boolean noFloor;
 
     @Option(names = "--mebibytes", defaultValue = "128", description = "Of a turn of LARGE; default ${DEFAULT-VALUE}.")
     private int mebibytes;
@@ -159,6 +200,11 @@ public final class Everyday extends Benchmark {
         if (release.isPresent() && !Files.isDirectory(release.get().resolve("lib"))) {
             throw new IllegalArgumentException("--release is " + release.get() + ", which has no folder lib");
         }
+        var named = new ArrayList<>(otherPeers);
+        onlyFor.keySet().forEach(one -> named.addAll(names(one)));
+        if (!names().containsAll(named)) {
+            throw new IllegalArgumentException("--for and --beside take some of " + String.join(", ", names()));
+        }
         requireFiles();
         if (journalled) {
             try (var disk = JournalledDisk.mount(directory)) {
@@ -190,7 +236,12 @@ public final class Everyday extends Benchmark {
             for (var planned : plan().entrySet()) {
                 int nodes = planned.getKey();
                 var beganNanos = System.nanoTime();
-                var figures = startAndMeasure(nodes, planned.getValue(), place);
+                var figures = newFigures();
+                // An interruption or a failure must not lose the rounds so far.
+                var atExit = new Thread(() -> print("an unfinished start", nodes, figures));
+                Runtime.getRuntime().addShutdownHook(atExit);
+                startAndMeasure(nodes, planned.getValue(), place, figures);
+                Runtime.getRuntime().removeShutdownHook(atExit);
                 var took = Duration.ofNanos(System.nanoTime() - beganNanos);
                 print("start " + start + ", which took " + took.toSeconds() + " s", nodes, figures);
                 measured.computeIfAbsent(nodes, _ -> newFigures()).addAll(figures);
@@ -215,52 +266,80 @@ public final class Everyday extends Benchmark {
 
     private List<String> names() {
         var names = new ArrayList<>(only);
-        release.ifPresent(_ -> names.add(Math.max(1, only.size() - 1), Contenders.RELEASE));
+        if (release.isPresent() && !only.contains(Contenders.RELEASE)) {
+            names.add(Math.max(1, only.size() - 1), Contenders.RELEASE);
+        }
         return names;
+    }
+
+    private List<String> names(Case one) {
+        return onlyFor.containsKey(one) ? List.of(onlyFor.get(one).split(",", -1)) : names();
     }
 
     private Figures newFigures() {
         return Figures.comparedByRounds(names(), names().getLast());
     }
 
-    private Figures startAndMeasure(int nodes, Set<Case> chosen, Optional<Path> place) throws Exception {
-        var figures = newFigures();
+    private void startAndMeasure(int nodes, Set<Case> chosen, Optional<Path> place, Figures figures) throws Exception {
         var warmUp = Duration.ofSeconds(warmUpSeconds);
-        try (var contenders = new Contenders(nodes, place, new Clusters.Setup(tls, archive, disks, release))) {
+        var setup = new Clusters.Setup(tls, logins, archive, disks, release, Collections.max(syncMillis) > 0);
+        try (var contenders = new Contenders(nodes, place, setup)) {
             contenders.select(names());
             if (chosen.contains(Case.LOADS)) {
+                contenders.narrow(names(Case.LOADS));
                 new EverydayCases(contenders, figures, rounds, Duration.ofMillis((long) (seconds * 1e3)))
                         .measure(loads, connections, warmUp);
+                contenders.narrow(names());
             }
             var others = new Cases(figures, nodes, PARTITIONS, "all", Compression.NONE, true);
             if (!chosen.equals(Set.of(Case.LOADS))) {
-                contenders.warmUp(others, warmUp.dividedBy(nodes), false);
+                contenders.warmUp(others, warmUp.dividedBy(nodes), restPercent, false);
             }
-            if (chosen.contains(Case.LATENCY)) {
-                var turn = Duration.ofSeconds((long) Math.ceil(seconds));
+            if (idleCompilers) {
+                contenders.inTurn(0, (_, one) -> one.nodes().idleCompilers());
+            }
+            var turn = Duration.ofSeconds((long) Math.ceil(seconds));
+            var floor = Optional.of(new DiskFloor(place, nodes)).filter(_ -> !noFloor);
+            var large = new LargeWrites(contenders, others, floor, rounds);
+            for (var one : chosen) {
+                contenders.narrow(names(one));
+                switch (one) {
+                    case LOADS -> {} // They have their own warm-up, and came first.
+                    case LARGE -> large.burst(mebibytes);
+                    case IDLE -> IdleNodes.watchClusters(contenders, others, rounds, turn);
+                    case LATENCY -> latency(contenders, others, turn);
+                    case SUSTAINED -> large.sustained(sustainedMebibytes);
+                }
+            }
+        }
+    }
+
+    private void latency(Contenders contenders, Cases others, Duration turn) throws Exception {
+        for (int millis : syncMillis) {
+            contenders.delaySyncs(Duration.ofMillis(millis));
+            var condition = millis == 0 ? "" : "syncs +" + millis + " ms: ";
+            for (int bulkRate : bulkRates) {
                 contenders.inRounds(
                         "latency",
                         rounds,
-                        (name, one) -> others.latency(name, one, LargeWrites.RECORD_BYTES, LATENCY_RATE, turn));
-            }
-            var large = new LargeWrites(contenders, others, new DiskFloor(place, nodes), rounds);
-            if (chosen.contains(Case.LARGE)) {
-                large.burst(mebibytes);
-            }
-            if (chosen.contains(Case.SUSTAINED)) {
-                large.sustained(sustainedMebibytes);
+                        (name, one) -> others.latencyBeside(condition, name, one, rate, bulkRate, turn));
             }
         }
-        return figures;
+        contenders.delaySyncs(Duration.ZERO);
     }
 
     private void print(String title, int nodes, Figures figures) {
         System.out.printf(
-                "nodes=%d, tls=%s, archive=%s, disks=%d, journalled=%s; %s; medians of the rounds (lowest–highest);"
-                        + " ×: of the last column in the same round%n%n",
-                nodes, tls, archive, disks, journalled, title);
+                "nodes=%d, tls=%s, logins=%s, archive=%s, disks=%d, journalled=%s; %s; medians of the rounds"
+                        + " (lowest–highest); ×: of the last column in the same round%n%n",
+                nodes, tls || logins, logins, archive, disks, journalled, title);
         figures.print(System.out);
         System.out.println();
+        for (var peer : otherPeers) {
+            System.out.printf("The same, ×: of %s%n%n", peer);
+            figures.beside(peer).print(System.out);
+            System.out.println();
+        }
         if (figures.peer().startsWith(Contenders.KAFKA)) {
             goals(nodes).printMeasured(figures, System.out);
         }
@@ -283,7 +362,7 @@ public final class Everyday extends Benchmark {
         }
         if (nodes == REPLICATED_NODES) {
             for (var name : names) {
-                goals.atMost(1.5, Cases.latencyRow(LargeWrites.RECORD_BYTES, LATENCY_RATE) + "p50 ms", name);
+                goals.atMost(1.5, Cases.latencyRow(LargeWrites.RECORD_BYTES, rate) + "p50 ms", name);
                 for (var writes : List.of(LargeWrites.BURST, LargeWrites.SUSTAINED)) {
                     goals.atLeast(1.0, writes + LargeWrites.RATE, name)
                             .reaches(0.9, writes + LargeWrites.OF_FLOOR, name);

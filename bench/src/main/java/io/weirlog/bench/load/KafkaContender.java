@@ -49,21 +49,17 @@ final class KafkaContender implements Contender {
         admin = Admin.create(config);
     }
 
-    /// Starts Kafka with its defaults, except that groups and transactions work with fewer than three nodes, deleted
-    /// topics
-    /// are removed immediately, and the kernel sizes socket buffers, as it does for Weirlog.
+    /// Returns nodes that are yet to start. They have Kafka's defaults, except that groups and transactions work
+    /// with fewer than three nodes, deleted topics are removed immediately, and the kernel sizes socket buffers,
+    /// as it does for Weirlog.
     ///
-    /// @param disks the number of each broker's data directories
     /// @param more settings of the brokers, each as `-Dkey=value`, separated by spaces
-    static KafkaNodes startKafka(Path folder, int count, boolean tls, int disks, String more)
+    static KafkaNodes newKafka(Path folder, int count, boolean tls, String more)
             throws IOException, InterruptedException {
         var settings = brokerSettings(count);
         settings.putAll(tls ? KafkaNodes.tls(folder.resolve("tls")) : Map.of());
         settings.putAll(settingsIn(more));
-        var nodes = new KafkaNodes(folder, count, settings);
-        nodes.useDirectories(disks);
-        nodes.startAll();
-        return nodes;
+        return new KafkaNodes(folder, count, settings);
     }
 
     static Map<String, String> settingsIn(String options) {

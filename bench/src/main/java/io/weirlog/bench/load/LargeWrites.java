@@ -3,9 +3,10 @@ package io.weirlog.bench.load;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
-/// Measures large writes beside the floor of their disk, which takes a turn in each round.
-record LargeWrites(Contenders contenders, Cases cases, DiskFloor floor, int rounds) {
+/// Measures large writes beside the floor of their disk, which takes a turn in each round if it is present.
+record LargeWrites(Contenders contenders, Cases cases, Optional<DiskFloor> floor, int rounds) {
     static final int RECORD_BYTES = 1024;
     static final String BURST = "produce " + RECORD_BYTES + " B";
     static final String SUSTAINED = "sustained";
@@ -39,8 +40,12 @@ record LargeWrites(Contenders contenders, Cases cases, DiskFloor floor, int roun
         var figures = cases.figures();
         for (var round = 1; round <= rounds; round++) {
             System.err.printf("%s: round %d of %d%n", row, round, rounds);
-            var small = floor.mebibytesPerSecond(mebibytes, SMALL_SYNC_BYTES);
-            var large = floor.mebibytesPerSecond(mebibytes, LARGE_SYNC_BYTES);
+            if (floor.isEmpty()) {
+                contenders.inTurn(round, writing);
+                continue;
+            }
+            var small = floor.get().mebibytesPerSecond(mebibytes, SMALL_SYNC_BYTES);
+            var large = floor.get().mebibytesPerSecond(mebibytes, LARGE_SYNC_BYTES);
             contenders.inTurn(round, (name, one) -> {
                 writing.of(name, one);
                 var rate = figures.values(row + RATE, name).getLast();

@@ -157,7 +157,7 @@ public final class Load extends Benchmark {
         try (var contenders = apart ? Contenders.start(only, nodes, place) : new Contenders(nodes, place)) {
             contenders.select(only);
             if (!Collections.disjoint(cases, EnumSet.of(Case.THROUGHPUT, Case.LATENCY, Case.TRANSACTIONS))) {
-                contenders.warmUp(measured, Duration.ofSeconds(warmUpSeconds), cases.contains(Case.TRANSACTIONS));
+                contenders.warmUp(measured, Duration.ofSeconds(warmUpSeconds), 0, cases.contains(Case.TRANSACTIONS));
                 measure(contenders, measured);
             }
             if (cases.contains(Case.FAILOVER)) {

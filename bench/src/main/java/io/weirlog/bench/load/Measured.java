@@ -11,6 +11,7 @@ import java.time.Duration;
 /// @param clientCpu processor time of this process
 /// @param callerCpu the part of it in the thread that calls the client
 /// @param nodesCpu processor time of all nodes' processes
+/// @param compilersCpu the part of it in their JIT compilers
 /// @param clientAllocatedBytes on the heap of this process
 record Measured(
         long records,
@@ -19,6 +20,7 @@ record Measured(
         Duration clientCpu,
         Duration callerCpu,
         Duration nodesCpu,
+        Duration compilersCpu,
         long clientAllocatedBytes) {
     Measured plus(Measured other) {
         return new Measured(
@@ -28,6 +30,7 @@ record Measured(
                 clientCpu.plus(other.clientCpu),
                 callerCpu.plus(other.callerCpu),
                 nodesCpu.plus(other.nodesCpu),
+                compilersCpu.plus(other.compilersCpu),
                 clientAllocatedBytes + other.clientAllocatedBytes);
     }
 
@@ -53,6 +56,14 @@ record Measured(
         return seconds(nodesCpu) / records * 1e6;
     }
 
+    double nodesCpuSecondsPerMillionWithoutCompilers() {
+        return seconds(nodesCpu.minus(compilersCpu)) / records * 1e6;
+    }
+
+    double compilersPercent() {
+        return 100.0 * compilersCpu.toNanos() / Math.max(1, nodesCpu.toNanos());
+    }
+
     double clientAllocatedBytesPerRecord() {
         return (double) clientAllocatedBytes / records;
     }
@@ -64,18 +75,26 @@ record Measured(
     /// A stopwatch for wall and processor time on both sides. Stopped by the thread that starts it.
     static final class Watch {
         private final Nodes nodes;
-        private final long beganNanos = System.nanoTime();
-        private final Duration clientBefore = clientCpu();
-        private final Duration callerBefore = callerCpu();
+        private final Duration compilersBefore;
         private final Duration nodesBefore;
-        private final long allocatedBefore = allocatedBytes();
+        private final long beganNanos;
+        private final Duration clientBefore;
+        private final Duration callerBefore;
+        private final long allocatedBefore;
 
+        /// Looking for the compilers' threads takes milliseconds, so it is outside of the client's figures.
         Watch(Nodes nodes) {
             this.nodes = nodes;
-            this.nodesBefore = nodes.cpu();
+            compilersBefore = nodes.compilersCpu();
+            nodesBefore = nodes.cpu();
+            beganNanos = System.nanoTime();
+            clientBefore = clientCpu();
+            callerBefore = callerCpu();
+            allocatedBefore = allocatedBytes();
         }
 
         Measured stop(long records, long bytes) {
+            var allocated = allocatedBytes() - allocatedBefore;
             return new Measured(
                     records,
                     bytes,
@@ -83,7 +102,8 @@ record Measured(
                     clientCpu().minus(clientBefore),
                     callerCpu().minus(callerBefore),
                     nodes.cpu().minus(nodesBefore),
-                    allocatedBytes() - allocatedBefore);
+                    nodes.compilersCpu().minus(compilersBefore),
+                    allocated);
         }
 
         private static long allocatedBytes() {

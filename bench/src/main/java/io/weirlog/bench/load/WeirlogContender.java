@@ -35,6 +35,7 @@ final class WeirlogContender implements Contender {
         this.nodes = nodes;
         var builder = WeirlogClient.builder().bootstrap(nodes.addresses().split(","));
         nodes.authority().map(TlsOptions::trusting).ifPresent(builder::tls);
+        nodes.token().ifPresent(builder::token);
         client = builder.build();
     }
 

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
@@ -19,6 +20,7 @@ final class Workload {
     private static final long SPIN_NANOS = 60_000;
 
     private static final int LEAD_PART = 32;
+    private static final int BURST_MEBIBYTES = 4;
     private static final Duration POLL_MAX = Duration.ofSeconds(10);
 
     private final Contender contender;
@@ -56,6 +58,25 @@ final class Workload {
     /// Writes at full speed. The producer chooses the partitions.
     Measured produce(Writing writing, long records) {
         return produce(writing, records, this::send);
+    }
+
+    /// Writes bursts at full speed until `isOver`. Their mean rate is the given one, if the cluster keeps up.
+    Measured produceUntil(Writing writing, int mebibytesPerSecond, BooleanSupplier isOver) {
+        try (var writer = contender.writer(topic, writing)) {
+            var counted = new Counted();
+            var watch = new Measured.Watch(contender.nodes());
+            var beganNanos = System.nanoTime();
+            var records = 0L;
+            for (var bursts = 1L; !isOver.getAsBoolean(); bursts++) {
+                while (records * values[0].length < (bursts * BURST_MEBIBYTES) << 20) {
+                    send(writer, records++, counted);
+                }
+                awaitNanos(beganNanos + TimeUnit.SECONDS.toNanos(bursts * BURST_MEBIBYTES) / mebibytesPerSecond);
+            }
+            writer.flush();
+            counted.requireSuccess(records);
+            return watch.stop(records, records * values[0].length);
+        }
     }
 
     private void send(Contender.Writer writer, long index, Outcome outcome) {
