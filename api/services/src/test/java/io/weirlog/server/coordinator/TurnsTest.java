@@ -3,8 +3,12 @@ package io.weirlog.server.coordinator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.replication.execution.CallerRunsExecutor;
+import io.weirlog.replication.execution.Execution;
+import io.weirlog.replication.execution.ThreadedExecution;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -94,6 +98,28 @@ class TurnsTest {
         assertEquals(List.of(), done);
         runOwnThread();
         assertEquals(List.of("long"), done);
+    }
+
+    @Test
+    void aThreadThatComesFromAShardDoesTheWorkThatItsTurnCausesAfterwards() {
+        Runnable commit = () -> {
+            CallerRunsExecutor.afterwards(() -> done.add("write"));
+            done.add("commit");
+        };
+        CallerRunsExecutor.within(() -> turns.executeAfterShard(commit, () -> true));
+        assertEquals(List.of("commit", "write"), done);
+        assertEquals(0, started.size());
+    }
+
+    @Test
+    void aThreadOfOneOfSeveralDisksPassesOnTheWorkThatItsTurnCauses() throws Exception {
+        var syncs = ThreadedExecution.SEPARATE.onDisk(Path.of("a")).pool(Execution.Job.SYNC, 1);
+        var isTaken = new AtomicBoolean(true);
+        syncs.execute(() -> turns.executeAfterShard(
+                () -> isTaken.set(CallerRunsExecutor.takeOnce(new Turns(started::add))), () -> true));
+        syncs.shutdown();
+        assertTrue(syncs.awaitEnd(20_000));
+        assertFalse(isTaken.get());
     }
 
     @Test
