@@ -4,7 +4,6 @@ import io.weirlog.record.BatchRewriter;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
-import io.weirlog.record.UnpackedBatch;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.BitSet;
@@ -105,24 +104,26 @@ final class BatchFilter {
         return recordsKept;
     }
 
+    /// Whether only the batch's records can decide what is left of it.
+    boolean needsRecords(RecordBatch batch) {
+        return batch.baseOffset() < bounds.mappedEnd() && !batch.isControl() && !transactions.isAborted(batch);
+    }
+
     /// Returns the bytes that replace the batch, or null to drop it. They are valid until the next call.
+    ///
+    /// @param records null unless the batch [#needsRecords]
     @Nullable
-    ByteBuffer filter(RecordBatch batch) throws MalformedBatchException {
+    ByteBuffer filter(RecordBatch batch, @Nullable RecordReader records) throws MalformedBatchException {
         recordsRead += batch.recordCount();
         beginsEpoch = isOfLaterEpoch(batch);
         epoch = batch.leaderEpoch();
+        if (records != null) {
+            return filterRecords(batch, records);
+        }
         if (batch.baseOffset() >= bounds.mappedEnd()) {
             return whole(batch);
         }
-        if (batch.isControl()) {
-            return filterMarker(batch);
-        }
-        if (transactions.isAborted(batch)) {
-            return withoutRecords(batch);
-        }
-        try (var unpacked = UnpackedBatch.open(batch, bounds.decompressedBytesMax())) {
-            return filterRecords(batch, unpacked.records());
-        }
+        return batch.isControl() ? filterMarker(batch) : withoutRecords(batch);
     }
 
     private boolean isOfLaterEpoch(RecordBatch batch) {

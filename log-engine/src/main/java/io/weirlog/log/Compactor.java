@@ -6,12 +6,17 @@ import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.UnpackedBatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Performs one cleaning of one log, on the cleaner's thread.
 final class Compactor {
+    /// A cleaning that has waited this often for the heap of one batch fails, and the cleaner repeats it later.
+    private static final int HEAP_WAITS_MAX = 12;
+
     private final LogContext context;
     private final RetainedSegments retained;
     private final BatchFilter.Transactions transactions;
@@ -98,18 +103,37 @@ final class Compactor {
         return end;
     }
 
-    private void put(OffsetMap map, RecordBatch batch, long from) throws IOException {
-        try (var unpacked = UnpackedBatch.open(batch, context.config().decompressedBytesMax())) {
-            var records = unpacked.records();
-            var littleEndian = records.unpacked().duplicate().order(ByteOrder.LITTLE_ENDIAN);
-            while (records.next()) {
-                if (records.hasKey() && records.offset() >= from) {
-                    map.put(littleEndian, records.keyPosition(), records.keyBytes(), records.offset());
+    private void put(OffsetMap map, RecordBatch batch, long from) throws IOException, InterruptedException {
+        try {
+            var _ = leased(batch, bytesMax -> {
+                try (var unpacked = UnpackedBatch.open(batch, bytesMax)) {
+                    var records = unpacked.records();
+                    var littleEndian = records.unpacked().duplicate().order(ByteOrder.LITTLE_ENDIAN);
+                    while (records.next()) {
+                        if (records.hasKey() && records.offset() >= from) {
+                            map.put(littleEndian, records.keyPosition(), records.keyBytes(), records.offset());
+                        }
+                    }
+                    return map;
                 }
-            }
+            });
         } catch (MalformedBatchException e) {
             throw batches.corrupt(String.valueOf(e.getMessage()));
         }
+    }
+
+    private <T> T leased(RecordBatch batch, LeasedUnpacking.Attempt<T> attempt)
+            throws IOException, InterruptedException, MalformedBatchException {
+        var unpacking = context.unpacking();
+        for (var waits = 0; waits < HEAP_WAITS_MAX; waits++) {
+            var result = unpacking.tryRewrite(batch, attempt);
+            if (result.isPresent()) {
+                return result.get();
+            }
+            // The pace needs a whole step to notice that the cleaning has to end.
+            pace.took(LogCleaner.PACE_BYTES);
+        }
+        throw unpacking.noRoom();
     }
 
     private List<CompactionPolicy.Extent> extentsBefore(long mappedEnd) throws IOException {
@@ -171,7 +195,9 @@ final class Compactor {
         try {
             while (batches.next()) {
                 var batch = batches.batch();
-                var left = filter.filter(batch);
+                var left = filter.needsRecords(batch)
+                        ? filterRecords(filter, batch).orElse(null)
+                        : filter.filter(batch, null);
                 var readBytes = batch.sizeBytes();
                 if (left != null) {
                     bytesWritten += left.remaining();
@@ -183,6 +209,15 @@ final class Compactor {
         } catch (MalformedBatchException e) {
             throw batches.corrupt(String.valueOf(e.getMessage()));
         }
+    }
+
+    private Optional<ByteBuffer> filterRecords(BatchFilter filter, RecordBatch batch)
+            throws IOException, InterruptedException, MalformedBatchException {
+        return leased(batch, bytesMax -> {
+            try (var unpacked = UnpackedBatch.open(batch, bytesMax)) {
+                return Optional.ofNullable(filter.filter(batch, unpacked.records()));
+            }
+        });
     }
 
     private void took(long bytes) throws InterruptedException {

@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.record.BatchRewriter;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
@@ -16,21 +17,25 @@ final class ErasedBatches {
 
     private final BatchRewriter rewriter = new BatchRewriter();
     private final long end;
+    private final LeasedUnpacking unpacking;
 
-    ErasedBatches(long end) {
+    ErasedBatches(long end, WorkMemory work) {
+        this.unpacking = new LeasedUnpacking(work, DECOMPRESSED_BYTES_MAX);
         this.end = end;
     }
 
     /// Whether the cursor's remaining batches have a record before the offset.
-    static boolean hasRecordsBefore(HeaderCursor cursor, long end) throws IOException {
+    static boolean hasRecordsBefore(HeaderCursor cursor, long end, WorkMemory work) throws IOException {
         for (var at = 0L; at < end && cursor.next(); at = cursor.header().nextOffset()) {
             if (mayHaveRecordsBefore(cursor.header(), end)) {
                 if (cursor.header().nextOffset() <= end) {
                     return true;
                 }
                 try {
-                    var records = RecordReader.open(cursor.readBatch(), DECOMPRESSED_BYTES_MAX);
-                    return records.next() && records.offset() < end;
+                    return new LeasedUnpacking(work, DECOMPRESSED_BYTES_MAX).read(cursor.header(), bytesMax -> {
+                        var records = RecordReader.open(cursor.readBatch(), bytesMax);
+                        return records.next() && records.offset() < end;
+                    });
                 } catch (MalformedBatchException e) {
                     throw cursor.corrupt(e);
                 }
@@ -53,18 +58,21 @@ final class ErasedBatches {
             return rewriter.empty(batch);
         }
         try {
-            var records = RecordReader.open(batch, DECOMPRESSED_BYTES_MAX);
-            var keepsAny = false;
-            rewriter.start(batch, OptionalLong.empty());
-            while (records.next()) {
-                if (records.offset() >= end) {
-                    rewriter.keep(records);
-                    keepsAny = true;
-                }
-            }
-            return keepsAny ? rewriter.finish(batch) : rewriter.empty(batch);
+            return unpacking.rewrite(batch, bytesMax -> rest(batch, RecordReader.open(batch, bytesMax)));
         } catch (MalformedBatchException e) {
             throw cursor.corrupt(e);
         }
+    }
+
+    private ByteBuffer rest(RecordBatch batch, RecordReader records) throws MalformedBatchException {
+        var keepsAny = false;
+        rewriter.start(batch, OptionalLong.empty());
+        while (records.next()) {
+            if (records.offset() >= end) {
+                rewriter.keep(records);
+                keepsAny = true;
+            }
+        }
+        return keepsAny ? rewriter.finish(batch) : rewriter.empty(batch);
     }
 }

@@ -13,12 +13,12 @@ final class LatestTime {
 
     private final LogView view;
     private final long upTo;
-    private final int decompressedBytesMax;
+    private final LeasedUnpacking unpacking;
 
-    LatestTime(LogView view, long upTo, int decompressedBytesMax) {
+    LatestTime(LogView view, long upTo, LeasedUnpacking unpacking) {
         this.view = view;
         this.upTo = upTo;
-        this.decompressedBytesMax = decompressedBytesMax;
+        this.unpacking = unpacking;
     }
 
     /// @param index the index of a segment that the caller has retained
@@ -51,15 +51,17 @@ final class LatestTime {
 
     /// Returns the largest timestamp in a batch that spans the log start, ignoring the records before the start.
     private long ofRecords(HeaderCursor headers) throws IOException {
-        var latest = NONE;
         try {
-            var records = RecordReader.open(headers.readBatch(), decompressedBytesMax);
-            while (records.next()) {
-                if (records.offset() >= view.logStartOffset()) {
-                    latest = Math.max(latest, records.timestampMillis());
+            return unpacking.read(headers.header(), bytesMax -> {
+                var latest = NONE;
+                var records = RecordReader.open(headers.readBatch(), bytesMax);
+                while (records.next()) {
+                    if (records.offset() >= view.logStartOffset()) {
+                        latest = Math.max(latest, records.timestampMillis());
+                    }
                 }
-            }
-            return latest;
+                return latest;
+            });
         } catch (MalformedBatchException e) {
             throw headers.corrupt(e);
         }

@@ -32,7 +32,7 @@ public final class LogCleaner implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
     private static final double LOAD_FACTOR = 0.75;
-    private static final long PACE_BYTES = 256 * 1024;
+    static final long PACE_BYTES = 256 * 1024;
 
     private final CleanerConfig config;
     private final CompactionMemory memory;

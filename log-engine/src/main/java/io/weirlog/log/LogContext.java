@@ -86,6 +86,10 @@ final class LogContext {
         return room;
     }
 
+    LeasedUnpacking unpacking() {
+        return new LeasedUnpacking(room.work(), config.decompressedBytesMax());
+    }
+
     /// Opens a file that stays open for later writes, and charges it until [#closeKept].
     Storage.WritableFile openKept(Path file) throws IOException {
         var opened = storage.openForWrite(file);

@@ -79,7 +79,7 @@ public final class LogErasure {
         var index = retain(view, base);
         var segment = view.segment(index);
         try (var cursor = new HeaderCursor(segment, 0, view.endPosition(index), view.endOffset(index))) {
-            return ErasedBatches.hasRecordsBefore(cursor, end);
+            return ErasedBatches.hasRecordsBefore(cursor, end, context.room().work());
         } finally {
             segment.release();
         }
@@ -102,7 +102,10 @@ public final class LogErasure {
         var view = state.view();
         var index = retain(view, base);
         var old = view.segment(index);
-        var rewrite = new Rewrite(old, view.endOffset(index), new ErasedBatches(end));
+        var rewrite = new Rewrite(
+                old,
+                view.endOffset(index),
+                new ErasedBatches(end, context.room().work()));
         try (var cursor = new HeaderCursor(old, 0, view.endPosition(index), view.endOffset(index))) {
             if (index == view.segmentCount() - 1) {
                 throw overtaken();

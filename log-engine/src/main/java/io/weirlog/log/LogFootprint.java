@@ -38,6 +38,11 @@ public final class LogFootprint {
         return state.view().active().hasWriter();
     }
 
+    /// Returns the way to read the records of this log's batches. Any thread may call it.
+    public LeasedUnpacking unpacking() {
+        return context.unpacking();
+    }
+
     /// Whether reads have left files of completed segments open. Any thread may call it.
     public boolean holdsReaders() {
         return context.hasReaders();

@@ -4,6 +4,7 @@ import io.weirlog.log.storage.NoRoomException;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.memory.Holder;
 import io.weirlog.memory.Ledger;
+import io.weirlog.memory.WorkMemory;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -41,6 +42,7 @@ public final class LogRoom {
 
     private final Ledger heap;
     private final Ledger files;
+    private final WorkMemory work;
     private final long step;
     private final long leaderOverdraftBytes;
     private final long filesReserved;
@@ -69,6 +71,7 @@ public final class LogRoom {
     public LogRoom(HeapAccount account) {
         this.heap = account.heap();
         this.files = account.files();
+        this.work = account.work();
         this.step = heap.room() / STEPS;
         this.leaderOverdraftBytes = Math.clamp(account.heapBytes() - heap.room() - REST_BYTES_MIN, step, 4 * step);
         this.filesReserved = Math.min(files.room() / 8, FILES_RESERVED_MAX);
@@ -76,6 +79,10 @@ public final class LogRoom {
 
     public static boolean isInternal(String topic) {
         return topic.startsWith("__");
+    }
+
+    public WorkMemory work() {
+        return work;
     }
 
     public Ledger heap() {

@@ -1,9 +1,11 @@
 package io.weirlog.log;
 
 import io.weirlog.common.Offset;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordReader;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -11,8 +13,15 @@ import java.util.OptionalLong;
 public final class LogTimes {
     private final LogContext context;
     private final LogState state;
+    private final Duration heapWaitMax;
 
     LogTimes(LogContext context, LogState state) {
+        this(context, state, WorkMemory.WAIT_MAX);
+    }
+
+    /// @param heapWaitMax how long a search waits for the heap to unpack a batch, before it throws a `NoRoomException`
+    LogTimes(LogContext context, LogState state, Duration heapWaitMax) {
+        this.heapWaitMax = heapWaitMax;
         this.context = context;
         this.state = state;
     }
@@ -75,7 +84,7 @@ public final class LogTimes {
 
     /// Empty if a segment of this view is gone.
     private OptionalLong latestTime(LogView view, long upTo) throws IOException {
-        var search = new LatestTime(view, upTo, context.config().decompressedBytesMax());
+        var search = new LatestTime(view, upTo, unpacking());
         var latest = LatestTime.NONE;
         for (var index = 0; index < view.segmentCount() && view.segment(index).baseOffset() < upTo; index++) {
             if (!view.segment(index).retain()) {
@@ -115,17 +124,23 @@ public final class LogTimes {
     private Optional<TimestampAndOffset> findInBatch(HeaderCursor headers, long timestampMillis, long logStartOffset)
             throws IOException {
         try {
-            var records =
-                    RecordReader.open(headers.readBatch(), context.config().decompressedBytesMax());
-            while (records.next()) {
-                if (records.timestampMillis() >= timestampMillis && records.offset() >= logStartOffset) {
-                    return Optional.of(new TimestampAndOffset(records.timestampMillis(), new Offset(records.offset())));
+            return unpacking().read(headers.header(), bytesMax -> {
+                var records = RecordReader.open(headers.readBatch(), bytesMax);
+                while (records.next()) {
+                    if (records.timestampMillis() >= timestampMillis && records.offset() >= logStartOffset) {
+                        return Optional.of(
+                                new TimestampAndOffset(records.timestampMillis(), new Offset(records.offset())));
+                    }
                 }
-            }
-            return Optional.empty();
+                return Optional.empty();
+            });
         } catch (MalformedBatchException e) {
             throw headers.corrupt(e);
         }
+    }
+
+    private LeasedUnpacking unpacking() {
+        return new LeasedUnpacking(context.room().work(), context.config().decompressedBytesMax(), heapWaitMax);
     }
 
     /// Returns the offset before which `retention.ms` and `retention.bytes` of another config would delete the
@@ -158,7 +173,7 @@ public final class LogTimes {
     private Offset expiredEnd(
             LogView view, RetentionPolicy policy, long nowMillis, long checkMillis, Offset highWatermark)
             throws IOException {
-        var times = new LatestTime(view, view.logEndOffset(), context.config().decompressedBytesMax());
+        var times = new LatestTime(view, view.logEndOffset(), unpacking());
         var expired = policy.expiredSegments(
                 LogRetention.extents(view),
                 segment -> {

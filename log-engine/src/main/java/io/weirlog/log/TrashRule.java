@@ -5,6 +5,7 @@ import io.weirlog.common.Invariant;
 import io.weirlog.common.Offset;
 import io.weirlog.log.CompactionPolicy.LatestTimestamps;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
@@ -124,8 +125,9 @@ final class TrashRule {
         var writtenMillis = context.storage().lastModifiedMillis(file).orElse(ordinary.nowMillis());
         var plausibleMillis = Math.min(
                 createdMillis, writtenMillis - ordinary.retentionMillis().getAsLong());
+        // The owner must not wait for heap, because the appends that hold it may wait for the owner.
         return lastMillis >= plausibleMillis - EXPIRY_DELAY_MILLIS_MAX
-                && new LogTimes(context, state)
+                && new LogTimes(context, state, Duration.ZERO)
                         .findByTimestamp(oldestMillis, new Offset(newStart))
                         .isEmpty();
     }

@@ -2,6 +2,7 @@ package io.weirlog.log;
 
 import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.log.storage.Storage;
+import io.weirlog.memory.WorkMemory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -121,12 +122,13 @@ public final class TrashedSegment {
     /// Durably removes the records before an offset from the file. One thread at a time may call it.
     ///
     /// @return this segment if the file had none, and otherwise its successor
-    public TrashedSegment eraseBefore(Storage storage, long offset, LongPredicate mayWrite) throws IOException {
+    public TrashedSegment eraseBefore(Storage storage, long offset, WorkMemory work, LongPredicate mayWrite)
+            throws IOException {
         var temporary = SmallFiles.temporary(file);
         var written = 0L;
         try (var open = open(storage)) {
             try (var cursor = walkFrom(open, baseOffset, OPEN_END)) {
-                if (!ErasedBatches.hasRecordsBefore(cursor, offset)) {
+                if (!ErasedBatches.hasRecordsBefore(cursor, offset, work)) {
                     erasedEnd = offset;
                     return this;
                 }
@@ -137,7 +139,7 @@ public final class TrashedSegment {
             try (var cursor = walkFrom(open, baseOffset, OPEN_END);
                     var out = storage.openForWrite(temporary)) {
                 out.truncate(0);
-                var batches = new ErasedBatches(offset);
+                var batches = new ErasedBatches(offset, work);
                 for (var at = baseOffset; at < endOffset && cursor.next(); ) {
                     var batch = batches.of(cursor);
                     at = cursor.header().nextOffset();

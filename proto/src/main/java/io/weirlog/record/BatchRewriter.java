@@ -13,7 +13,11 @@ public final class BatchRewriter {
     private static final int BYTES_MAX = Integer.MAX_VALUE - 8;
     private static final int RECORD_ATTRIBUTES_BYTES = 1;
 
-    private byte[] array = new byte[2 * 1024];
+    private static final int FIRST_BYTES = 2 << 10;
+    /// A larger array serves only one batch, because callers count its memory only that long.
+    private static final int KEPT_BYTES_MAX = 1 << 20;
+
+    private byte[] array = new byte[FIRST_BYTES];
     private int size;
     private int recordCount;
     private long baseTimestamp;
@@ -37,7 +41,7 @@ public final class BatchRewriter {
         if (newHorizon) {
             keepMoved(record);
         } else {
-            ensureRoom(record.recordBytes());
+            ensureRoom(record.recordBytes(), record);
             size = copy(record.unpacked(), record.recordPosition(), record.recordBytes());
         }
         recordCount++;
@@ -48,7 +52,7 @@ public final class BatchRewriter {
         var timestampDelta = record.createTimestampMillis() - baseTimestamp;
         var restBytes = record.recordEndPosition() - record.offsetDeltaPosition();
         var bodyBytes = RECORD_ATTRIBUTES_BYTES + Varints.sizeOf(timestampDelta) + restBytes;
-        ensureRoom((long) bodyBytes + Varints.INT_BYTES_MAX);
+        ensureRoom((long) bodyBytes + Varints.INT_BYTES_MAX, record);
         size = Varints.write(array, size, bodyBytes);
         array[size++] = 0;
         size = Varints.write(array, size, timestampDelta);
@@ -69,10 +73,14 @@ public final class BatchRewriter {
             batch = ByteBuffer.wrap(array, 0, size).slice();
         } else {
             var bodyBytes = size - BatchFormat.HEADER_BYTES;
-            var out = new GrowingBytes(BatchFormat.HEADER_BYTES + Math.max(512, bodyBytes / 2), BYTES_MAX);
+            var out = new GrowingBytes(
+                    BatchFormat.HEADER_BYTES + Math.max(512, Math.min(bodyBytes / 2, source.sizeBytes())), BYTES_MAX);
             out.advance(BatchFormat.HEADER_BYTES);
             compression.compress(array, BatchFormat.HEADER_BYTES, bodyBytes, out);
             batch = ByteBuffer.wrap(out.array(), 0, out.size()).slice();
+        }
+        if (array.length > KEPT_BYTES_MAX) {
+            array = new byte[FIRST_BYTES];
         }
         var appendTime = source.timestampType() == TimestampType.LOG_APPEND_TIME;
         var horizonBit = newHorizon ? BatchFormat.DELETE_HORIZON_BIT : 0;
@@ -111,7 +119,7 @@ public final class BatchRewriter {
         var restBytes = record.recordEndPosition() - restPosition;
         var bodyBytes =
                 RECORD_ATTRIBUTES_BYTES + Varints.sizeOf(timestampDelta) + Varints.sizeOf(offsetDelta) + restBytes;
-        ensureRoom((long) bodyBytes + Varints.INT_BYTES_MAX);
+        ensureRoom((long) bodyBytes + Varints.INT_BYTES_MAX, record);
         size = Varints.write(array, size, bodyBytes);
         array[size++] = 0;
         size = Varints.write(array, size, timestampDelta);
@@ -140,13 +148,18 @@ public final class BatchRewriter {
         RecordBatch.stampCrc(batch, 0);
     }
 
-    private void ensureRoom(long bytes) {
+    private void ensureRoom(long bytes, RecordReader record) {
         var needed = size + bytes;
         if (needed > BYTES_MAX) {
             throw new IllegalStateException("a batch cannot have more than " + BYTES_MAX + " bytes");
         }
         if (needed > array.length) {
-            array = Arrays.copyOf(array, (int) Math.min(BYTES_MAX, Math.max(needed, 2L * array.length)));
+            // A large array grows at once for all later records, because doubling would need three times their size.
+            long rest = (long) record.unpacked().limit() - record.recordEndPosition();
+            long capacity = needed > KEPT_BYTES_MAX
+                    ? needed + rest + rest / 16
+                    : Math.max(needed, Math.min(2L * array.length, KEPT_BYTES_MAX));
+            array = Arrays.copyOf(array, (int) Math.min(BYTES_MAX, capacity));
         }
     }
 }

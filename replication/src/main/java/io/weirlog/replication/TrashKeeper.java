@@ -232,7 +232,7 @@ public final class TrashKeeper {
             }
             var nowNanos = clock.nanoTime();
             retryNanos.values().removeIf(nanos -> nanos - nowNanos <= 0);
-            var tasks = new ArrayList<>(upkeep.erasures(bytes -> room.mayWrite(root, bytes)));
+            var tasks = new ArrayList<>(upkeep.erasures(disks.logRoom.work(), bytes -> room.mayWrite(root, bytes)));
             policy.erasedBefore().forEach((id, before) -> erasure(id, before).ifPresent(tasks::add));
             if (tasks.isEmpty()) {
                 return;

@@ -5,6 +5,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.BackfillSource;
 import io.weirlog.log.EpochEnd;
+import io.weirlog.log.LeasedUnpacking;
 import io.weirlog.log.LogSlice;
 import io.weirlog.log.TimestampAndOffset;
 import io.weirlog.log.archive.Loss;
@@ -200,17 +201,17 @@ public final class ArchivedLog implements BackfillSource {
     }
 
     /// Finds the first record that is not earlier than the time. The search reaches at least to `upTo`.
-    public Optional<TimestampAndOffset> findByTimestamp(long millis, Offset upTo, int decompressedBytesMax)
+    public Optional<TimestampAndOffset> findByTimestamp(long millis, Offset upTo, LeasedUnpacking unpacking)
             throws IOException {
-        return search("time " + millis, upTo, decompressedBytesMax, search -> search.first(millis));
+        return search("time " + millis, upTo, unpacking, search -> search.first(millis));
     }
 
     /// Finds the first of the records with the latest time. The search reaches at least to `upTo`.
-    public Optional<TimestampAndOffset> findLatest(Offset upTo, int decompressedBytesMax) throws IOException {
-        return search("latest", upTo, decompressedBytesMax, TimeSearch::latest);
+    public Optional<TimestampAndOffset> findLatest(Offset upTo, LeasedUnpacking unpacking) throws IOException {
+        return search("latest", upTo, unpacking, TimeSearch::latest);
     }
 
-    private Optional<TimestampAndOffset> search(String subject, Offset upTo, int decompressedBytesMax, Query query)
+    private Optional<TimestampAndOffset> search(String subject, Offset upTo, LeasedUnpacking unpacking, Query query)
             throws IOException {
         var key = name + " " + subject + " from " + head.start();
         var known = indexes.searches().ceiling(key, upTo.value());
@@ -225,8 +226,7 @@ public final class ArchivedLog implements BackfillSource {
             };
             try {
                 var root = indexes.root(name, manifestKey);
-                var found =
-                        query.in(new TimeSearch(root, indexes::manifest, opener, head.start(), decompressedBytesMax));
+                var found = query.in(new TimeSearch(root, indexes::manifest, opener, head.start(), unpacking));
                 indexes.searches().put(key, head.end().value(), new IndexCache.Searched(found), 0);
             } catch (IOException e) {
                 throw failed(Objects.requireNonNull(position.get()), e);

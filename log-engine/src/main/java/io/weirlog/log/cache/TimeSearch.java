@@ -1,6 +1,7 @@
 package io.weirlog.log.cache;
 
 import io.weirlog.common.Offset;
+import io.weirlog.log.LeasedUnpacking;
 import io.weirlog.log.TimestampAndOffset;
 import io.weirlog.log.archive.BatchSplitter;
 import io.weirlog.log.archive.Manifest;
@@ -11,6 +12,7 @@ import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -22,19 +24,19 @@ final class TimeSearch {
     private final Manifest.Source pages;
     private final Opener objects;
     private final Offset start;
-    private final int decompressedBytesMax;
+    private final LeasedUnpacking unpacking;
 
     @FunctionalInterface
     interface Opener {
         ObjectReader at(Offset offset) throws IOException;
     }
 
-    TimeSearch(Manifest root, Manifest.Source pages, Opener objects, Offset start, int decompressedBytesMax) {
+    TimeSearch(Manifest root, Manifest.Source pages, Opener objects, Offset start, LeasedUnpacking unpacking) {
         this.root = root;
         this.pages = pages;
         this.objects = objects;
         this.start = start;
-        this.decompressedBytesMax = decompressedBytesMax;
+        this.unpacking = unpacking;
     }
 
     Optional<TimestampAndOffset> first(long millisMin) throws IOException {
@@ -142,12 +144,22 @@ final class TimeSearch {
             if (!whole.crcIsValid()) {
                 throw new MalformedBatchException("the checksum of " + whole + " is wrong");
             }
-            var records = RecordReader.open(whole, decompressedBytesMax);
+            try {
+                found = unpacking
+                        .read(whole, bytesMax -> best(RecordReader.open(whole, bytesMax)))
+                        .orElse(null);
+            } catch (IOException noRoom) {
+                throw new UncheckedIOException(noRoom);
+            }
+        }
+
+        private Optional<TimestampAndOffset> best(RecordReader records) throws MalformedBatchException {
             while (records.next()) {
                 if (isBetter(records.offset(), records.timestampMillis())) {
                     found = new TimestampAndOffset(records.timestampMillis(), new Offset(records.offset()));
                 }
             }
+            return Optional.ofNullable(found);
         }
     }
 }

@@ -7,11 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.log.LeasedUnpacking;
 import io.weirlog.log.LogSlice;
+import io.weirlog.log.archive.Manifest;
+import io.weirlog.log.archive.ManifestCodec;
+import io.weirlog.log.archive.ObjectWriter;
 import io.weirlog.log.fault.FaultyStore.Call;
 import io.weirlog.log.fault.FaultyStore.Fault;
 import io.weirlog.log.storage.SystemLimitException;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.Holder;
+import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
+import io.weirlog.record.RecordBatchBuilder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -91,6 +99,7 @@ class ArchiveCacheTest {
     @Test
     void searchesByTimeAgreeWithAScanFromAnyStart() throws Exception {
         var random = new Random(3);
+        var unpacking = new LeasedUnpacking(HeapAccount.unlimited().work(), PLENTY);
         var cache = archive.cache(ONE_BLOCK, PLENTY, 0);
         for (long start = 0; start < archive.end - 3; ) {
             var first = new Offset(start);
@@ -99,17 +108,38 @@ class ArchiveCacheTest {
                     .filter(one -> !one.offset().isBefore(first))
                     .toList();
             var latest = kept.stream().reduce((a, b) -> b.timestampMillis() > a.timestampMillis() ? b : a);
-            assertEquals(latest, archive.awaited(() -> log.findLatest(end, PLENTY)));
+            assertEquals(latest, archive.awaited(() -> log.findLatest(end, unpacking)));
             for (long millis :
                     List.of(0L, random.nextLong(7_000), latest.orElseThrow().timestampMillis() + 1)) {
                 assertEquals(
                         kept.stream()
                                 .filter(one -> one.timestampMillis() >= millis)
                                 .findFirst(),
-                        archive.awaited(() -> log.findByTimestamp(millis, end, PLENTY)));
+                        archive.awaited(() -> log.findByTimestamp(millis, end, unpacking)));
             }
             start = Math.min(start + random.nextInt(150), latest.get().offset().value()) + 1;
         }
+    }
+
+    @Test
+    void aFullNodeRefusesASearchByTimeInALargeBatch() throws Exception {
+        var large = new RecordBatchBuilder(Compression.ZSTD, 128);
+        large.append(1, null, new byte[6 << 20], List.of());
+        try (var writer = new ObjectWriter(Offset.ZERO, 6_000)) {
+            writer.append(LogSlice.ofCopy(large.build(), Offset.ZERO, new Offset(1)));
+            var object = writer.finish(end, List.of()).describe("large");
+            archive.store.objects().put(object.key(), writer.open().readAllBytes());
+            var manifest = Manifest.EMPTY.plus(
+                    new Manifest.Entry(object, 0), List.of(new Manifest.EpochStart(new LeaderEpoch(0), Offset.ZERO)));
+            archive.store.objects().put("m", ManifestCodec.encode(manifest));
+        }
+        var account = new HeapAccount(128 << 20, 100, Runnable::run);
+        account.heap().charge(Holder.GROUPS, account.heap().room());
+        var unpacking = new LeasedUnpacking(account.work(), 64 << 20);
+        var log = log(ONE_BLOCK, 0);
+        var failure = assertThrows(
+                ArchiveReadException.class, () -> archive.awaited(() -> log.findByTimestamp(0, end, unpacking)));
+        assertTrue(SystemLimitException.isCauseOf(failure));
     }
 
     @Test

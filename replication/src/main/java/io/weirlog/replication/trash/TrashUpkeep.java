@@ -1,6 +1,8 @@
 package io.weirlog.replication.trash;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.log.storage.NoRoomException;
+import io.weirlog.memory.WorkMemory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,10 +32,13 @@ public final class TrashUpkeep {
     private static final long UNKNOWN_KEEP_MILLIS_MIN = Duration.ofDays(1).toMillis();
 
     private static final long WARNING_NANOS = Duration.ofMinutes(1).toNanos();
+    /// Each attempt to erase may read a whole segment.
+    private static final long ERASURE_RETRY_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final Trash trash;
     private final Path root;
     private volatile Optional<Long> warnedNanos = Optional.empty();
+    private volatile Optional<Long> lackedHeapNanos = Optional.empty();
     private Checked checked = new Checked(TrashPolicy.UNKNOWN, 0);
     /// Until then nothing expires, unless the policy or the items change.
     private long dueMillis;
@@ -231,7 +236,12 @@ public final class TrashUpkeep {
 
     /// Returns the rewrites of the segments that have both erased offsets and others. They take long, so they run on
     /// another thread than [#evict], one at a time.
-    public List<Runnable> erasures(LongPredicate hasRoomFor) {
+    public List<Runnable> erasures(WorkMemory work, LongPredicate hasRoomFor) {
+        if (lackedHeapNanos
+                .filter(at -> trash.clock().nanoTime() - at < ERASURE_RETRY_NANOS)
+                .isPresent()) {
+            return List.of();
+        }
         var policy = trash.policy();
         return trash.folder(root).stream()
                 .flatMap(folder -> folder.partitions().stream()
@@ -240,20 +250,24 @@ public final class TrashUpkeep {
                         .filter(segment -> mayHaveErased(segment, policy)
                                 && policy.erasedEnd(segment.id())
                                         < segment.batches().endOffset())
-                        .<Runnable>map(
-                                segment -> () -> erase(folder, segment, policy.erasedEnd(segment.id()), hasRoomFor)))
+                        .<Runnable>map(segment ->
+                                () -> erase(folder, segment, policy.erasedEnd(segment.id()), work, hasRoomFor)))
                 .toList();
     }
 
-    private void erase(TrashFolder folder, TrashItem.Segment segment, long end, LongPredicate hasRoomFor) {
+    private void erase(
+            TrashFolder folder, TrashItem.Segment segment, long end, WorkMemory work, LongPredicate hasRoomFor) {
         try {
-            var batches = segment.batches().eraseBefore(trash.storage(), end, hasRoomFor);
+            var batches = segment.batches().eraseBefore(trash.storage(), end, work, hasRoomFor);
             var erased = new TrashItem.Segment(segment.id(), root, segment.sinceMillis(), batches, segment.isInLog());
             if (!folder.replace(segment, erased)) {
                 // The segment was removed meanwhile, and the rewrite may have brought its file back.
                 folder.add(erased);
                 folder.doom(erased);
             }
+        } catch (NoRoomException e) {
+            LOG.warn("{} is erased later: {}", segment.batches().file(), e.getMessage());
+            lackedHeapNanos = Optional.of(trash.clock().nanoTime());
         } catch (IOException e) {
             LOG.warn(
                     "{} leaves the trash, because it cannot be erased in part: {}",

@@ -11,6 +11,9 @@ import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.inspect.LogFiles;
 import io.weirlog.log.inspect.LogVerifier;
 import io.weirlog.log.storage.FileStorage;
+import io.weirlog.memory.Holder;
+import io.weirlog.record.Compression;
+import io.weirlog.record.RecordBatchBuilder;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,6 +21,29 @@ import org.junit.jupiter.api.io.TempDir;
 
 class TrashErasureTest {
     private final FaultyStorage disk = FaultyStorage.ofOneThread(1);
+
+    @Test
+    void aFullNodeKeepsASegmentAndErasesItsLargeBatchLater() throws Exception {
+        var one = new TrashedLog(new FaultyStorage(1), TrashedLog.ROOT).open();
+        var large = new RecordBatchBuilder(Compression.ZSTD, 128);
+        large.append(one.nowMillis, null, new byte[6 << 20], List.of());
+        large.append(one.nowMillis, null, new byte[1], List.of());
+        one.log().append(List.of(large.build()), TrashedLog.EPOCH, one.nowMillis);
+        one.fill(1);
+        one.deleteBefore(2);
+        one.follow(TrashedLog.UNLIMITED, 1);
+        var heap = one.account.heap();
+        heap.charge(Holder.GROUPS, heap.room());
+
+        one.erase(1);
+        assertTrue(one.upkeep.isErasing(_ -> true));
+
+        heap.release(Holder.GROUPS, heap.room());
+        one.nowMillis += 30_000;
+        one.erase(1);
+        assertFalse(one.upkeep.isErasing(_ -> true));
+        assertEquals(List.of("1-2"), one.held());
+    }
 
     @Test
     void erasedRecordsLeaveAllFilesAndLaterOnesStayInTheTrash() throws Exception {

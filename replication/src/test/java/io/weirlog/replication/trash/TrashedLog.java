@@ -17,6 +17,7 @@ import io.weirlog.log.PartitionIdentity;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.storage.Storage;
+import io.weirlog.memory.HeapAccount;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
@@ -58,6 +59,7 @@ final class TrashedLog implements ReplicationClock {
     final Trash trash;
     final TrashUpkeep upkeep;
     final Holdings holdings;
+    final HeapAccount account = new HeapAccount(128 << 20, 100, Runnable::run);
     final LogConfig.Builder config = LogConfig.builder().segmentIndexBytes(1024);
     long nowMillis = System.currentTimeMillis();
     boolean leads = true;
@@ -183,7 +185,7 @@ final class TrashedLog implements ReplicationClock {
         for (var run = 0; run < 2 && log != null; run++) {
             log.erasure().run(new Offset(before), OwnerThread.Step::run, _ -> true);
         }
-        upkeep.erasures(_ -> true).forEach(Runnable::run);
+        upkeep.erasures(account.work(), _ -> true).forEach(Runnable::run);
         upkeep.expire();
     }
 

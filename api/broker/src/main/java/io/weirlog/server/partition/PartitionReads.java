@@ -1,6 +1,7 @@
 package io.weirlog.server.partition;
 
 import com.google.common.base.Ascii;
+import com.google.common.base.Throwables;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
@@ -14,7 +15,9 @@ import io.weirlog.log.PartitionLog;
 import io.weirlog.log.cache.ArchiveReadException;
 import io.weirlog.log.cache.NotCachedException;
 import io.weirlog.log.storage.ColdReadException;
+import io.weirlog.log.storage.NoRoomException;
 import io.weirlog.log.storage.SystemLimitException;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.LogRateLimiter;
@@ -191,6 +194,11 @@ public final class PartitionReads {
     }
 
     public ReadRefusal.Unreadable refusal(TopicPartition id, IOException e) {
+        for (var cause : Throwables.getCausalChain(e)) {
+            if (cause instanceof NoRoomException full) {
+                return new ReadRefusal.Overloaded(full.limit());
+            }
+        }
         if (SystemLimitException.isCauseOf(e)) {
             return new ReadRefusal.Overloaded(
                     e.getCause() instanceof TimeoutException ? "reads that wait for the disk" : "open files");
@@ -284,6 +292,11 @@ public final class PartitionReads {
 
     private static ProvisionalResult<OffsetResult> unlisted(ReadRefusal refusal) {
         return ProvisionalResult.surely(new OffsetResult.Refused(refusal));
+    }
+
+    /// Returns the heap that large reads share.
+    public WorkMemory work() {
+        return partitions.account().work();
     }
 
     private PartitionView view(TopicPartition id) {

@@ -177,7 +177,7 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
                 .findByTimestamp(
                         millis,
                         searchEnd(head.get(), localStart),
-                        local.config().decompressedBytesMax())
+                        local.footprint().unpacking())
                 .filter(found -> found.offset().isBefore(upTo))
                 .or(() -> inLog);
     }
@@ -190,7 +190,7 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
             return inLog;
         }
         return archived(head.get())
-                .findLatest(searchEnd(head.get(), localStart), local.config().decompressedBytesMax())
+                .findLatest(searchEnd(head.get(), localStart), local.footprint().unpacking())
                 .filter(found -> found.offset().isBefore(upTo))
                 .filter(found -> inLog.isEmpty()
                         || found.timestampMillis() >= inLog.get().timestampMillis())

@@ -39,7 +39,7 @@ final class RecordSearch {
                     data.slice().close();
                     return Optional.of(new Found(data, SentBatches.NONE, false));
                 }
-                passed = SentBatches.of(data.slice(), read.from());
+                passed = SentBatches.of(data.slice(), read.from(), reads.work());
                 var isAtEnd = !passed.nextOffset().isBefore(readableEnd(data, read.isolation()));
                 if (passed.hasRecords() || isAtEnd) {
                     return Optional.of(new Found(data, passed, isAtEnd));

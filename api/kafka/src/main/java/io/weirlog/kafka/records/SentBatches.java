@@ -1,8 +1,11 @@
 package io.weirlog.kafka.records;
 
 import io.weirlog.common.Offset;
+import io.weirlog.log.LeasedUnpacking;
 import io.weirlog.log.LogSlice;
 import io.weirlog.log.storage.CachedReads;
+import io.weirlog.log.storage.NoRoomException;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
@@ -48,14 +51,14 @@ record SentBatches(List<LogSlice> parts, boolean hasRecords) {
     /// Takes over a slice that is not empty, and closes it on failure.
     ///
     /// @param from the reader's offset
-    static SentBatches of(LogSlice slice, long from) throws IOException {
+    static SentBatches of(LogSlice slice, long from, WorkMemory work) throws IOException {
         try {
             // Many of Kafka's clients check no CRC, and none covers a batch's offset.
             slice.validateLoaded();
             if (!slice.mayLackRecords()) {
                 return new SentBatches(List.of(slice), true);
             }
-            var selected = select(slice, from);
+            var selected = select(slice, from, work);
             slice.close();
             return selected;
         } catch (IOException | RuntimeException | Error e) {
@@ -64,7 +67,7 @@ record SentBatches(List<LogSlice> parts, boolean hasRecords) {
         }
     }
 
-    private static SentBatches select(LogSlice slice, long from) throws IOException {
+    private static SentBatches select(LogSlice slice, long from, WorkMemory work) throws IOException {
         if (slice.length() > IN_PLACE_BYTES_MAX) {
             CachedReads.beforeWait();
         }
@@ -89,29 +92,34 @@ record SentBatches(List<LogSlice> parts, boolean hasRecords) {
             runs.add(runs.removeLast().through(last));
         }
         var hasRecords = withRecords > 1
-                || (withRecords == 1 && !isPassed(headers, runs.getFirst().position(), from));
+                || (withRecords == 1 && !isPassed(headers, runs.getFirst().position(), from, work));
         var sent = hasRecords ? runs : List.of(last);
         return new SentBatches(sent.stream().map(run -> run.in(slice)).toList(), hasRecords);
     }
 
     /// Whether all records of a batch lie before the offset. Compaction and imports leave a batch's last offsets free.
-    private static boolean isPassed(Headers headers, int position, long from) throws IOException {
+    private static boolean isPassed(Headers headers, int position, long from, WorkMemory work) throws IOException {
         var header = headers.at(position);
         if (from < header.baseOffset() + header.recordCount()) {
             return false;
         }
         CachedReads.beforeWait();
-        var bytes = ByteBuffer.allocate(header.sizeBytes());
-        headers.slice.copyTo(position, bytes);
-        try (var unpacked = UnpackedBatch.open(RecordBatch.of(bytes.flip()), DECOMPRESSED_BYTES_MAX)) {
-            var records = unpacked.records();
-            while (records.next()) {
-                if (records.offset() >= from) {
-                    return false;
+        int size = header.sizeBytes();
+        try {
+            return new LeasedUnpacking(work, DECOMPRESSED_BYTES_MAX).read(header, bytesMax -> {
+                var bytes = ByteBuffer.allocate(size);
+                headers.slice.copyTo(position, bytes);
+                try (var unpacked = UnpackedBatch.open(RecordBatch.of(bytes.flip()), bytesMax)) {
+                    var records = unpacked.records();
+                    while (records.next()) {
+                        if (records.offset() >= from) {
+                            return false;
+                        }
+                    }
+                    return true;
                 }
-            }
-            return true;
-        } catch (MalformedBatchException e) {
+            });
+        } catch (MalformedBatchException | NoRoomException e) {
             return false; // A batch that cannot be decoded here may still have records for the client.
         }
     }

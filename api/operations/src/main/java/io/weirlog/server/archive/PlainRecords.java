@@ -1,6 +1,7 @@
 package io.weirlog.server.archive;
 
 import io.weirlog.common.Offset;
+import io.weirlog.log.LeasedUnpacking;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ReadResult;
 import io.weirlog.record.MalformedBatchException;
@@ -36,7 +37,7 @@ final class PlainRecords {
                 var batches = ByteBuffer.allocate(slice.length());
                 slice.copyTo(batches);
                 if (!slice.nextOffset().isAfter(end)
-                        || !arePlain(batches.flip(), log.config().decompressedBytesMax())) {
+                        || !arePlain(batches.flip(), log.footprint().unpacking())) {
                     return Optional.empty();
                 }
                 left -= slice.length();
@@ -46,11 +47,12 @@ final class PlainRecords {
         return Optional.of(end);
     }
 
-    private static boolean arePlain(ByteBuffer batches, int decompressedBytesMax) {
+    private static boolean arePlain(ByteBuffer batches, LeasedUnpacking unpacking) throws IOException {
         try {
             while (batches.hasRemaining()) {
                 var batch = RecordBatch.parse(batches);
-                if (!batch.crcIsValid() || (!batch.isControl() && hasFrame(batch, decompressedBytesMax))) {
+                if (!batch.crcIsValid()
+                        || (!batch.isControl() && unpacking.read(batch, bytesMax -> hasFrame(batch, bytesMax)))) {
                     return false;
                 }
                 batches.position(batches.position() + batch.sizeBytes());

@@ -3,6 +3,7 @@ package io.weirlog.server.backup;
 import io.grpc.Channel;
 import io.weirlog.coordinator.delay.DelayedBatch;
 import io.weirlog.log.store.ObjectStore;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.config.ArchiveConfig;
@@ -32,7 +33,8 @@ public record BackupContext(
         TopicOpenings openings,
         Channel services,
         SchemaArchiver schemas,
-        Delays delays) {
+        Delays delays,
+        WorkMemory work) {
     /// @param put delays parcels in one transaction, once for each request id
     /// @param census counts the cluster's delayed records, and blocks
     public record Delays(

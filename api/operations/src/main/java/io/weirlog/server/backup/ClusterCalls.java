@@ -6,6 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.weirlog.common.Backoff;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.command.ArchiveRequest;
@@ -46,6 +47,7 @@ public final class ClusterCalls {
 
     private final Channel services;
     private final MetadataClient metadata;
+    private final WorkMemory work;
     private final BooleanSupplier cancelled;
 
     @FunctionalInterface
@@ -54,10 +56,11 @@ public final class ClusterCalls {
     }
 
     public ClusterCalls(BackupContext context, BooleanSupplier cancelled) {
-        this(context.services(), context.metadata(), cancelled);
+        this(context.services(), context.metadata(), context.work(), cancelled);
     }
 
-    public ClusterCalls(Channel services, MetadataClient metadata, BooleanSupplier cancelled) {
+    public ClusterCalls(Channel services, MetadataClient metadata, WorkMemory work, BooleanSupplier cancelled) {
+        this.work = work;
         this.services = services;
         this.metadata = metadata;
         this.cancelled = cancelled;
@@ -76,6 +79,10 @@ public final class ClusterCalls {
 
     public Channel services() {
         return services;
+    }
+
+    public WorkMemory work() {
+        return work;
     }
 
     public void checkCancelled() {

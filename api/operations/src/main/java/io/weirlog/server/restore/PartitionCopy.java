@@ -2,6 +2,9 @@ package io.weirlog.server.restore;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.weirlog.log.ContiguousBatches;
+import io.weirlog.log.LeasedUnpacking;
+import io.weirlog.log.storage.NoRoomException;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.BatchRewriter;
@@ -20,6 +23,7 @@ import io.weirlog.v1.DeleteRecordsRequest;
 import io.weirlog.v1.ListOffsetsRequest;
 import io.weirlog.wire.ImportWindow;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import java.util.function.LongUnaryOperator;
@@ -30,7 +34,7 @@ import java.util.stream.Stream;
 public final class PartitionCopy {
     private static final int IN_FLIGHT_MAX = 256;
     private static final int IN_FLIGHT_BYTES_MAX = 2 << 20;
-    static final int DECOMPRESSED_BYTES_MAX = 256 << 20;
+    private static final int DECOMPRESSED_BYTES_MAX = 256 << 20;
 
     private final ClusterCalls calls;
     private final TopicImage topic;
@@ -115,7 +119,7 @@ public final class PartitionCopy {
                             "the backup has changed since the restore began: delete the topic and restore it again");
                 }
                 // The source's bytes are valid only during this call, and would keep their whole block in memory.
-                var bytes = importable(batch, start);
+                var bytes = importable(calls.work(), batch, start);
                 batches.add(ByteBuffer.allocate(bytes.remaining()).put(bytes).flip());
             });
             batches.finish(end);
@@ -131,26 +135,41 @@ public final class PartitionCopy {
     }
 
     /// Removes the producer, the delete horizon, and the records before `start`. Tombstones get a new horizon later.
-    public static ByteBuffer importable(RecordBatch batch, long start) throws MalformedBatchException {
-        var bytes = batch.slice();
-        if (batch.hasDeleteHorizon() || batch.baseOffset() < start) {
-            var records = RecordReader.open(batch, DECOMPRESSED_BYTES_MAX);
-            var rewriter = new BatchRewriter();
-            boolean more = records.next();
-            // The first record's time takes the horizon's place as the base timestamp.
-            rewriter.start(batch, OptionalLong.of(records.createTimestampMillis()));
-            for (; more; more = records.next()) {
-                if (records.offset() >= start) {
-                    rewriter.keep(records);
-                }
-            }
-            bytes = rewriter.finish(batch);
-        }
+    public static ByteBuffer importable(WorkMemory work, RecordBatch batch, long start) throws MalformedBatchException {
+        var bytes = batch.hasDeleteHorizon() || batch.baseOffset() < start
+                ? rewritten(work, batch, bytesMax -> recordsFrom(batch, start, RecordReader.open(batch, bytesMax)))
+                : batch.slice();
         bytes.putShort(BatchFormat.ATTRIBUTES_AT, (short)
                 (batch.attributes() & ~(BatchFormat.TRANSACTIONAL_BIT | BatchFormat.DELETE_HORIZON_BIT)));
         RecordBatch.stampProducer(
                 bytes, 0, BatchFormat.NO_PRODUCER_ID, BatchFormat.NO_PRODUCER_EPOCH, BatchFormat.NO_SEQUENCE);
         return bytes;
+    }
+
+    private static ByteBuffer recordsFrom(RecordBatch batch, long start, RecordReader records)
+            throws MalformedBatchException {
+        var rewriter = new BatchRewriter();
+        boolean more = records.next();
+        // The first record's time takes the horizon's place as the base timestamp.
+        rewriter.start(batch, OptionalLong.of(records.createTimestampMillis()));
+        for (; more; more = records.next()) {
+            if (records.offset() >= start) {
+                rewriter.keep(records);
+            }
+        }
+        return rewriter.finish(batch);
+    }
+
+    /// Rewrites a batch in memory within a lease. A lack of heap is a transient failure, so the copy goes on later.
+    static ByteBuffer rewritten(WorkMemory work, RecordBatch batch, LeasedUnpacking.Attempt<ByteBuffer> rewrite)
+            throws MalformedBatchException {
+        try {
+            return new LeasedUnpacking(work, DECOMPRESSED_BYTES_MAX).rewrite(batch, rewrite);
+        } catch (NoRoomException e) {
+            throw new ProblemException(ServerProblems.overloaded(e.limit()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void send(AppendStream stream, ByteBuffer batch) {

@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.Operation;
@@ -80,7 +81,8 @@ public final class TrashApi {
             TopicOpenings openings,
             Channel services,
             TrashHolders holders,
-            Function<MetadataImage, Optional<DelayedCensus>> census) {
+            Function<MetadataImage, Optional<DelayedCensus>> census,
+            WorkMemory work) {
         MetadataImage image() {
             return topics.image();
         }
@@ -166,7 +168,7 @@ public final class TrashApi {
     }
 
     private ClusterCalls calls() {
-        return new ClusterCalls(parts.services(), parts.metadata(), Context.current()::isCancelled);
+        return new ClusterCalls(parts.services(), parts.metadata(), parts.work(), Context.current()::isCancelled);
     }
 
     private MetadataImage imageWithTrash() {

@@ -284,11 +284,12 @@ final class TrashRestore {
     }
 
     /// A deletion, or another holder's piece, can begin and end inside a batch.
-    private static void send(RecordBatch batch, long from, long end, PartitionCopy.Batches batches) throws IOException {
+    private void send(RecordBatch batch, long from, long end, PartitionCopy.Batches batches) throws IOException {
         try {
             var part = batch.baseOffset() >= from && batch.nextOffset() <= end
                     ? batch
-                    : RecordBatch.of(new BatchRewriter().part(batch, from, end, PartitionCopy.DECOMPRESSED_BYTES_MAX));
+                    : RecordBatch.of(PartitionCopy.rewritten(
+                            calls.work(), batch, bytesMax -> new BatchRewriter().part(batch, from, end, bytesMax)));
             if (part.recordCount() > 0) {
                 batches.accept(part, from);
             }

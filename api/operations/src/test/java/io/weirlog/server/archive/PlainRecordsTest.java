@@ -3,15 +3,32 @@ package io.weirlog.server.archive;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.DelayedTasks;
+import io.weirlog.log.LogConfig;
+import io.weirlog.log.LogHints;
+import io.weirlog.log.LogRoom;
 import io.weirlog.log.Markers;
+import io.weirlog.log.PartitionIdentity;
+import io.weirlog.log.PartitionLog;
+import io.weirlog.log.fault.FaultyStorage;
+import io.weirlog.log.storage.NoRoomException;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.Holder;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.record.RecordHeader;
 import io.weirlog.record.TransactionMarker;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /// Uploads while the schema registry cannot be copied.
@@ -27,6 +44,30 @@ class PlainRecordsTest {
     /// Looks at all objects, because a restore can find those that no head names.
     private static boolean hasFramed(UploadScene scene) {
         return scene.store.objects().values().stream().anyMatch(bytes -> new String(bytes, ISO_8859_1).contains(FRAME));
+    }
+
+    @Test
+    void aFullNodeExaminesALargeBatchLater() throws Exception {
+        var account = new HeapAccount(128 << 20, 100, Runnable::run);
+        var large = new RecordBatchBuilder(Compression.ZSTD, 128);
+        large.append(1, null, "x".repeat(6 << 20).getBytes(ISO_8859_1), List.of());
+        var identity = new PartitionIdentity("t", new TopicPartition(new TopicId(new UUID(1, 2)), 0));
+        var hints = LogHints.NONE.withRoom(new LogRoom(account));
+        try (var log = PartitionLog.open(
+                new FaultyStorage(1),
+                Path.of("/t-0"),
+                identity,
+                LogConfig.builder().build(),
+                DelayedTasks.AT_ONCE,
+                hints)) {
+            log.beginEpoch(new LeaderEpoch(0));
+            log.append(List.of(large.build()), new LeaderEpoch(0), 1);
+            var end = log.logEndOffset();
+            account.heap().charge(Holder.GROUPS, account.heap().room());
+            assertThrows(NoRoomException.class, () -> PlainRecords.end(log, Offset.ZERO, end, 1));
+            account.heap().release(Holder.GROUPS, account.heap().room());
+            assertEquals(Optional.of(end), PlainRecords.end(log, Offset.ZERO, end, 1));
+        }
     }
 
     @Test

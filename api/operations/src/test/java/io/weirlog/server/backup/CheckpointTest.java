@@ -9,6 +9,8 @@ import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.weirlog.log.archive.DamagedObjectException;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.Holder;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.record.BatchRewriter;
 import io.weirlog.record.Compression;
@@ -16,6 +18,7 @@ import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.record.RecordReader;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.restore.PartitionCopy;
 import io.weirlog.storage.v1.CheckpointReader;
 import io.weirlog.storage.v1.CheckpointRecord;
@@ -129,11 +132,31 @@ class CheckpointTest {
             cleaner.keep(records);
         }
 
-        var imported = RecordBatch.of(PartitionCopy.importable(RecordBatch.of(cleaner.finish(original)), 1));
+        var imported = RecordBatch.of(
+                PartitionCopy.importable(HeapAccount.unlimited().work(), RecordBatch.of(cleaner.finish(original)), 1));
 
         assertEquals(RecordReader.readAll(original, 1024).subList(1, 4), RecordReader.readAll(imported, 1024));
         assertTrue(imported.crcIsValid());
         assertFalse(imported.hasProducer() || imported.isTransactional() || imported.hasDeleteHorizon());
         assertEquals(OptionalLong.of(1_000), imported.firstTimestamp());
+    }
+
+    @Test
+    void aRestoreOnAFullNodeRewritesALargeBatchLater() throws Exception {
+        var builder = new RecordBatchBuilder(Compression.ZSTD, 100);
+        builder.append(1_000, null, new byte[6 << 20], List.of());
+        builder.append(1_001, null, new byte[1], List.of());
+        var batch = RecordBatch.of(builder.build());
+        var account = new HeapAccount(128 << 20, 100, Runnable::run);
+        account.heap().charge(Holder.GROUPS, account.heap().room());
+
+        var refusal = assertThrows(ProblemException.class, () -> PartitionCopy.importable(account.work(), batch, 1));
+        assertTrue(RestoreProblems.isTransient(refusal.problem()));
+
+        account.heap().release(Holder.GROUPS, account.heap().room());
+        assertEquals(
+                1,
+                RecordBatch.of(PartitionCopy.importable(account.work(), batch, 1))
+                        .recordCount());
     }
 }

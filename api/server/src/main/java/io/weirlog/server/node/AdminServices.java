@@ -86,7 +86,14 @@ final class AdminServices implements BrokerPart {
         settled.listeners()
                 .forEach(listener -> broker.resources.opened(metadata.feed().subscribe(listener)));
         var trash = new TrashApi(
-                new TrashApi.Parts(settled, broker.requests, broker.openings, local, holders, delays.census()),
+                new TrashApi.Parts(
+                        settled,
+                        broker.requests,
+                        broker.openings,
+                        local,
+                        holders,
+                        delays.census(),
+                        broker.partitions.account().work()),
                 executor);
         forClients = Stream.concat(own.stream(), Stream.of(backups.definition(status.flushes), trash.definition()))
                 .toList();
@@ -145,7 +152,8 @@ final class AdminServices implements BrokerPart {
                 broker.openings,
                 local,
                 archive.get().schemas(),
-                delays);
+                delays,
+                broker.partitions.account().work());
         var sweeper = archive.get().sweeper();
         var checkpointer = broker.resources.opened(
                 new Checkpointer(context, sweeper::sweep, broker.partitions.clock()::trustedMillis));

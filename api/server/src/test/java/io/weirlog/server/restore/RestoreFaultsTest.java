@@ -283,6 +283,7 @@ class RestoreFaultsTest {
                 real.openings(),
                 real.services(),
                 real.schemas(),
-                delays);
+                delays,
+                real.work());
     }
 }

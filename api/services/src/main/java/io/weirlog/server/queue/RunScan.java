@@ -5,10 +5,11 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.internal.v1.OfferRecordsRequest;
 import io.weirlog.internal.v1.OfferedRun;
+import io.weirlog.log.LeasedUnpacking;
 import io.weirlog.log.LogSlice;
+import io.weirlog.log.storage.NoRoomException;
 import io.weirlog.memory.WorkMemory;
 import io.weirlog.record.BatchFormat;
-import io.weirlog.record.DecompressedTooLargeException;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordHeader;
@@ -33,11 +34,6 @@ import java.util.function.LongFunction;
 /// never cause a job to be skipped, so a batch that has offsets without a job is read and validated here.
 final class RunScan {
     private static final int WINDOW_BYTES = 16 << 10;
-    /// Most batches unpack to less, and [WorkMemory] lets those pass without its lock.
-    private static final int FIRST_BYTES = 320 << 10;
-
-    private static final int SMALL_BATCH_BYTES = 2 << 20;
-    private static final int GROWTH = 8;
     private static final int UNPACKED_BYTES_MAX = 64 << 20;
     private static final long PERMIT_SECONDS_MAX = 5;
     private static final String QUEUE_HEADER = "weirlog.dead.queue";
@@ -133,7 +129,7 @@ final class RunScan {
             compacted = 0;
             next = header.nextOffset();
         } else {
-            unpackInTurn(at, size);
+            unpackInTurn(header, at, size);
         }
         return size;
     }
@@ -142,32 +138,15 @@ final class RunScan {
         return !batch.isControl() && !aborted.has(batch) && batch.recordCount() > 0;
     }
 
-    /// Returns false if the heap has no room for the batch. Its unpacked size is unknown, so each attempt allows more.
-    private boolean unpack(int at, int size) throws IOException, MalformedBatchException {
-        var work = permits.work();
-        // A buffer needs twice its size while it grows.
-        long fitting = Math.min(UNPACKED_BYTES_MAX, work.requestBytesMax() / 2);
-        if (size > work.requestBytesMax() / 2) {
-            return false;
-        }
-        long usual = Math.clamp((long) GROWTH * size, FIRST_BYTES, Math.max(size, SMALL_BATCH_BYTES));
-        for (long bytes = usual; ; bytes *= GROWTH) {
-            int bytesMax = (int) Math.min(bytes, fitting);
-            var lease = work.take(size + 2L * bytesMax, WorkMemory.WAIT_MAX);
-            if (lease.isEmpty()) {
-                return false;
-            }
-            try (var _ = lease.get()) {
+    /// Returns false if the heap has no room for the batch.
+    private boolean unpack(RecordBatch header, int at, int size) throws IOException, MalformedBatchException {
+        try {
+            return new LeasedUnpacking(permits.work(), UNPACKED_BYTES_MAX).read(header, bytesMax -> {
                 addRecords(bytes(at, size), bytesMax);
                 return true;
-            } catch (DecompressedTooLargeException e) {
-                if (bytesMax == UNPACKED_BYTES_MAX) {
-                    throw e;
-                }
-                if (bytesMax == fitting) {
-                    return false;
-                }
-            }
+            });
+        } catch (NoRoomException e) {
+            return false;
         }
     }
 
@@ -246,12 +225,12 @@ final class RunScan {
     }
 
     /// Without room for the batch, the scan ends before it. So the earlier jobs are still offered.
-    private void unpackInTurn(int at, int size) throws IOException, MalformedBatchException {
+    private void unpackInTurn(RecordBatch header, int at, int size) throws IOException, MalformedBatchException {
         if (!Uninterruptibles.tryAcquireUninterruptibly(permits.scans(), PERMIT_SECONDS_MAX, TimeUnit.SECONDS)) {
             throw new ProblemException(ServerProblems.overloaded("batches that are unpacked for queues"));
         }
         try {
-            lacksHeap = !unpack(at, size);
+            lacksHeap = !unpack(header, at, size);
         } finally {
             permits.scans().release();
         }
