@@ -107,6 +107,8 @@ final class Feed {
         boolean wantsRecords = wantsRecords(source);
         int records = wantsRecords && !needsEpoch(source) ? ahead.missingRecords(recordsTarget()) : 0;
         boolean waits = records > 0 && !ahead.isExpected() && ahead.trouble().isEmpty();
+        // A replaced demand goes on waiting at its leader. So a first wait is short, or seeks would pile them up there.
+        int waitMillis = ahead.isIdle() ? paced(Demand.WAIT_MILLIS, changes) : Demand.WAIT_MILLIS;
         var demand = new Demand(
                 queue.name(),
                 source.partition(),
@@ -115,7 +117,7 @@ final class Feed {
                 cursor.unresolved().orElse(new Start.At(new Offset(ahead.isEmpty() ? source.offset() : ahead.next()))),
                 ahead.isEmpty() ? cursor.position().lastEpoch() : ahead.lastEpoch(),
                 records,
-                waits ? paced(Demand.WAIT_MILLIS, changes) : 0,
+                waits ? waitMillis : 0,
                 queue.settings().ordered(),
                 joinsKeys(source),
                 queue.settings().committedOnly() || source.ofDeadTopic(),

@@ -38,6 +38,7 @@ final class Lookahead {
     private Optional<Offset> end = Optional.empty();
     private Optional<Demand> inFlight = Optional.empty();
     private boolean expected = true;
+    private boolean idle;
     private Optional<QueueDescription.Trouble> trouble = Optional.empty();
     private int failures;
 
@@ -159,6 +160,11 @@ final class Lookahead {
         return expected;
     }
 
+    /// Whether the last demand has waited for records in vain.
+    boolean isIdle() {
+        return idle;
+    }
+
     void stopExpecting() {
         expected = false;
     }
@@ -194,6 +200,7 @@ final class Lookahead {
         end = Optional.empty();
         inFlight = Optional.empty();
         expected = true;
+        idle = false;
     }
 
     /// Keeps as much of an offer as the memory allows. The rest is demanded again later.
@@ -220,6 +227,7 @@ final class Lookahead {
         expected = next < offer.end().value()
                 && (demand.recordsMax() == 0 || offer.next().isAfter(offer.from()));
         inFlight = Optional.empty();
+        idle = demand.waits() && offer.next().equals(offer.from());
         trouble = Optional.empty();
         failures = 0;
     }

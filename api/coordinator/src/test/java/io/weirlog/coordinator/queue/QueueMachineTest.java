@@ -4,7 +4,6 @@ import static io.weirlog.coordinator.queue.QueueBench.QUEUE;
 import static io.weirlog.coordinator.queue.QueueBench.put;
 import static io.weirlog.coordinator.queue.QueueBench.settings;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.LeaderEpoch;
@@ -148,16 +147,16 @@ class QueueMachineTest {
         IntStream.range(1, 3 * Feed.PARTITIONS_AT_FULL_PACE).forEach(_ -> bench.topics.addPartition("mail"));
         bench.announceTopics();
         bench.create(settings());
-        assertEquals(Demand.WAIT_MILLIS, bench.lastDemand(bench.mail).waitMillis());
-        bench.pass(Demand.ANSWER_MILLIS_MAX);
-        var waiting = bench.lastDemand(bench.mail);
+        var first = bench.lastDemand(bench.mail);
+        bench.pass(first.waitMillis());
+        bench.ask(new QueueRequest.Offered(first, bench.mail.answer(first, first.recordsMax())));
+        var second = bench.lastDemand(bench.mail);
+        assertEquals(3 * Demand.WAIT_MILLIS, second.waitMillis());
+        bench.pass(second.answerMillisMax() - 1);
+        assertEquals(second, bench.lastDemand(bench.mail));
         put(bench.mail, 1);
         assertEquals(1, bench.take(1).size());
-        assertNotEquals(waiting, bench.lastDemand(bench.mail));
-        waiting = bench.lastDemand(bench.mail);
-        assertEquals(3 * Demand.WAIT_MILLIS, waiting.waitMillis());
-        bench.pass(waiting.answerMillisMax() - 1);
-        assertEquals(waiting, bench.lastDemand(bench.mail));
+        assertEquals(Demand.WAIT_MILLIS, bench.lastDemand(bench.mail).waitMillis());
     }
 
     @Test
