@@ -27,9 +27,11 @@ public final class Scheduler {
         var run = guarded(timer, name, task);
         // The conversion saturates, so a huge configured interval cannot overflow.
         long nanos = NANOSECONDS.convert(pause);
-        return nanos % TICK_NANOS == 0 && nanos <= ALIGNED_NANOS_MAX
-                ? timer.scheduleAtFixedRate(withoutBursts(run), nanos + untilTickNanos(), nanos, NANOSECONDS)
-                : timer.scheduleWithFixedDelay(run, nanos, nanos, NANOSECONDS);
+        if (nanos % TICK_NANOS != 0 || nanos > ALIGNED_NANOS_MAX) {
+            return timer.scheduleWithFixedDelay(run, nanos, nanos, NANOSECONDS);
+        }
+        long period = nanos / TICK_NANOS * realTickNanos();
+        return timer.scheduleAtFixedRate(withoutBursts(run), period + untilTickNanos(), period, NANOSECONDS);
     }
 
     /// Works like [#every], without the first pause and without the tick.
@@ -50,9 +52,15 @@ public final class Scheduler {
         };
     }
 
+    /// A tick is 1 % longer than its nominal length. Tasks test whether a multiple of their pause has passed since an
+    /// earlier run. With exact periods that test would often fail by a hair, and cost a further pause.
+    static long realTickNanos() {
+        return TICK_NANOS + TICK_NANOS / 100;
+    }
+
     /// The simulator replaces this method, because all of its nodes read one clock and would tick in step.
     static long untilTickNanos() {
-        return Math.floorMod(-System.nanoTime(), TICK_NANOS);
+        return Math.floorMod(-System.nanoTime(), realTickNanos());
     }
 
     /// An executor makes up for missed runs all at once, which would mislead a task that counts its runs.

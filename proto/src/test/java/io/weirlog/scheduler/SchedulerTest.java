@@ -11,6 +11,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -31,8 +35,25 @@ class SchedulerTest {
         long dueAtLeast = System.nanoTime() + task.getDelay(NANOSECONDS);
         // The clock is read several times, so the result is only as exact as these calls are fast.
         long slack = System.nanoTime() - before;
-        assertTrue(Math.floorMod(dueAtLeast + slack, TICK_NANOS) <= 2 * slack);
+        assertTrue(Math.floorMod(dueAtLeast + slack, Scheduler.realTickNanos()) <= 2 * slack);
         assertTrue(dueAtLeast + slack - before >= SECONDS.toNanos(1));
+    }
+
+    @Test
+    void aWholePauseSeparatesARunThatWasSlightlyLateFromTheNext() {
+        var periodNanos = new AtomicLong();
+        var noting = new ScheduledThreadPoolExecutor(1) {
+            @Override
+            public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, long first, long period, TimeUnit unit) {
+                periodNanos.set(unit.toNanos(period));
+                return super.scheduleAtFixedRate(task, first, period, unit);
+            }
+        };
+        Scheduler.every(Duration.ofMillis(500), noting, "slightly-late", () -> {})
+                .cancel(false);
+        noting.shutdownNow();
+        long marginMillis = NANOSECONDS.toMillis(periodNanos.get()) - 500;
+        assertTrue(marginMillis >= 3 && marginMillis <= 10, marginMillis + " ms");
     }
 
     @Test

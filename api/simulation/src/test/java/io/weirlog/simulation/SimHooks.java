@@ -100,6 +100,12 @@ public final class SimHooks {
         return Scheduler.every(name.equals("queue-retention") ? pause.dividedBy(8) : pause, timer, name, task);
     }
 
+    /// Virtual timers are never late, so a tick needs no margin.
+    @Replaces(Scheduler.class)
+    public static long realTickNanos() {
+        return 100_000_000;
+    }
+
     /// The tasks keep the phases of their starts, as those of different machines do.
     @Replaces(Scheduler.class)
     public static long untilTickNanos() {

@@ -129,7 +129,8 @@ final class LinkWatch {
         if (wait.isInFlight()) {
             return ageMillis >= times.suspectMillis();
         }
-        return ageMillis >= INTERVAL_MILLIS
+        // If the last probe's tick came late, this one must not wait for a further tick.
+        return ageMillis > INTERVAL_MILLIS - TICK_MILLIS / 2
                 || (ageMillis > 0 && wait.error().isEmpty() && link.recent.isSuspect(lane, ownMillis));
     }
 

@@ -83,6 +83,16 @@ class LinkWatchTest {
     }
 
     @Test
+    void aLateTickDoesNotPostponeTheNextProbe() {
+        nowMillis += 30;
+        run(100, _ -> true);
+        nowMillis -= 30;
+        run(500, _ -> true);
+
+        assertEquals(2, sent(Lane.CONTROL).size());
+    }
+
+    @Test
     void aWaitGoesOnOverFailedProbesUntilOneIsAnswered() {
         run(1_000, _ -> false);
         watch.failed(inFlight.removeFirst(), new LinkWatch.Failure("Connection refused", true));
