@@ -2,6 +2,7 @@ package io.weirlog.server.controller;
 
 import static io.weirlog.server.SomeBrokers.registration;
 import static io.weirlog.testing.Await.await;
+import static io.weirlog.testing.Await.next;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -33,11 +34,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,6 +82,63 @@ class ControllerTest {
                     InstantSource.system())) {
                 await(() -> proposals.get() >= 2);
             }
+        }
+    }
+
+    private static Controller following(
+            Supplier<QuorumRole> role, LocalFeed feed, BlockingQueue<QuorumRole> activations) {
+        return new Controller(
+                role,
+                () -> {
+                    activations.add(role.get());
+                    return Optional.empty();
+                },
+                _ -> new CompletableFuture<>(),
+                feed,
+                TIMES,
+                new LeaderBalancer.Rules(false, 1_000, 10),
+                NO_LOGS,
+                InstantSource.system());
+    }
+
+    /// A controller that only looked once a second would need twice the timeout.
+    @Test
+    @Timeout(20)
+    void eachTermIsBegunOnceAndAtOnce() throws InterruptedException {
+        var role = new AtomicReference<QuorumRole>(new QuorumRole.Searching());
+        var activations = new LinkedBlockingQueue<QuorumRole>();
+        var answers = new LinkedBlockingQueue<HeartbeatResponse>();
+        try (var feed = new LocalFeed();
+                var controller = following(role::get, feed, activations)) {
+            for (int term = 1; term <= 40; term++) {
+                role.set(new QuorumRole.Active(term));
+                controller.roleChanged();
+                controller.roleChanged();
+                assertEquals(new QuorumRole.Active(term), next(activations));
+                role.set(new QuorumRole.Following(BROKER));
+                var _ = controller.open(new Callbacks<>(answers::add));
+                assertEquals(BROKER.value(), next(answers).getNotActive().getActiveNodeId());
+            }
+            assertEquals(0, activations.size());
+        }
+    }
+
+    @Test
+    @Timeout(30)
+    void changesOfTheRoleAreFoundWithoutTheirEvents() throws InterruptedException {
+        var role = new AtomicReference<QuorumRole>(new QuorumRole.Searching());
+        var activations = new LinkedBlockingQueue<QuorumRole>();
+        var answers = new LinkedBlockingQueue<HeartbeatResponse>();
+        try (var feed = new LocalFeed();
+                var controller = following(role::get, feed, activations)) {
+            var _ = controller.open(new Callbacks<>(answers::add));
+            assertTrue(next(answers).hasNotActive());
+            role.set(new QuorumRole.Active(1));
+            assertEquals(new QuorumRole.Active(1), next(activations));
+
+            // The lead is lost and regained between two looks.
+            role.set(new QuorumRole.Active(3));
+            assertEquals(new QuorumRole.Active(3), next(activations));
         }
     }
 
