@@ -126,10 +126,11 @@ public final class CallTurns implements Executor {
         }
     }
 
+    /// An error must reach the log too: the network thread would keep it in a future that nobody reads.
     private static void run(Task task) {
         try {
             task.work().run();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             LOG.error("a task of a call failed", e);
         }
     }

@@ -61,6 +61,9 @@ class CallTurnsTest {
         turns.executeQuick(() -> {
             throw new IllegalStateException("planted");
         });
+        turns.executeQuick(() -> {
+            throw new InternalError("planted");
+        });
         turns.executeQuick(task("a"));
         runAll();
         assertEquals(List.of("a here"), done);

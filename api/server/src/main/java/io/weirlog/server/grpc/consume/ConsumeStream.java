@@ -158,11 +158,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
 
     /// The stream's end leaves its group, which is no work for a network thread.
     private void refuseCredit(Problem problem) {
-        if (sequential.isOnNetwork()) {
-            execute(() -> fail(problem));
-        } else {
-            fail(problem);
-        }
+        execute(() -> fail(problem));
     }
 
     private void inGroup(Consumer<GroupMembership> action) {
