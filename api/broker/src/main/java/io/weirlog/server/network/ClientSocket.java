@@ -9,6 +9,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.weirlog.log.LogSlice;
+import io.weirlog.memory.FixedPool;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
@@ -20,6 +21,8 @@ import java.time.Duration;
 final class ClientSocket extends NioSocketChannel {
     /// Smaller slices are copied, because `sendfile` costs two system calls for each frame, and one to load the slice.
     private static final int REGION_BYTES_MIN = 64 << 10;
+
+    private static final KeptBuffers KEPT = new KeptBuffers(FixedPool.HEAP_BYTES);
 
     private final ByteBufAllocator allocator = new Allocator();
     private final Duration fileHeldMax;
@@ -51,13 +54,17 @@ final class ClientSocket extends NioSocketChannel {
             }
             return new SliceBuffer(slice, this, fileHeldMax);
         }
-        return copyOf(slice);
+        var kept = KEPT.take(slice.length());
+        return kept.isPresent() ? fill(kept.get(), slice) : copyOf(slice);
     }
 
     /// Reads a slice into network memory.
     ByteBuf copyOf(LogSlice slice) throws IOException {
+        return fill(allocator.directBuffer(slice.length(), slice.length()), slice);
+    }
+
+    private static ByteBuf fill(ByteBuf copy, LogSlice slice) throws IOException {
         int length = slice.length();
-        var copy = allocator.directBuffer(length, length);
         try {
             slice.copyTo(copy.nioBuffer(0, length));
         } catch (IOException | RuntimeException | Error e) {
