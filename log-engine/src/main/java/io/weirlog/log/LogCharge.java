@@ -31,13 +31,23 @@ final class LogCharge {
     }
 
     /// The first call gives the segments that the log has found. Deletions take those first, because they are older.
-    void segments(int count) {
+    /// A segment that was scanned after a crash keeps as many objects as a written one.
+    void segments(LogView view) {
+        int count = view.segmentCount();
         if (count != segments && !isReleased) {
             long before = segmentBytes();
-            found = segments == 0 ? count - 1 : Math.clamp(found + Math.min(0, count - segments), 0, found);
+            found = segments == 0 ? unscanned(view) : Math.clamp(found + Math.min(0, count - segments), 0, found);
             segments = count;
             room.heap().charge(Holder.SEGMENTS, segmentBytes() - before);
         }
+    }
+
+    private static int unscanned(LogView view) {
+        int count = 0;
+        while (count < view.segmentCount() - 1 && view.segment(count).wasFoundComplete()) {
+            count++;
+        }
+        return count;
     }
 
     /// The active segment counts as a part of the replica, because no retention removes it.
@@ -61,7 +71,7 @@ final class LogCharge {
 
     void release() {
         if (!isReleased) {
-            segments(0);
+            room.heap().release(Holder.SEGMENTS, segmentBytes());
             producers(0);
             room.heap().release(Holder.REPLICAS, LogRoom.LOG_BYTES);
             room.heap().release(Holder.SEGMENTS, nameBytes());

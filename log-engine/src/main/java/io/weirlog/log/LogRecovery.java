@@ -5,6 +5,7 @@ import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.log.storage.Storage;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -199,7 +200,7 @@ final class LogRecovery {
     private static boolean isOrphanIndex(String name, List<Long> bases) {
         for (var suffix : List.of(LogFileNames.OFFSET_INDEX, LogFileNames.TIME_INDEX, LogFileNames.TRANSACTION_INDEX)) {
             var base = LogFileNames.baseOffset(name, suffix);
-            if (base.isPresent() && !bases.contains(base.getAsLong())) {
+            if (base.isPresent() && Collections.binarySearch(bases, base.getAsLong()) < 0) {
                 return true;
             }
         }

@@ -26,7 +26,7 @@ final class LogState {
         this.identity = identity;
         this.view = view;
         this.charge = charge;
-        charge.segments(view.segmentCount());
+        charge.segments(view);
     }
 
     LogView view() {
@@ -39,7 +39,7 @@ final class LogState {
 
     void publish(LogView next) {
         view = next;
-        charge.segments(next.segmentCount());
+        charge.segments(next);
     }
 
     /// Remembers the first failure of a write or sync: from now on nothing is written or synced (L6).

@@ -38,6 +38,8 @@ final class Segment implements LogSlice.Pin {
     /// Whether all of the completed segment is on stable storage, indexes included. Only under the log's sync
     /// lock.
     private boolean durable;
+
+    private boolean foundComplete;
     /// Whether all batches of the file were appended through this object, and no reader was closed since.
     private volatile boolean beganEmpty;
     /// Whether a batch that was appended or validated through this object has offsets without records.
@@ -85,7 +87,12 @@ final class Segment implements LogSlice.Pin {
         var segment = new Segment(context, baseOffset, null, null);
         segment.completed = new Extent(sizeBytes, endOffset);
         segment.durable = true;
+        segment.foundComplete = true;
         return segment;
+    }
+
+    boolean wasFoundComplete() {
+        return foundComplete;
     }
 
     long baseOffset() {

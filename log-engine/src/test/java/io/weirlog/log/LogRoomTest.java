@@ -124,6 +124,21 @@ class LogRoomTest {
     }
 
     @Test
+    void segmentsThatAStartHasScannedCountAsWrittenOnes() throws Exception {
+        try (var log = open("a", SMALL_SEGMENTS)) {
+            TestLogs.append(log, 11, 600);
+            TestLogs.copyDirectory(folder.resolve("a"), folder.resolve("killed"));
+        }
+        try (var _ = open("a", SMALL_SEGMENTS)) {
+            assertEquals(10 * LogRoom.FOUND_SEGMENT_BYTES, heap.used(Holder.SEGMENTS));
+        }
+        storage.delete(folder.resolve("killed").resolve(LogFileNames.SYNCED_OFFSET));
+        try (var _ = open("killed", SMALL_SEGMENTS)) {
+            assertEquals(10 * LogRoom.WRITTEN_SEGMENT_BYTES, heap.used(Holder.SEGMENTS));
+        }
+    }
+
+    @Test
     void aFullNodeRefusesOnlyNewProducers() throws Exception {
         try (var log = open("a", LogConfig.defaults())) {
             write(log, 0, 1);
