@@ -205,7 +205,9 @@ final class ReaderRestore {
     }
 
     /// Creates the queue, or adds the pending topics to it.
-    void createQueue(MetadataImage image, Consumer<String> notes) {
+    ///
+    /// @param failed the names of the topics that this restore has failed to restore
+    void createQueue(MetadataImage image, Set<String> failed, Consumer<String> notes) {
         var names = topics().map(Target::name).collect(Collectors.toSet());
         var added = reader.getQueueTopicsList().stream()
                 .filter(topic -> names.contains(topic.getTopic()))
@@ -228,6 +230,11 @@ final class ReaderRestore {
         var settings = reader.getQueueSettings().toBuilder();
         if (!settings.getDeadTopic().isEmpty()
                 && image.topic(settings.getDeadTopic()).isEmpty()) {
+            // A repeated restore would bring the dead topic, but the queue would go on dropping its dead jobs.
+            if (failed.contains(settings.getDeadTopic())) {
+                throw RestoreProblems.refused("its dead topic " + settings.getDeadTopic()
+                        + " has failed. Repeat the restore, or restore the queue's topics by name");
+            }
             notes.accept(title() + " has no dead topic, because " + settings.getDeadTopic() + " does not exist");
             settings.setDeadTopic("");
         }

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -150,12 +151,16 @@ final class RestoreRun {
 
     /// Queues come first, because a queue cannot be created under the name of a group.
     private void restoreReaders(RestorePlan plan) {
+        var failed = plan.topics().stream()
+                .filter(TopicRestore::hasFailed)
+                .map(TopicRestore::name)
+                .collect(Collectors.toSet());
         ClusterCalls.concurrently(
                 plan.readers(),
                 reader -> reader.isQueue()
                         && reader.attempt(() -> {
                             if (!plan.source().isOwn()) {
-                                reader.createQueue(context.image(), this::note);
+                                reader.createQueue(context.image(), failed, this::note);
                                 reader.restoreConfigurers(
                                         context.image().featureLevel(),
                                         plan.entries().isPresent());

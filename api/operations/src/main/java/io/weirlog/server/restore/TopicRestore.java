@@ -86,6 +86,10 @@ final class TopicRestore implements ReaderRestore.Target {
         return state == RestoreState.RESTORE_STATE_PLANNED;
     }
 
+    boolean hasFailed() {
+        return state == RestoreState.RESTORE_STATE_FAILED;
+    }
+
     boolean wasRebuilt() {
         return rebuilt;
     }

@@ -111,7 +111,7 @@ final class TrashReaders implements ReaderRestore.Target {
         ClusterCalls.concurrently(
                 readers.getOrDefault(true, List.of()),
                 queue -> queue.attempt(() -> {
-                    queue.createQueue(image, notes);
+                    queue.createQueue(image, Set.of(), notes);
                     queue.restoreConfigurers(image.featureLevel(), true);
                     queue.seekQueue(image.featureLevel());
                 }));

@@ -4,6 +4,7 @@ import static io.weirlog.server.restore.RestoreScene.TIERED;
 import static io.weirlog.server.restore.RestoreScene.restore;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.client.PartitionRef;
@@ -11,9 +12,11 @@ import io.weirlog.client.RestoreOptions;
 import io.weirlog.server.Positions;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
+import io.weirlog.v1.BackupServiceGrpc;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.KickQueueRequest;
 import io.weirlog.v1.PutRequest;
+import io.weirlog.v1.RestoreRequest;
 import io.weirlog.v1.SeekQueueRequest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,6 +43,26 @@ class RestoredLettersTest {
     void aQueueThatIsRestoredAfterItsDeadTopicKeepsItsLetters() throws Exception {
         try (var node = scene.startNode("new")) {
             restoreAndKick(node, restoreOnlyTheDeadTopic(node));
+        }
+    }
+
+    @Test
+    void aQueueWaitsForTheRestoreThatCreatesItsDeadTopic() throws Exception {
+        String backup;
+        try (var old = scene.startNode("old")) {
+            buryFourAndFinishTwo(old, Map.of("remote.storage.enable", "true", "local.retention.ms", "7200000"));
+            backup = scene.backupName(old.client());
+        }
+        try (var node = scene.startNode("new")) {
+            // This retention is below the dead topic's local one, so only that topic is refused.
+            var request = RestoreRequest.newBuilder().setBackup(backup).putConfigs("retention.ms", "3600000");
+            var answers = new StringBuilder();
+            BackupServiceGrpc.newBlockingStub(node.channel)
+                    .restore(request.build())
+                    .forEachRemaining(answers::append);
+            assertTrue(answers.toString().contains("its dead topic dead has failed"), answers::toString);
+
+            restoreAndKick(node, RestoreOptions.cluster(backup));
         }
     }
 
@@ -134,8 +157,12 @@ class RestoredLettersTest {
     }
 
     private void buryFourAndFinishTwo(TestNode node) throws IOException {
+        buryFourAndFinishTwo(node, TIERED);
+    }
+
+    private void buryFourAndFinishTwo(TestNode node, Map<String, String> deadConfigs) throws IOException {
         node.create("mail", 1, TIERED);
-        node.create("dead", 1, TIERED);
+        node.create("dead", 1, deadConfigs);
         var queue =
                 new TestQueue(node.channel, "mail").create(TestQueue.settings().setDeadTopic("dead"));
         node.append("mail", 0, "a", "b", "c", "d");
