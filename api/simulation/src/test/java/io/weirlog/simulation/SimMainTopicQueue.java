@@ -49,8 +49,7 @@ final class SimMainTopicQueue {
             create.getSettingsBuilder().setDeadTopic("");
         }
         while (goesOn.getAsBoolean() && !isCreated) {
-            isCreated = calls.attempt(1, () -> calls.queues().createQueue(create.build()))
-                    .isPresent();
+            isCreated = calls.create(create.build());
         }
         var take = TakeRequest.newBuilder().setQueue(NAME).setMaxJobs(500).setMaxWait(Durations.fromSeconds(1));
         while (goesOn.getAsBoolean()) {

@@ -12,6 +12,7 @@ import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.simulation.JobHistory.Place;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.ConsumerServiceGrpc;
+import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.DescribeQueueRequest;
 import io.weirlog.v1.DescribeQueueResponse;
 import io.weirlog.v1.FetchRequest;
@@ -42,6 +43,15 @@ record SimQueueCalls(ClusterSim cluster, Random random) {
 
     QueueServiceGrpc.QueueServiceBlockingStub queues() {
         return stub(QueueServiceGrpc::newBlockingStub);
+    }
+
+    /// A creation waits 2 s for a partition without a leader before it succeeds, and a partition may never get one.
+    boolean create(CreateQueueRequest request) {
+        return attempt(
+                        1,
+                        () -> queues().withDeadlineAfter(2_000 + DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
+                                .createQueue(request))
+                .isPresent();
     }
 
     ByteString newRequestId() {

@@ -119,8 +119,7 @@ final class SimQueues implements Activity {
         spawn(() -> {
             var request = creation();
             while (goesOn() && !isCreated) {
-                isCreated = calls.attempt(1, () -> calls.queues().createQueue(request))
-                        .isPresent();
+                isCreated = calls.create(request);
             }
             unfinished = Optional.of("a put gets no answer");
             for (var i = 0; i < WORKERS; i++) {
