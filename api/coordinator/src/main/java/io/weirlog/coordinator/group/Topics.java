@@ -192,7 +192,7 @@ public final class Topics {
         return hasForks;
     }
 
-    boolean isRecovering() {
+    public boolean isRecovering() {
         return recovering;
     }
 

@@ -109,7 +109,9 @@ final class Descriptions {
                 source.ofDeadTopic(),
                 firstOpen.map(span -> new Offset(span.start())).or(() -> cursor),
                 cursor,
-                source.cursor().position().lastEpoch(),
+                // `retention.queue` deletes nothing without the epoch. The recovery may already have ended elsewhere,
+                // with a fork that this coordinator has not followed yet (M7).
+                source.cursor().position().lastEpoch().filter(_ -> !topics.isRecovering()),
                 ahead.end(),
                 source.backlog(),
                 source.jobCounts().withUnread(),

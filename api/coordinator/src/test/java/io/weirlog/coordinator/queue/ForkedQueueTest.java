@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +40,19 @@ class ForkedQueueTest {
         bench.topics.fork("mail", 4, Map.of());
         bench.reload();
         assertEquals("mail 4-12", bench.text(bench.take(20)));
+    }
+
+    @Test
+    void retentionGetsNoEpochUntilTheCoordinatorHasSeenTheEndOfARecovery() {
+        var epoch = bench.lastDemand(bench.mail).epoch().orElseThrow();
+        bench.topics.setRecovering(true);
+        bench.announceTopics();
+        assertEquals(Optional.empty(), bench.describe().partitions().getFirst().epoch());
+
+        bench.topics.setRecovering(false);
+        bench.announceTopics();
+        assertEquals(
+                Optional.of(epoch), bench.describe().partitions().getFirst().epoch());
     }
 
     @Test

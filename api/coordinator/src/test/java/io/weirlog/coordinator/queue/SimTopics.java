@@ -24,6 +24,7 @@ final class SimTopics {
 
     private final Map<TopicId, TrashedTopics.Deleted> trash = new TreeMap<>();
     private boolean controls;
+    private boolean recovering;
 
     /// Raises the feature level from 3 to the newest.
     void raise() {
@@ -31,8 +32,13 @@ final class SimTopics {
         publish();
     }
 
+    void setRecovering(boolean isOpen) {
+        recovering = isOpen;
+        publish();
+    }
+
     private void publish() {
-        history.add(new Topics(history.size(), byName, false)
+        history.add(new Topics(history.size(), byName, recovering)
                 .withQueueControls(controls)
                 .withDeletedLetters(controls)
                 .withTrash(new TrashedTopics(controls, trash, Set.of())));

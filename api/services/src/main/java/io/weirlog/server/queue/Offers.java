@@ -3,6 +3,7 @@ package io.weirlog.server.queue;
 import io.weirlog.common.InvariantViolation;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.coordinator.group.Topics;
 import io.weirlog.coordinator.queue.message.Demand;
 import io.weirlog.coordinator.queue.message.Offer;
 import io.weirlog.coordinator.queue.message.Start;
@@ -31,7 +32,14 @@ public final class Offers {
     }
 
     /// Asks the partition's leader for an offer. It never blocks, and the future never fails.
-    public CompletableFuture<Offer> ask(Demand demand) {
+    ///
+    /// @param followed the coordinator's topics, which may be older than this broker's
+    public CompletableFuture<Offer> ask(Demand demand, Topics followed) {
+        // The cursor would learn an epoch of the kept log, and the fork might then trust a position from the other one.
+        if (hasForkAfter(demand, followed.metadataIndex())) {
+            return CompletableFuture.completedFuture(
+                    new Offer.Failed("the queue has not yet followed a recovery of the partition", false));
+        }
         var request = request(demand);
         var elsewhere = topics.ledElsewhere(demand.partition());
         var method = QueueCoordinatorServiceGrpc.getOfferRecordsMethod();
@@ -50,6 +58,12 @@ public final class Offers {
                     return new Offer.Failed(
                             problem.getMessage(), problem.getReason() == ErrorReason.ERROR_REASON_STORAGE_FAILED);
                 });
+    }
+
+    private boolean hasForkAfter(Demand demand, long metadataIndex) {
+        return topics.image().partition(demand.partition()).stream()
+                .flatMap(partition -> partition.lineage().forks().stream())
+                .anyMatch(fork -> fork.metadataIndex() > metadataIndex);
     }
 
     private static OfferRecordsRequest request(Demand demand) {

@@ -1,6 +1,7 @@
 package io.weirlog.server.queue;
 
 import io.weirlog.coordinator.MemoryBudget;
+import io.weirlog.coordinator.group.Topics;
 import io.weirlog.coordinator.queue.QueueMachine;
 import io.weirlog.coordinator.queue.message.Demand;
 import io.weirlog.coordinator.queue.message.Offer;
@@ -20,6 +21,7 @@ import io.weirlog.v1.Problem;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /// Plugs the queue coordinator into the generic coordinator runtime.
@@ -28,7 +30,7 @@ public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply
 
     private final long memoryBytes;
     private final long heapBytes;
-    private final Function<Demand, CompletableFuture<Offer>> leaders;
+    private final BiFunction<Demand, Topics, CompletableFuture<Offer>> leaders;
     private final CompletableFuture<Mover> mover;
     private final FollowedTopics topics = new FollowedTopics(QueuesTopic.TOPIC);
 
@@ -38,11 +40,11 @@ public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply
         void serve(Function<QueueRequest, CompletableFuture<Answer<QueueReply>>> coordinator);
     }
 
-    /// @param leaders answers a demand; it neither blocks nor fails
+    /// @param leaders answers a demand that was made under the given topics; it neither blocks nor fails
     public QueueKind(
             long memoryBytes,
             long heapBytes,
-            Function<Demand, CompletableFuture<Offer>> leaders,
+            BiFunction<Demand, Topics, CompletableFuture<Offer>> leaders,
             CompletableFuture<Mover> mover) {
         this.memoryBytes = memoryBytes;
         this.heapBytes = heapBytes;

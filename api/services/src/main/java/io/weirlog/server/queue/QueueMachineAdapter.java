@@ -14,24 +14,26 @@ import io.weirlog.server.coordinator.CoordinatorEvent;
 import io.weirlog.server.coordinator.CoordinatorMachine;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Runs a [QueueMachine] in a coordinator: encodes its records, and sends its demands to the partitions' leaders.
 final class QueueMachineAdapter implements CoordinatorMachine<QueueRequest, QueueReply> {
     private final QueueMachine machine;
     private final Supplier<Topics> topics;
-    private final Function<Demand, CompletableFuture<Offer>> leaders;
+    private final BiFunction<Demand, Topics, CompletableFuture<Offer>> leaders;
     private final OfferWindow window;
     /// The coordinator's inbox, available once it has loaded. Offers wait for it, because a loading coordinator refuses
     /// requests.
     private final CompletableFuture<Consumer<QueueRequest>> coordinator = new CompletableFuture<>();
 
+    private Topics followed = Topics.NONE;
+
     QueueMachineAdapter(
             QueueMachine machine,
             Supplier<Topics> topics,
-            Function<Demand, CompletableFuture<Offer>> leaders,
+            BiFunction<Demand, Topics, CompletableFuture<Offer>> leaders,
             OfferWindow window) {
         this.machine = machine;
         this.topics = topics;
@@ -56,7 +58,7 @@ final class QueueMachineAdapter implements CoordinatorMachine<QueueRequest, Queu
         }
         var result = machine.step(queueEvent(event));
         for (var demand : result.demands()) {
-            var _ = leaders.apply(window.admit(demand))
+            var _ = leaders.apply(window.admit(demand), followed)
                     .thenAcceptBoth(
                             coordinator, (offer, inbox) -> inbox.accept(new QueueRequest.Offered(demand, offer)));
         }
@@ -71,7 +73,10 @@ final class QueueMachineAdapter implements CoordinatorMachine<QueueRequest, Queu
         var now = event.now();
         return switch (event) {
             case CoordinatorEvent.Loaded<QueueRequest> _ -> new QueueEvent.Loaded(now);
-            case CoordinatorEvent.TopicsChanged<QueueRequest> _ -> new QueueEvent.TopicsChanged(now, topics.get());
+            case CoordinatorEvent.TopicsChanged<QueueRequest> _ -> {
+                followed = topics.get();
+                yield new QueueEvent.TopicsChanged(now, followed);
+            }
             case CoordinatorEvent.Tick<QueueRequest> _ -> new QueueEvent.Tick(now);
             case CoordinatorEvent.Requested<QueueRequest>(var _, var number, var request) ->
                 new QueueEvent.Requested(now, number, request);
