@@ -4,7 +4,7 @@ package io.weirlog.bench.failover;
 enum Fault {
     KILL("a node is killed", "1.5", "2"),
     STOP("a node stops", "0.5", "0.5"),
-    RETURN("a node returns", "1", "1"),
+    RETURN("a node returns", "0.5", "0.5"),
     PAUSE("a node is paused", "4", "35; 5"),
     UNPLUGGED("a node is unplugged", "4", "35; 5"),
     CUT_FROM_CONTROLLER("a node is cut from the active controller", "5", "5"),
