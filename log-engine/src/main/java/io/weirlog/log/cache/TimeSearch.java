@@ -99,7 +99,14 @@ final class TimeSearch {
     private Optional<TimestampAndOffset> scan(ObjectReader object, Block block, long millisMin, boolean wantsLatest)
             throws IOException {
         var scan = new Scan(block.sizeBytes(), millisMin, wantsLatest);
-        object.copy(block, scan::accept);
+        object.copy(block, piece -> {
+            try {
+                scan.accept(piece);
+            } catch (UncheckedIOException noRoom) {
+                // A store would report an unchecked exception as its own failure.
+                throw noRoom.getCause();
+            }
+        });
         return Optional.ofNullable(scan.found);
     }
 

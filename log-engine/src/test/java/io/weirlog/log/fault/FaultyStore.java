@@ -6,6 +6,7 @@ import io.weirlog.log.store.StoreException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -89,7 +90,12 @@ public final class FaultyStore implements ObjectStore {
         }
         int from = (int) Math.min(position, object.length);
         int bytes = (int) Math.min(bytesMax, object.length - from);
-        sink.write(object, from, fault == Fault.NONE ? bytes : bytes / 2);
+        try {
+            sink.write(object, from, fault == Fault.NONE ? bytes : bytes / 2);
+        } catch (UncheckedIOException e) {
+            // The store for S3 passes on only a sink's checked exceptions, and takes any other for its own failure.
+            throw new StoreException(StoreException.Kind.RETRIABLE, "the connection failed: " + e.getMessage());
+        }
         end(fault);
         return bytes;
     }
