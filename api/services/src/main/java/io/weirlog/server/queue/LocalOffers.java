@@ -58,6 +58,10 @@ public final class LocalOffers {
 
     /// Fails with a [ProblemException].
     public CompletableFuture<OfferRecordsResponse> offer(OfferRecordsRequest request) {
+        return offer(request, request.getWaits() ? Demand.WAIT_MILLIS : 0);
+    }
+
+    CompletableFuture<OfferRecordsResponse> offer(OfferRecordsRequest request, int waitMillis) {
         var id = LeaseMessages.decode(request.getPartition());
         var image = topics.image();
         var topic = image.topic(id.topicId());
@@ -71,8 +75,7 @@ public final class LocalOffers {
         // A start offset that was just looked up is returned without waiting, so that the coordinator stores it.
         return CompletableFuture.completedFuture(id)
                 .thenComposeAsync(
-                        _ -> read(id, request, start(id, request), request.getWaits() && request.hasOffset()),
-                        executor);
+                        _ -> read(id, request, start(id, request), request.hasOffset() ? waitMillis : 0), executor);
     }
 
     private long start(TopicPartition id, OfferRecordsRequest request) {
@@ -94,7 +97,7 @@ public final class LocalOffers {
     }
 
     private CompletableFuture<OfferRecordsResponse> read(
-            TopicPartition id, OfferRecordsRequest request, long from, boolean waits) {
+            TopicPartition id, OfferRecordsRequest request, long from, int waitMillis) {
         var epoch = request.hasLastEpoch() && from == request.getOffset()
                 ? Optional.of(new LeaderEpoch(request.getLastEpoch()))
                 : Optional.<LeaderEpoch>empty();
@@ -102,13 +105,14 @@ public final class LocalOffers {
         return switch (readDownloaded(read.withExactEpoch())) {
             case PartitionReadResult.Data data -> {
                 var offer = scan(id, request, from, data);
-                yield waits && offer.getNextOffset() == from
-                        ? grown(id, request, data, from).thenComposeAsync(_ -> read(id, request, from, false), executor)
+                yield waitMillis > 0 && offer.getNextOffset() == from
+                        ? grown(id, request, data, from, waitMillis)
+                                .thenComposeAsync(_ -> read(id, request, from, 0), executor)
                         : CompletableFuture.completedFuture(offer);
             }
             case PartitionReadResult.Refused(ReadRefusal.OutOfRange(var start, var end)) ->
                 from < start.value()
-                        ? read(id, request, start.value(), false)
+                        ? read(id, request, start.value(), 0)
                         : truncated(end, reads.epochBefore(id, end.value()));
             case PartitionReadResult.Refused(ReadRefusal.Truncated(var last, var end)) ->
                 truncated(end, Optional.of(last));
@@ -162,14 +166,13 @@ public final class LocalOffers {
 
     /// Completes when the partition has more to offer or another role, or when the wait is over.
     private CompletableFuture<Boolean> grown(
-            TopicPartition id, OfferRecordsRequest request, PartitionReadResult.Data data, long from) {
+            TopicPartition id, OfferRecordsRequest request, PartitionReadResult.Data data, long from, int millis) {
         var woken = new CompletableFuture<Boolean>();
         var seen = request.getCommittedOnly() ? data.lastStableOffset() : data.highWatermark();
         var at = new Offset(Math.max(from, seen.value()));
         Runnable wake = () -> woken.complete(true);
         var watch = request.getCommittedOnly() ? partitions.watchStable(id, at, wake) : partitions.watch(id, at, wake);
         waiting.began();
-        int millis = Math.clamp(request.getWaitMillis(), Demand.WAIT_MILLIS, Demand.WAIT_MILLIS_MAX);
         return Timers.completeOnTimeout(woken, false, millis, TimeUnit.MILLISECONDS)
                 .whenComplete((_, _) -> {
                     waiting.ended();

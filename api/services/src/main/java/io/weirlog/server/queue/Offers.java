@@ -19,7 +19,9 @@ import java.util.concurrent.CompletableFuture;
 
 /// Sends a coordinator's demands for jobs to the partitions' leaders, on this or other brokers. Thread-safe.
 public final class Offers {
-    private static final long ANSWER_AFTER_WAIT_MILLIS_MAX = 5_000;
+    /// Other brokers always wait the usual time. Their requests take turns at the relay's limited places, so longer
+    /// waits would keep further partitions from asking.
+    private static final long ANSWER_MILLIS_MAX = Demand.WAIT_MILLIS + 5_000;
 
     private final TopicLookup topics;
     private final LocalOffers local;
@@ -50,8 +52,8 @@ public final class Offers {
                         () -> topics.isLedBy(leader, demand.partition()),
                         method,
                         request,
-                        Math.max(Demand.WAIT_MILLIS, demand.waitMillis()) + ANSWER_AFTER_WAIT_MILLIS_MAX))
-                .orElseGet(() -> local.offer(request))
+                        ANSWER_MILLIS_MAX))
+                .orElseGet(() -> local.offer(request, demand.waitMillis()))
                 .thenApply(Offers::offer)
                 .exceptionally(failure -> {
                     var problem = Relay.problem(elsewhere.orElse(topics.self()), failure);
@@ -71,7 +73,6 @@ public final class Offers {
                 .setPartition(LeaseMessages.encode(demand.partition()))
                 .setRecordsMax(demand.recordsMax())
                 .setWaits(demand.waits())
-                .setWaitMillis(demand.waitMillis())
                 .setWithKeys(demand.keys())
                 .setJoinsKeys(demand.joinsKeys())
                 .setCommittedOnly(demand.committedOnly());

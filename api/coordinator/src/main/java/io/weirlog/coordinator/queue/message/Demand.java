@@ -28,7 +28,7 @@ public record Demand(
         boolean joinsKeys,
         boolean committedOnly,
         boolean lettersOnly) {
-    /// The usual wait. A leader of 0.5.0 knows no other.
+    /// The usual wait. A leader on another broker than the coordinator knows no other.
     public static final int WAIT_MILLIS = 10_000;
 
     public static final int WAIT_MILLIS_MAX = 300_000;
