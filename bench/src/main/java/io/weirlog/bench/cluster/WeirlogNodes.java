@@ -89,8 +89,7 @@ public final class WeirlogNodes extends Nodes {
     }
 
     /// Makes the launcher use this run's build or the one that the options name, even if it looks outdated. Training
-    /// runs first, because in the
-    /// background it would disturb the measurement.
+    /// runs first, because in the background it would disturb the measurement.
     private static Map<String, String> home(String javaOptions) {
         var other = OTHER_BUILD.matcher(javaOptions).results().map(option -> option.group(1));
         return Map.of(
