@@ -24,6 +24,7 @@
     <module>api/server</module>
     <module>api/kafka</module>
     <module>api/s3</module>
+    <module>api/mirror</module>
     <module>api/cli</module>
     <module>api/simulation</module>
     <module>api/testing</module>
@@ -136,6 +137,7 @@
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-kafka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-s3</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-mirror</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-cli</artifactId><version>${project.version}</version></dependency>
 
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>

@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import io.grpc.Channel;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -179,6 +180,17 @@ public final class WeirlogClient implements AutoCloseable {
     /// @param position where the partition's log ends
     public PartitionImport importTo(PartitionRef partition, long position) {
         return new PartitionImport(partition, position, calls, metadata);
+    }
+
+    /// Returns a channel for the generated stubs, with this client's TLS and login. It repeats no call, but gives later
+    /// calls to another broker after a failure.
+    public Channel channel() {
+        return new StubChannel(connections, Optional.empty());
+    }
+
+    /// Works like [#channel()], but prefers the broker at this advertised address while that can be reached.
+    public Channel channel(String address) {
+        return new StubChannel(connections, Address.tryParse(address));
     }
 
     /// Creates a group consumer, which joins its group at the first poll.

@@ -1,0 +1,3 @@
+package io.weirlog.mirror.core;
+
+public sealed interface Event permits LaneEvent {}

@@ -1,0 +1,156 @@
+package io.weirlog.mirror.site;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
+import com.google.common.collect.Lists;
+import io.weirlog.server.Positions;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.ConsumerServiceGrpc;
+import io.weirlog.v1.DescribeTopicRequest;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.ListOffsetsRequest;
+import io.weirlog.v1.ListTopicsRequest;
+import io.weirlog.v1.StartPosition;
+import io.weirlog.v1.Topic;
+import io.weirlog.v1.TopicSummary;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+
+/// Reads a cluster's topics and their offsets. Its methods block. Not thread-safe.
+public final class Catalog {
+    /// A distant cluster needs many calls at a time.
+    private static final int CONCURRENCY = 64;
+
+    private static final int PAGE_SIZE = 5_000;
+    private static final int PARTITIONS_PER_REQUEST = 1_000;
+
+    private final Site site;
+    private final Predicate<String> selected;
+    private final Interner<String> texts = Interners.newWeakInterner();
+    private SortedMap<String, TopicView> topics = Collections.emptySortedMap();
+    private long metadataIndex;
+
+    public Catalog(Site site, Predicate<String> selected) {
+        this.site = site;
+        this.selected = selected;
+    }
+
+    /// Returns the selected topics, with every change that was acknowledged before the call.
+    public SortedMap<String, TopicView> topics() {
+        var request = ListTopicsRequest.newBuilder().setPageSize(PAGE_SIZE).setNewest(true);
+        var names = new ArrayList<String>();
+        long index = Long.MAX_VALUE;
+        do {
+            var page = site.call(AdminServiceGrpc.getListTopicsMethod(), request.build());
+            page.getTopicsList().stream()
+                    .map(TopicSummary::getName)
+                    .filter(selected)
+                    .forEach(names::add);
+            index = Math.min(index, page.getMetadataIndex());
+            request.setPageToken(page.getNextPageToken());
+        } while (!request.getPageToken().isEmpty());
+        if (index != metadataIndex) {
+            long indexMin = index;
+            var described = new TreeMap<String, TopicView>();
+            names.stream()
+                    .gather(Gatherers.mapConcurrent(CONCURRENCY, name -> site.retry(() -> describe(name, indexMin))))
+                    .flatMap(Optional::stream)
+                    .forEach(topic -> described.put(topic.name(), topic));
+            topics = Collections.unmodifiableSortedMap(described);
+            metadataIndex = index;
+        }
+        return topics;
+    }
+
+    private Optional<TopicView> describe(String name, long indexMin) {
+        var answer = site.find(
+                AdminServiceGrpc.getDescribeTopicMethod(),
+                DescribeTopicRequest.newBuilder().setName(name).build(),
+                Set.of(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC));
+        if (answer.isPresent() && answer.get().getMetadataIndex() < indexMin) {
+            throw new ProblemException(ServerProblems.unavailable(
+                    ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE, "a broker's metadata lag behind"));
+        }
+        return answer.map(one -> view(one.getTopic()));
+    }
+
+    private TopicView view(Topic topic) {
+        var configs = ImmutableMap.<String, String>builder();
+        var overridden = ImmutableSet.<String>builder();
+        for (var config : topic.getConfigsList()) {
+            var key = texts.intern(config.getKey());
+            configs.put(key, texts.intern(config.getValue()));
+            if (config.getOverridden()) {
+                overridden.add(key);
+            }
+        }
+        var leaders = topic.getPartitionsList().stream()
+                .map(one -> one.getLeader().toBuilder()
+                        .setLeaderEpoch(one.getLeaderEpoch())
+                        .build())
+                .toList();
+        return new TopicView(topic.getName(), topic.getTopicId(), configs.buildOrThrow(), overridden.build(), leaders);
+    }
+
+    /// Reads the starts, and then the ends. It leaves out a topic unless all its partitions answer.
+    ///
+    /// A replaced leader may not know its fate yet, so its answer does not count: it could lack committed records.
+    public Map<String, Extent> extents(Collection<TopicView> of) {
+        var starts = offsets(of, Positions.EARLIEST);
+        var ends = offsets(of, Positions.LATEST);
+        var extents = new TreeMap<String, Extent>();
+        starts.forEach((name, first) ->
+                Optional.ofNullable(ends.get(name)).ifPresent(last -> extents.put(name, new Extent(first, last))));
+        return extents;
+    }
+
+    private Map<String, List<Long>> offsets(Collection<TopicView> of, StartPosition position) {
+        var led = of.stream()
+                .filter(topic -> topic.leaders().stream()
+                        .noneMatch(one -> one.getAddress().isEmpty()))
+                .toList();
+        var queries = led.stream()
+                .flatMap(topic -> IntStream.range(0, topic.partitions())
+                        .mapToObj(number -> Positions.query(topic.name(), topic.id(), number, position)))
+                .toList();
+        var answers = Site.concurrently(
+                        Lists.partition(queries, PARTITIONS_PER_REQUEST),
+                        some -> site.call(
+                                        ConsumerServiceGrpc.getListOffsetsMethod(),
+                                        ListOffsetsRequest.newBuilder()
+                                                .addAllPartitions(some)
+                                                .build())
+                                .getOffsetsList())
+                .stream()
+                .flatMap(List::stream)
+                .iterator();
+        var offsets = new TreeMap<String, List<Long>>();
+        for (var topic : led) {
+            var known = new ArrayList<Long>();
+            for (var leader : topic.leaders()) {
+                var answer = answers.next();
+                if (answer.hasOffset() && answer.getLeader().getLeaderEpoch() >= leader.getLeaderEpoch()) {
+                    known.add(answer.getOffset());
+                }
+            }
+            if (known.size() == topic.partitions()) {
+                offsets.put(topic.name(), known);
+            }
+        }
+        return offsets;
+    }
+}

@@ -1,0 +1,61 @@
+package io.weirlog.mirror.state;
+
+import io.weirlog.storage.v1.CheckpointReader;
+import io.weirlog.storage.v1.MirrorCheckpoint;
+import io.weirlog.storage.v1.MirrorDelays;
+import io.weirlog.storage.v1.MirrorEnds;
+import io.weirlog.storage.v1.MirrorEntry;
+import io.weirlog.storage.v1.MirrorParcels;
+import io.weirlog.storage.v1.MirrorPause;
+import io.weirlog.storage.v1.MirrorProcess;
+import io.weirlog.storage.v1.MirrorRole;
+import io.weirlog.storage.v1.MirrorSchemas;
+import io.weirlog.storage.v1.MirroredTopic;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/// A kind of entry. Its keys are `prefix/NAME`, and a kind with only one entry has the empty name.
+public record Kind<T>(
+        String prefix,
+        Function<MirrorEntry, T> reader,
+        BiFunction<MirrorEntry.Builder, T, MirrorEntry.Builder> writer) {
+
+    public static final Kind<MirrorRole> ROLE = new Kind<>("role", MirrorEntry::getRole, MirrorEntry.Builder::setRole);
+    public static final Kind<MirrorProcess> PROCESS =
+            new Kind<>("process", MirrorEntry::getProcess, MirrorEntry.Builder::setProcess);
+    public static final Kind<MirrorCheckpoint> CHECKPOINT =
+            new Kind<>("checkpoint", MirrorEntry::getCheckpoint, MirrorEntry.Builder::setCheckpoint);
+    public static final Kind<MirroredTopic> TOPIC =
+            new Kind<>("topic", MirrorEntry::getTopic, MirrorEntry.Builder::setTopic);
+
+    /// The ends of each topic in the last checkpoint that has included it.
+    public static final Kind<MirrorEnds> ENDS = new Kind<>("ends", MirrorEntry::getEnds, MirrorEntry.Builder::setEnds);
+
+    /// The ends of each topic at its last promotion. A demotion keeps them.
+    public static final Kind<MirrorEnds> FORK = new Kind<>("fork", MirrorEntry::getEnds, MirrorEntry.Builder::setEnds);
+
+    /// The source's queues, with the ids of this cluster's topics.
+    public static final Kind<CheckpointReader> QUEUE =
+            new Kind<>("queue", MirrorEntry::getQueue, MirrorEntry.Builder::setQueue);
+
+    public static final Kind<MirrorPause> PAUSE =
+            new Kind<>("pause", MirrorEntry::getPause, MirrorEntry.Builder::setPause);
+    public static final Kind<MirrorDelays> DELAYS =
+            new Kind<>("delays", MirrorEntry::getDelays, MirrorEntry.Builder::setDelays);
+
+    /// A [MirrorState] has these entries without their parcels, which [StateLog#parcels] reads.
+    public static final Kind<MirrorParcels> PARCELS =
+            new Kind<>("parcels", MirrorEntry::getParcels, MirrorEntry.Builder::setParcels);
+
+    /// The source's registry at the last checkpoint.
+    public static final Kind<MirrorSchemas> SCHEMAS =
+            new Kind<>("schemas", MirrorEntry::getSchemas, MirrorEntry.Builder::setSchemas);
+
+    /// This cluster's registry before its demotion.
+    public static final Kind<MirrorSchemas> OWN_SCHEMAS =
+            new Kind<>("own-schemas", MirrorEntry::getSchemas, MirrorEntry.Builder::setSchemas);
+
+    String key(String name) {
+        return prefix + "/" + name;
+    }
+}

@@ -1,0 +1,104 @@
+package io.weirlog.mirror.state;
+
+import io.weirlog.storage.v1.MirrorEntry;
+import io.weirlog.storage.v1.MirrorPhase;
+import io.weirlog.storage.v1.MirrorRole;
+import io.weirlog.wire.MirrorMark;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.pcollections.PSortedMap;
+import org.pcollections.TreePMap;
+
+/// The content of a cluster's topic `weirlog-mirror`. Immutable.
+public final class MirrorState {
+    public static final String TOPIC = MirrorMark.STATE_TOPIC;
+    public static final MirrorState EMPTY = new MirrorState(0, TreePMap.empty());
+
+    private final long end;
+    private final PSortedMap<String, Stored> entries;
+
+    private record Stored(long offset, MirrorEntry entry) {}
+
+    private MirrorState(long end, PSortedMap<String, Stored> entries) {
+        this.end = end;
+        this.entries = entries;
+    }
+
+    /// Returns the offset after the last record.
+    public long end() {
+        return end;
+    }
+
+    public MirrorRole role() {
+        return get(Kind.ROLE).orElse(MirrorRole.getDefaultInstance());
+    }
+
+    public MirrorPhase phase() {
+        return role().getPhase();
+    }
+
+    public <T> Optional<T> get(Kind<T> kind) {
+        return get(kind, "");
+    }
+
+    public <T> Optional<T> get(Kind<T> kind, String name) {
+        return stored(kind, name).map(Stored::entry).map(kind.reader());
+    }
+
+    /// Returns the entries by their names.
+    public <T> SortedMap<String, T> all(Kind<T> kind) {
+        var prefix = kind.key("");
+        var all = new TreeMap<String, T>();
+        // The character after the slash ends the range.
+        entries.subMap(prefix, kind.prefix() + "0")
+                .forEach((key, one) ->
+                        all.put(key.substring(prefix.length()), kind.reader().apply(one.entry())));
+        return all;
+    }
+
+    /// Returns the removal of all that a standby has stored about its source. The checkpoint goes first.
+    public Changes discardingCheckpoints() {
+        var changes = new Changes();
+        List.of(Kind.CHECKPOINT, Kind.TOPIC, Kind.ENDS, Kind.QUEUE, Kind.DELAYS, Kind.PARCELS, Kind.SCHEMAS)
+                .forEach(kind -> changes.removeAll(kind, this));
+        return changes;
+    }
+
+    /// Returns the state after these changes were appended.
+    public MirrorState with(Changes changes) {
+        var next = this;
+        for (var change : changes.byKey().entrySet()) {
+            next = next.with(next.end, change.getKey(), change.getValue());
+        }
+        return next;
+    }
+
+    MirrorState with(long offset, String key, Optional<MirrorEntry> entry) {
+        return new MirrorState(
+                offset + 1,
+                entry.map(one -> entries.plus(key, new Stored(offset, withoutParcels(one))))
+                        .orElseGet(() -> entries.minus(key)));
+    }
+
+    MirrorState endingAt(long offset) {
+        return new MirrorState(offset, entries);
+    }
+
+    Optional<Long> offsetOf(Kind<?> kind, String name) {
+        return stored(kind, name).map(Stored::offset);
+    }
+
+    private Optional<Stored> stored(Kind<?> kind, String name) {
+        return Optional.ofNullable(entries.get(kind.key(name)));
+    }
+
+    private static MirrorEntry withoutParcels(MirrorEntry entry) {
+        return entry.hasParcels()
+                ? entry.toBuilder()
+                        .setParcels(entry.getParcels().toBuilder().clearParcels())
+                        .build()
+                : entry;
+    }
+}

@@ -1,0 +1,8 @@
+package io.weirlog.mirror.state;
+
+/// Another process has written to `weirlog-mirror` since this one has read it.
+public final class StateConflict extends RuntimeException {
+    StateConflict() {
+        super("another process has changed the mirror's state");
+    }
+}

@@ -1,0 +1,246 @@
+package io.weirlog.mirror.state;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.mirror.site.Site;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
+import io.weirlog.server.backup.RestoreProblems;
+import io.weirlog.server.delay.DelayedTopic;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.storage.v1.CopiedParcel;
+import io.weirlog.storage.v1.MirrorEntry;
+import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.AppendRequest;
+import io.weirlog.v1.ConsumedRecord;
+import io.weirlog.v1.ConsumerServiceGrpc;
+import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.FetchRequest;
+import io.weirlog.v1.FetchedPartition;
+import io.weirlog.v1.Header;
+import io.weirlog.v1.ProducerServiceGrpc;
+import io.weirlog.v1.Record;
+import io.weirlog.v1.RecordList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Reads and writes a cluster's topic `weirlog-mirror`. Its methods block. Thread-safe.
+///
+/// Each write names the offset at which the [#state] ends, so it fails if another process has written since. All later
+/// writes then fail too, until the next [#read].
+public final class StateLog {
+    /// Changes up to this size are atomic. Larger ones are written in their order.
+    private static final int BATCH_BYTES = 1 << 20;
+
+    private static final String WRITE_HEADER = "write";
+    private static final Set<ErrorReason> ABSENT = Set.of(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC);
+    private static final Set<ErrorReason> WENT_BACK =
+            Set.of(ErrorReason.ERROR_REASON_TRUNCATED, ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE);
+
+    /// A restored cluster has new topics, so an archived state would be wrong there.
+    private static final Map<String, String> CONFIGS = Map.of(
+            TopicConfigs.CLEANUP_POLICY, "compact",
+            TopicConfigs.DURABILITY, "fsync",
+            TopicConfigs.MAX_MESSAGE_BYTES, Integer.toString(DelayedTopic.BATCH_BYTES_MAX),
+            TopicConfigs.REMOTE_STORAGE_ENABLE, "false",
+            TopicConfigs.SEGMENT_BYTES, Integer.toString(8 << 20),
+            TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE, "false");
+
+    private final Site site;
+    private final Semaphore turn = new Semaphore(1, true);
+    private volatile MirrorState state;
+    private OptionalInt leaderEpoch = OptionalInt.empty();
+
+    public StateLog(Site site) {
+        this(site, MirrorState.EMPTY);
+    }
+
+    /// @param known a state that another instance has read
+    public StateLog(Site site, MirrorState known) {
+        this.site = site;
+        this.state = known;
+    }
+
+    /// Creates the topic unless it exists.
+    public void create() {
+        var request = CreateTopicRequest.newBuilder()
+                .setName(MirrorState.TOPIC)
+                .setPartitions(1)
+                .putAllConfigs(CONFIGS);
+        var _ = site.find(
+                AdminServiceGrpc.getCreateTopicMethod(),
+                request.build(),
+                Set.of(ErrorReason.ERROR_REASON_TOPIC_EXISTS));
+    }
+
+    /// Returns the state after the last read or write.
+    public MirrorState state() {
+        return state;
+    }
+
+    /// Catches up with the topic. A cluster without the topic has the empty state.
+    public MirrorState read() {
+        return inTurn(() -> {
+            while (!readPage()) {
+                site.checkCancelled();
+            }
+            return state;
+        });
+    }
+
+    /// Returns whether the page was the last.
+    private boolean readPage() {
+        var page = fetch(state.end(), leaderEpoch);
+        var reason = page.getProblem().getReason();
+        if (ABSENT.contains(reason) || (WENT_BACK.contains(reason) && state.end() > 0)) {
+            state = MirrorState.EMPTY;
+            leaderEpoch = OptionalInt.empty();
+            return ABSENT.contains(reason);
+        }
+        if (page.hasProblem()) {
+            throw RestoreProblems.refused("the first records of " + MirrorState.TOPIC + " were deleted");
+        }
+        var next = state;
+        for (var record : page.getRecords().getRecordsList()) {
+            next = next.with(record.getOffset(), record.getKey().toStringUtf8(), entry(record));
+        }
+        state = next.endingAt(Math.max(next.end(), page.getNextOffset()));
+        leaderEpoch = page.hasLastLeaderEpoch() ? OptionalInt.of(page.getLastLeaderEpoch()) : leaderEpoch;
+        return state.end() >= page.getHighWatermark();
+    }
+
+    /// Reads the parcels of an entry of the kind [Kind#PARCELS].
+    ///
+    /// @throws StateConflict if the entry has been replaced
+    public List<CopiedParcel> parcels(String name) {
+        return state.offsetOf(Kind.PARCELS, name)
+                .flatMap(this::recordAt)
+                .flatMap(StateLog::entry)
+                .orElseThrow(StateConflict::new)
+                .getParcels()
+                .getParcelsList();
+    }
+
+    /// @throws StateConflict if another process has written first
+    /// @throws ProblemException if the outcome is unknown
+    public MirrorState write(Changes changes) {
+        return inTurn(() -> {
+            var batch = RecordList.newBuilder();
+            var next = state;
+            long bytes = 0;
+            for (var change : changes.byKey().entrySet()) {
+                var record = Record.newBuilder().setKey(ByteString.copyFromUtf8(change.getKey()));
+                change.getValue().ifPresent(entry -> record.setValue(entry.toByteString()));
+                int size = record.getKey().size() + record.getValue().size();
+                if (bytes > 0 && bytes + size > BATCH_BYTES) {
+                    append(batch, next);
+                    batch.clear();
+                    bytes = 0;
+                }
+                batch.addRecords(record);
+                bytes += size;
+                next = next.with(next.end(), change.getKey(), change.getValue());
+            }
+            if (bytes > 0) {
+                append(batch, next);
+            }
+            return state;
+        });
+    }
+
+    /// The header tells a repeated attempt whether the first one was stored.
+    private void append(RecordList.Builder batch, MirrorState next) {
+        var header = Header.newBuilder()
+                .setKey(WRITE_HEADER)
+                .setValue(Uuids.bytes(UUID.randomUUID()))
+                .build();
+        batch.getRecordsBuilder(0).addHeaders(header);
+        var request = AppendRequest.newBuilder()
+                .setTopic(MirrorState.TOPIC)
+                .setPartition(0)
+                .setExpectedBaseOffset(state.end())
+                .setFailIfAnyFails(true)
+                .setRecords(batch)
+                .build();
+        leaderEpoch = OptionalInt.empty();
+        try {
+            site.call(ProducerServiceGrpc.getAppendMethod(), request);
+        } catch (ProblemException e) {
+            if (ABSENT.contains(e.problem().getReason())) {
+                throw new StateConflict();
+            }
+            if (e.problem().getReason() != ErrorReason.ERROR_REASON_UNEXPECTED_OFFSET) {
+                throw e;
+            }
+            if (Long.parseLong(e.problem().getMetadataOrDefault("log_end_offset", "0")) < next.end()
+                    || !site.retry(() -> isCommitted(header))) {
+                throw new StateConflict();
+            }
+        }
+        state = next;
+    }
+
+    private boolean isCommitted(Header header) {
+        var page = fetch(state.end(), OptionalInt.empty());
+        if (!page.hasProblem() && page.getHighWatermark() <= state.end()) {
+            throw new ProblemException(ServerProblems.unavailable(
+                    ErrorReason.ERROR_REASON_TIMED_OUT, "a write to " + MirrorState.TOPIC + " is not replicated yet"));
+        }
+        return page.getRecords().getRecordsList().stream()
+                .limit(1)
+                .anyMatch(record -> record.getHeadersList().contains(header));
+    }
+
+    private Optional<ConsumedRecord> recordAt(long offset) {
+        return fetch(offset, OptionalInt.empty(), 1).getRecords().getRecordsList().stream()
+                .filter(record -> record.getOffset() == offset)
+                .findFirst();
+    }
+
+    private FetchedPartition fetch(long offset, OptionalInt epoch) {
+        return fetch(offset, epoch, 0);
+    }
+
+    private FetchedPartition fetch(long offset, OptionalInt epoch, int recordsMax) {
+        var request = FetchRequest.newBuilder();
+        var partition = request.addPartitionsBuilder()
+                .setTopic(MirrorState.TOPIC)
+                .setOffset(offset)
+                .setMaxRecords(recordsMax);
+        epoch.ifPresent(partition::setLastLeaderEpoch);
+        return site.call(
+                        ConsumerServiceGrpc.getFetchMethod(),
+                        request.build(),
+                        response -> Stream.of(response.getPartitions(0).getProblem())
+                                .filter(one ->
+                                        !ABSENT.contains(one.getReason()) && !WENT_BACK.contains(one.getReason())))
+                .getPartitions(0);
+    }
+
+    private static Optional<MirrorEntry> entry(ConsumedRecord record) {
+        try {
+            return record.hasValue() ? Optional.of(MirrorEntry.parseFrom(record.getValue())) : Optional.empty();
+        } catch (InvalidProtocolBufferException _) {
+            throw RestoreProblems.refused(
+                    "the record at offset " + record.getOffset() + " of " + MirrorState.TOPIC + " is not a mirror's");
+        }
+    }
+
+    private <T> T inTurn(Supplier<T> work) {
+        turn.acquireUninterruptibly();
+        try {
+            return work.get();
+        } finally {
+            turn.release();
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.weirlog.simulation.mirror;
+
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.mirror.Mirror;
+import io.weirlog.mirror.core.MirrorOptions;
+import io.weirlog.mirror.role.Demotion;
+import io.weirlog.mirror.role.MirrorStatus;
+import io.weirlog.mirror.role.Promotion;
+import io.weirlog.mirror.role.RoleChangeFailed;
+import io.weirlog.mirror.site.Site;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.testing.Await;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Two clusters in virtual time, and the commands of `weirlog mirror`.
+final class TwoSites implements AutoCloseable {
+    static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    final VirtualCluster a;
+    final VirtualCluster b;
+    /// All that the commands and the mirrors have said.
+    final List<String> notes = new ArrayList<>();
+
+    private final List<Mirror> mirrors = new ArrayList<>();
+    private final List<WeirlogClient> clients = new ArrayList<>();
+
+    /// Two clusters of one node.
+    TwoSites() {
+        this(new VirtualCluster(1, 1), new VirtualCluster(1, 1));
+    }
+
+    /// Starts both clusters.
+    TwoSites(VirtualCluster a, VirtualCluster b) {
+        this.a = a.startAll();
+        this.b = b.startAll();
+    }
+
+    /// Returns the calls of a new client.
+    Site site(VirtualCluster cluster) {
+        var client = WeirlogClient.connect(cluster.clientAddresses());
+        clients.add(client);
+        return new Site(client);
+    }
+
+    /// Makes `b` the standby of `a`.
+    Mirror follow() throws RoleChangeFailed {
+        demote(b);
+        return run(a, b);
+    }
+
+    Mirror run(VirtualCluster from, VirtualCluster to) {
+        return run(from, to, MirrorOptions.every(INTERVAL));
+    }
+
+    Mirror run(VirtualCluster from, VirtualCluster to, MirrorOptions options) {
+        var mirror = new Mirror(site(from), site(to), options, notes::add);
+        mirrors.add(mirror);
+        return mirror;
+    }
+
+    void demote(VirtualCluster cluster) throws RoleChangeFailed {
+        new Demotion(site(cluster), TIMEOUT).run(notes::add);
+    }
+
+    void promote(VirtualCluster cluster, boolean isForced) throws RoleChangeFailed {
+        new Promotion(site(cluster), isForced, TIMEOUT).run(notes::add);
+    }
+
+    MirrorStatus status(VirtualCluster cluster) {
+        return MirrorStatus.read(site(cluster), TIMEOUT);
+    }
+
+    /// Waits until the recovery point has passed the time of this call.
+    void awaitCheckpoint(Mirror mirror) {
+        long now = Instant.now().toEpochMilli();
+        Await.await(
+                () -> "no checkpoint: " + mirror.progress() + " after " + notes,
+                () -> mirror.progress().recoveryMillis().orElse(0) > now);
+    }
+
+    @Override
+    public void close() {
+        mirrors.forEach(Mirror::close);
+        clients.forEach(WeirlogClient::close);
+    }
+}
