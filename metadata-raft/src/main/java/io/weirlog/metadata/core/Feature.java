@@ -229,7 +229,9 @@ public enum Feature {
     /// Below the level, only the broker that takes a request compares the result with its own room.
     NODE_ROOM(6, "New replicas go only to brokers whose heap and limit of open files can hold them."),
     /// The trash's entry of a deleted topic keeps the transaction markers that its logs lack (ADR 107).
-    TRASHED_MARKERS(6, "A restore from the trash brings back the transactions that commit after a topic's deletion.");
+    TRASHED_MARKERS(6, "A restore from the trash brings back the transactions that commit after a topic's deletion."),
+    /// Topics take the config [TopicConfigs#MIRROR], commands can depend on it, and rules can open `__delayed`.
+    MIRRORS(6, "A standby cluster can follow this one, or this one can be a standby: see weirlog mirror.");
 
     private static final String NO_CHANGE = "Nothing that users notice.";
 

@@ -5,11 +5,13 @@ import java.util.OptionalLong;
 /// The state of a mirror's process, for its metrics and its line of progress.
 ///
 /// @param isCopying false while the process waits for a role, or behind another process
+/// @param isStandby whether the target is demoted or a standby, as far as the process has seen
 /// @param problem why it waits, or why the recovery point does not advance; empty if neither is the case
 /// @param recoveryMillis the recovery point, in milliseconds since 1970; empty before the first checkpoint
 /// @param stoppedSubjects the subjects of the schema registry that have a conflict
 public record Progress(
         boolean isCopying,
+        boolean isStandby,
         String problem,
         OptionalLong recoveryMillis,
         Topics topics,
@@ -26,7 +28,8 @@ public record Progress(
     /// @param missed those that the source has deleted before they were copied
     public record Offsets(long total, long lag, long missed) {}
 
-    public static Progress waiting(String reason) {
-        return new Progress(false, reason, OptionalLong.empty(), new Topics(0, 0, 0), new Offsets(0, 0, 0), 0, false);
+    public static Progress waiting(String reason, boolean isStandby, OptionalLong recoveryMillis) {
+        return new Progress(
+                false, isStandby, reason, recoveryMillis, new Topics(0, 0, 0), new Offsets(0, 0, 0), 0, false);
     }
 }

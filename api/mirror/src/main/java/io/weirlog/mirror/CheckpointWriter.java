@@ -1,0 +1,62 @@
+package io.weirlog.mirror;
+
+import com.google.common.collect.Lists;
+import io.weirlog.mirror.core.Checkpoint;
+import io.weirlog.mirror.readers.DelayedJobs;
+import io.weirlog.mirror.readers.Readers;
+import io.weirlog.mirror.schemas.SchemaMirror;
+import io.weirlog.mirror.site.Site;
+import io.weirlog.mirror.state.Changes;
+import io.weirlog.mirror.state.Kind;
+import io.weirlog.mirror.state.StateLog;
+import io.weirlog.storage.v1.MirrorEnds;
+import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.DeleteRecordsRequest;
+import io.weirlog.v1.DeletedRecords;
+import java.util.Optional;
+
+/// Stores a checkpoint in the target. It blocks.
+///
+/// A promotion may follow any step. So the ends come before the positions that rest on them, and the recovery point
+/// after those. The starts move last, when no stored position lies before them.
+record CheckpointWriter(Site target, StateLog log, SchemaMirror schemas) {
+    private static final int DELETIONS_PER_REQUEST = 1_000;
+
+    void store(Checkpoint checkpoint) {
+        var changes = new Changes();
+        var registry = schemas.checkpoint(checkpoint.sourceState());
+        if (!log.state().get(Kind.SCHEMAS).equals(Optional.of(registry))) {
+            changes.put(Kind.SCHEMAS, registry);
+        }
+        for (var topic : checkpoint.topics()) {
+            var ends = MirrorEnds.newBuilder()
+                    .setTopicId(topic.copy().id())
+                    .setSourceTopicId(topic.sourceId())
+                    .addAllOffsets(topic.extent().ends());
+            var stored = log.state().get(Kind.ENDS, topic.copy().name());
+            if (!stored.map(one -> one.toBuilder().clearMillis().build()).equals(Optional.of(ends.build()))) {
+                changes.put(
+                        Kind.ENDS,
+                        topic.copy().name(),
+                        ends.setMillis(checkpoint.summary().getRecoveryMillis()).build());
+            }
+        }
+        // Even without a change, this write ends a process that another one has replaced, before it commits.
+        log.state().get(Kind.ROLE).filter(_ -> changes.isEmpty()).ifPresent(role -> changes.put(Kind.ROLE, role));
+        log.write(changes);
+        var skipped = Readers.store(target, log, checkpoint.positions().readers(), checkpoint.topics());
+        DelayedJobs.settle(log, checkpoint.positions().delays());
+        log.write(new Changes()
+                .put(
+                        Kind.CHECKPOINT,
+                        checkpoint.summary().toBuilder()
+                                .addAllSkippedGroups(skipped)
+                                .build()));
+        for (var some : Lists.partition(checkpoint.deletions(), DELETIONS_PER_REQUEST)) {
+            target.call(
+                    AdminServiceGrpc.getDeleteRecordsMethod(),
+                    DeleteRecordsRequest.newBuilder().addAllPartitions(some).build(),
+                    response -> response.getResultsList().stream().map(DeletedRecords::getProblem));
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package io.weirlog.mirror;
+
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.mirror.core.ClusterView;
+import io.weirlog.mirror.core.Event;
+import io.weirlog.mirror.core.MirrorOptions;
+import io.weirlog.mirror.core.Positions;
+import io.weirlog.mirror.core.Survey;
+import io.weirlog.mirror.readers.DelayedJobs;
+import io.weirlog.mirror.readers.Readers;
+import io.weirlog.mirror.site.Catalog;
+import io.weirlog.mirror.site.Extent;
+import io.weirlog.mirror.site.Site;
+import io.weirlog.mirror.site.TopicView;
+import io.weirlog.mirror.state.MirrorState;
+import io.weirlog.mirror.state.StateLog;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.storage.v1.MirrorPhase;
+import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.DescribeArchiveRequest;
+import io.weirlog.v1.DescribeClusterRequest;
+import io.weirlog.v1.DescribeRecoveryRequest;
+import io.weirlog.v1.RecoveryServiceGrpc;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Reads both clusters for the machine. Its methods block, and one runs at a time.
+final class Surveyor {
+    private final MirrorOptions options;
+    private final Side source;
+    private final Side target;
+
+    private final class Side {
+        final String name;
+        final Site site;
+        final StateLog log;
+        final Catalog catalog;
+        boolean hasArchive;
+
+        Side(String name, Site site, StateLog log) {
+            this.name = name;
+            this.site = site;
+            this.log = log;
+            this.catalog = new Catalog(site, options::copies);
+        }
+
+        ClusterView view(boolean withTopics, boolean withExtents) {
+            var topics = withTopics ? catalog.topics() : Collections.<String, TopicView>emptySortedMap();
+            var extents = withExtents ? catalog.extents(topics.values()) : Map.<String, Extent>of();
+            var cluster = site.call(
+                    ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance());
+            boolean isRecovering = withExtents
+                    && site.call(
+                                    RecoveryServiceGrpc.getDescribeRecoveryMethod(),
+                                    DescribeRecoveryRequest.getDefaultInstance())
+                            .getOpen();
+            var traits = new ClusterView.Traits(
+                    cluster.getClusterIdentity(), cluster.getFeatureLevel(), isRecovering, hasArchive);
+            return new ClusterView(traits, log.state(), topics, extents);
+        }
+
+        /// Names the cluster in a failure.
+        <T> T ask(Supplier<T> calls) {
+            try {
+                return calls.get();
+            } catch (ProblemException e) {
+                throw new ProblemException(e.problem().toBuilder()
+                        .setMessage("the " + name + ": " + e.problem().getMessage())
+                        .build());
+            }
+        }
+    }
+
+    Surveyor(Site source, Site target, StateLog targetLog, MirrorOptions options) {
+        this.options = options;
+        this.source = new Side("source", source, new StateLog(source));
+        this.target = new Side("target", target, targetLog);
+    }
+
+    Event look() {
+        var targetState = Optional.<MirrorState>empty();
+        try {
+            targetState = Optional.of(target.ask(target.log::read));
+            // The process in the primary's site only waits, and needs no topics.
+            boolean withTopics = targetState.get().phase() != MirrorPhase.MIRROR_PHASE_UNSPECIFIED;
+            var own = target.ask(() -> target.view(withTopics, false));
+            var _ = source.ask(source.log::read);
+            return new Event.Looked(new Survey.Sites(source.ask(() -> source.view(withTopics, false)), own));
+        } catch (ProblemException e) {
+            return Session.isDenied(e.problem())
+                    ? new Event.Refused(e.problem().getMessage())
+                    : new Event.LookFailed(e.problem().getMessage(), targetState);
+        }
+    }
+
+    /// The order of the calls to the source is the proof of Y3.
+    Survey survey(boolean withPositions) {
+        long begunMillis = System.currentTimeMillis();
+        long begunOffset = target.log.state().end();
+        var before = source.ask(source.log::read);
+        var positions = Optional.<Positions>empty();
+        var problem = "";
+        try {
+            if (withPositions) {
+                var readers = Readers.survey(source.site, before);
+                positions = Optional.of(
+                        new Positions(readers, DelayedJobs.copyNew(source.site, target.log, options::copies)));
+            }
+        } catch (ProblemException e) {
+            problem = "the positions of the source's readers are not known: "
+                    + e.problem().getMessage();
+        }
+        var original = source.ask(() -> source.view(true, true));
+        var demotion = demotion(before)
+                .filter(id -> demotion(source.ask(source.log::read)).equals(Optional.of(id)));
+        var copy = target.ask(() -> {
+            target.hasArchive = target.hasArchive || (hasTieredTopic(original) && hasArchive(target.site));
+            return target.view(true, true);
+        });
+        return new Survey(begunMillis, begunOffset, demotion, positions, problem, new Survey.Sites(original, copy));
+    }
+
+    private static Optional<String> demotion(MirrorState state) {
+        return Optional.of(state.role().getDemotion()).filter(_ -> state.phase() == MirrorPhase.MIRROR_PHASE_DEMOTED);
+    }
+
+    private static boolean hasTieredTopic(ClusterView cluster) {
+        return cluster.topics().values().stream()
+                .anyMatch(topic ->
+                        topic.config(TopicConfigs.REMOTE_STORAGE_ENABLE).equals("true"));
+    }
+
+    private static boolean hasArchive(Site site) {
+        var request = DescribeArchiveRequest.newBuilder().setTopic(MirrorState.TOPIC);
+        return !site.call(ClusterServiceGrpc.getDescribeArchiveMethod(), request.build())
+                .getFolder()
+                .isEmpty();
+    }
+}

@@ -1,0 +1,311 @@
+package io.weirlog.mirror.core;
+
+import io.weirlog.mirror.state.Changes;
+import io.weirlog.mirror.state.Kind;
+import io.weirlog.mirror.state.MirrorState;
+import io.weirlog.storage.v1.MirrorCheckpoint;
+import io.weirlog.storage.v1.MirrorProcess;
+import io.weirlog.storage.v1.MirrorSchemas;
+import io.weirlog.storage.v1.MirroredTopic;
+import io.weirlog.storage.v1.MirroredTopicState;
+import io.weirlog.v1.Problem;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// The decisions of the process that copies. Surveys, writes of the state and checkpoints run beside each other, but
+/// only one of each at a time.
+final class Following implements FollowedTopic.Context {
+    /// The least pause before a survey that partitions or changed topics wait for.
+    private static final long SURVEY_PAUSE_MILLIS = 200;
+
+    /// Clients wait during a planned switch, so a demoted source gets its checkpoints this often.
+    private static final long DEMOTED_INTERVAL_MILLIS = 500;
+
+    private static final int RIGHTS_INTERVALS = 12;
+    private static final int PROBLEM_LENGTH_MAX = 2_000;
+
+    private final MirrorOptions options;
+    private final MirrorProcess process;
+    private final Map<String, String> configs;
+    private final SortedMap<String, FollowedTopic> topics = new TreeMap<>();
+    private long lastLaneId;
+
+    private long survey;
+    private final Job surveying = new Job();
+    private boolean isReadingPositions;
+    private boolean hasSurveyed;
+    private boolean hasChanged;
+    private boolean isSourceDemoted;
+    private long readMillis = Long.MIN_VALUE / 2;
+    private String surveyProblem = "";
+    private String readingProblem = "";
+
+    private Optional<Reading> pending = Optional.empty();
+    private Optional<Checkpoint> storing = Optional.empty();
+    private String storeProblem = "";
+    private MirrorState lastStored;
+
+    private final Job writing = new Job();
+    private Map<String, MirroredTopic> written;
+    private Map<String, MirroredTopic> inWrite = Map.of();
+    private boolean hasWriteFailed;
+    private String notedProblem = "";
+
+    private final Job comparingRights = new Job();
+    private List<String> differentRights = List.of();
+
+    /// Work of which one runs at a time.
+    private static final class Job {
+        boolean isRunning;
+        long begunMillis = Long.MIN_VALUE / 2;
+
+        boolean isDue(long pauseMillis, Time now) {
+            return !isRunning && now.millis() - begunMillis >= pauseMillis;
+        }
+
+        void begin(Time now) {
+            isRunning = true;
+            begunMillis = now.millis();
+        }
+    }
+
+    Following(MirrorOptions options, MirrorProcess process, Event.Claimed claim) {
+        this.options = options;
+        this.process = process;
+        this.configs = claim.configs();
+        this.lastStored = claim.state();
+        this.written = lastStored.all(Kind.TOPIC);
+    }
+
+    @Override
+    public long intervalMillis() {
+        return options.interval().toMillis();
+    }
+
+    @Override
+    public long survey() {
+        return survey;
+    }
+
+    @Override
+    public long newLaneId() {
+        return ++lastLaneId;
+    }
+
+    void tick(Time now, List<Effect> effects) {
+        boolean isAwaited = false;
+        for (var topic : topics.entrySet()) {
+            isAwaited |= topic.getValue().applyChange(written.get(topic.getKey()), now, effects);
+        }
+        if (writing.isDue(isAwaited && !hasWriteFailed ? 0 : intervalMillis(), now)) {
+            write(now, effects);
+        }
+        // A checkpoint and a reading both change the stored delayed jobs, so they take turns.
+        if (pending.isPresent() && surveyProblem.isEmpty()) {
+            storing = pending.get().reached(topics, now, effects);
+            storing.ifPresent(checkpoint -> effects.add(new Effect.Store(checkpoint)));
+            pending = pending.filter(_ -> storing.isEmpty());
+        }
+        beginSurvey(now, effects);
+        if (comparingRights.isDue(intervalMillis() * (differentRights.isEmpty() ? RIGHTS_INTERVALS : 1), now)) {
+            comparingRights.begin(now);
+            effects.add(new Effect.CompareRights());
+        }
+    }
+
+    private void beginSurvey(Time now, List<Effect> effects) {
+        long interval = isSourceDemoted ? Math.min(intervalMillis(), DEMOTED_INTERVAL_MILLIS) : intervalMillis();
+        boolean reads = hasSurveyed && pending.isEmpty() && storing.isEmpty() && now.millis() - readMillis >= interval;
+        boolean isAwaited = surveyProblem.isEmpty()
+                && (hasChanged || topics.values().stream().anyMatch(topic -> topic.awaitsSurvey(now)));
+        long pause = isAwaited ? Math.min(SURVEY_PAUSE_MILLIS, interval) : interval;
+        if (surveying.isDue(reads ? 0 : pause, now)) {
+            surveying.begin(now);
+            survey++;
+            hasChanged = false;
+            isReadingPositions = reads;
+            readMillis = reads ? now.millis() : readMillis;
+            topics.values().forEach(FollowedTopic::surveyBegins);
+            effects.add(new Effect.TakeSurvey(reads));
+        }
+    }
+
+    void surveyed(Survey result, Time now, List<Effect> effects) {
+        surveying.isRunning = false;
+        isSourceDemoted = result.sourceDemotion().isPresent();
+        if (result.source().traits().isRecovering() || result.target().traits().isRecovering()) {
+            surveyProblem = "the " + (result.source().traits().isRecovering() ? "source" : "target")
+                    + " has a recovery open, which may still replace its logs";
+            topics.values().forEach(topic -> topic.close(effects));
+            pending = Optional.empty();
+            return;
+        }
+        surveyProblem = "";
+        var known = hasSurveyed ? MirrorState.EMPTY : lastStored;
+        hasSurveyed = true;
+        var rules = new TopicRules(
+                result.source(),
+                result.target(),
+                new FollowedConfigs(configs, result.target().traits().hasArchive()),
+                options.replicas());
+
+        Stream.of(result.source(), result.target())
+                .flatMap(cluster -> cluster.topics().keySet().stream())
+                .forEach(name -> topics.computeIfAbsent(name, _ -> new FollowedTopic(name, known, this)));
+        topics.values().forEach(topic -> topic.surveyed(rules, now, effects));
+        topics.values().removeIf(FollowedTopic::isIgnored);
+        pending = pending.filter(reading -> !reading.isVoidAfter(result));
+        if (isReadingPositions) {
+            read(result, now);
+        }
+    }
+
+    private void read(Survey result, Time now) {
+        readingProblem = Reading.lacking(result, topics, now)
+                .map(name -> "a partition of the source's topic " + name + " has no leader that answers")
+                .orElse(result.problem());
+        var ignored = new TreeSet<>(result.source().topics().keySet());
+        ignored.removeAll(topics.keySet());
+        pending = result.positions()
+                .filter(_ -> readingProblem.isEmpty())
+                .map(positions -> new Reading(survey, result, positions, ignored));
+    }
+
+    /// The lanes go on, but no checkpoint follows until a survey has shown their leaders again.
+    void surveyFailed(String problem) {
+        surveying.isRunning = false;
+        surveyProblem = problem;
+    }
+
+    void changed(Event.Changed changed, Time now) {
+        Optional.ofNullable(topics.get(changed.topic())).ifPresent(topic -> topic.changed(changed.failure(), now));
+        hasChanged |= changed.failure().isEmpty();
+    }
+
+    void on(LaneEvent event, Time now, List<Effect> effects) {
+        Optional.ofNullable(topics.get(event.lane().topic())).ifPresent(topic -> topic.on(event, now, effects));
+    }
+
+    void stored(Event.Stored stored, List<Effect> effects) {
+        var checkpoint = storing.orElseThrow();
+        long millis = checkpoint.summary().getRecoveryMillis();
+        if (recoveryMillis(stored.state()).equals(OptionalLong.of(millis))) {
+            for (var copied : checkpoint.topics()) {
+                Optional.ofNullable(topics.get(copied.copy().name())).ifPresent(topic -> topic.stored(copied, millis));
+            }
+            if (recoveryMillis(lastStored).isEmpty()) {
+                effects.add(new Effect.Note("the first checkpoint is stored"));
+            }
+        }
+        storing = Optional.empty();
+        lastStored = stored.state();
+        storeProblem = stored.failure()
+                .map(problem -> "a checkpoint has failed: " + problem.getMessage())
+                .orElse("");
+    }
+
+    void rightsCompared(Optional<List<String>> differences, List<Effect> effects) {
+        comparingRights.isRunning = false;
+        differences.filter(found -> !found.equals(differentRights)).ifPresent(found -> {
+            effects.add(new Effect.Note(
+                    found.isEmpty() ? "the rights are equal" : "the rights differ: " + found.getFirst()));
+            differentRights = found;
+        });
+    }
+
+    /// Renews the claim, and stores the entries that have changed.
+    private void write(Time now, List<Effect> effects) {
+        var problem = problem(now);
+        if (!problem.equals(notedProblem)) {
+            effects.add(new Effect.Note(problem.isEmpty() ? "the copying goes on" : problem));
+            notedProblem = problem;
+        }
+        var entries = new TreeMap<String, MirroredTopic>(hasSurveyed ? Map.of() : written);
+        topics.forEach((name, topic) -> entries.put(name, topic.entry(now)));
+        var changes = new Changes();
+        entries.forEach((name, entry) -> {
+            var former = written.get(name);
+            // A failed write may have been stored in part.
+            if (hasWriteFailed || !entry.equals(former)) {
+                changes.put(Kind.TOPIC, name, entry);
+            }
+            if (!entry.getReason().equals(former == null ? "" : former.getReason()) && !hasWriteFailed) {
+                effects.add(new Effect.Note("topic " + name
+                        + (entry.getReason().isEmpty() ? " follows" : " is not copied: " + entry.getReason())));
+            }
+        });
+        Stream.concat(written.keySet().stream(), inWrite.keySet().stream())
+                .filter(name -> !entries.containsKey(name))
+                .forEach(name -> changes.remove(Kind.TOPIC, name).remove(Kind.ENDS, name));
+        changes.put(
+                Kind.PROCESS,
+                process.toBuilder()
+                        .setWrittenMillis(now.wallMillis())
+                        .setProblem(problem)
+                        .addAllDifferentRights(differentRights)
+                        .build());
+        inWrite = entries;
+        writing.begin(now);
+        effects.add(new Effect.Write(changes));
+    }
+
+    void written(Optional<Problem> failure) {
+        writing.isRunning = false;
+        hasWriteFailed = failure.isPresent();
+        written = hasWriteFailed ? written : inWrite;
+    }
+
+    private String problem(Time now) {
+        var problem = Stream.concat(
+                        Stream.of(surveyProblem, storeProblem, readingProblem).filter(one -> !one.isEmpty()),
+                        topics.values().stream().flatMap(topic -> topic.obstacle(now).stream()))
+                .findFirst()
+                .orElse("");
+        return problem.substring(0, Math.min(problem.length(), PROBLEM_LENGTH_MAX));
+    }
+
+    static OptionalLong recoveryMillis(MirrorState state) {
+        return state.get(Kind.CHECKPOINT).stream()
+                .mapToLong(MirrorCheckpoint::getRecoveryMillis)
+                .findAny();
+    }
+
+    Progress progress(Time now) {
+        var counts = new EnumMap<MirroredTopicState, Integer>(MirroredTopicState.class);
+        long total = 0;
+        long lag = 0;
+        long missed = 0;
+        for (var topic : topics.values()) {
+            var state = topic.state(now);
+            counts.merge(state, 1, Integer::sum);
+            var offsets = topic.offsets();
+            missed += offsets.missed();
+            if (state == MirroredTopicState.MIRRORED_TOPIC_STATE_FOLLOWING) {
+                total += offsets.total();
+                lag += offsets.lag();
+            }
+        }
+        return new Progress(
+                true,
+                true,
+                problem(now),
+                recoveryMillis(lastStored),
+                new Progress.Topics(
+                        counts.getOrDefault(MirroredTopicState.MIRRORED_TOPIC_STATE_FOLLOWING, 0),
+                        counts.getOrDefault(MirroredTopicState.MIRRORED_TOPIC_STATE_STOPPED, 0),
+                        counts.getOrDefault(MirroredTopicState.MIRRORED_TOPIC_STATE_ORPHANED, 0)),
+                new Progress.Offsets(total, lag, missed),
+                lastStored
+                        .get(Kind.SCHEMAS)
+                        .map(MirrorSchemas::getStoppedSubjectsCount)
+                        .orElse(0),
+                !differentRights.isEmpty());
+    }
+}

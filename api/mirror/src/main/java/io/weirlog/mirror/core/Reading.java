@@ -1,0 +1,87 @@
+package io.weirlog.mirror.core;
+
+import io.weirlog.mirror.site.TopicView;
+import io.weirlog.storage.v1.MirrorCheckpoint;
+import io.weirlog.storage.v1.MirroredTopicState;
+import io.weirlog.v1.DeleteRecordsPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/// The positions and ends of one survey, which become a checkpoint when the copy has reached these ends.
+///
+/// A reader writes its results before it commits, so they lie before the ends that are read after its position (Y3).
+/// No newer reading replaces one that is pending, or a copy that always lags would never have a checkpoint.
+///
+/// @param number the survey's
+/// @param ignored the topics that a restore or a migration was filling
+record Reading(long number, Survey survey, Positions positions, Set<String> ignored) {
+
+    /// Returns the first topic that follows, and whose ends the survey lacks.
+    static Optional<String> lacking(Survey survey, Map<String, FollowedTopic> topics, Time now) {
+        return survey.source().topics().keySet().stream()
+                .filter(name -> survey.source().extent(name).isEmpty())
+                .filter(name -> Optional.ofNullable(topics.get(name))
+                        .filter(one -> one.state(now) == MirroredTopicState.MIRRORED_TOPIC_STATE_FOLLOWING)
+                        .isPresent())
+                .findFirst();
+    }
+
+    /// Returns whether the source has lost records of this reading, so that no copy may ever reach it.
+    boolean isVoidAfter(Survey later) {
+        return survey.source().extents().entrySet().stream()
+                .anyMatch(then -> later.source()
+                        .extent(then.getKey())
+                        .filter(now -> now.ends().size()
+                                        < then.getValue().ends().size()
+                                || IntStream.range(0, then.getValue().ends().size())
+                                        .anyMatch(one -> now.ends().get(one)
+                                                < then.getValue().ends().get(one)))
+                        .isPresent());
+    }
+
+    /// Returns the checkpoint if all topics that follow have reached the reading.
+    Optional<Checkpoint> reached(Map<String, FollowedTopic> topics, Time now, List<Effect> effects) {
+        var summary = MirrorCheckpoint.newBuilder()
+                .setRecoveryMillis(survey.begunMillis())
+                .setBegunOffset(survey.begunOffset())
+                .setSourceDemotion(survey.sourceDemotion().orElse(""));
+        var copied = new ArrayList<CopiedTopic>();
+        var deletions = new ArrayList<DeleteRecordsPartition>();
+        boolean isReached = true;
+        for (var original : survey.source().topics().values()) {
+            var name = original.name();
+            if (survey.sourceDemotion().isPresent() && !isSealed(original)) {
+                summary.addOpenTopics(name);
+            }
+            var topic = topics.get(name);
+            if (topic == null || ignored.contains(name)) {
+                continue;
+            }
+            var state = topic.state(now);
+            var extent = survey.source().extent(name);
+            if (state == MirroredTopicState.MIRRORED_TOPIC_STATE_STOPPED || extent.isEmpty()) {
+                summary.addStoppedTopics(name);
+            } else if (state == MirroredTopicState.MIRRORED_TOPIC_STATE_FOLLOWING && topic.isCopyOf(original)) {
+                var copy = topic.reached(number, original, extent.get(), now, effects);
+                isReached &= copy.isPresent();
+                if (copy.isPresent()) {
+                    copied.add(new CopiedTopic(original.id(), copy.get(), extent.get()));
+                    deletions.addAll(topic.deletions(copied.getLast()));
+                }
+            }
+        }
+        return isReached
+                ? Optional.of(new Checkpoint(
+                        summary.build(), positions, survey.source().state(), copied, deletions))
+                : Optional.empty();
+    }
+
+    /// An orphan keeps its mark through a demotion.
+    private static boolean isSealed(TopicView topic) {
+        return topic.isClosed() && topic.mark().isPresent();
+    }
+}

@@ -1,0 +1,152 @@
+package io.weirlog.mirror.core;
+
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.mirror.site.TopicView;
+import io.weirlog.mirror.state.Kind;
+import io.weirlog.server.Uuids;
+import io.weirlog.storage.v1.MirrorEnds;
+import io.weirlog.storage.v1.MirroredTopicState;
+import io.weirlog.v1.AlterTopicRequest;
+import io.weirlog.v1.CreatePartitionsRequest;
+import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.wire.MirrorMark;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/// Compares a topic of the source with the target's topic of the same name. No verdict deletes anything (Y7).
+///
+/// | Source | Target | Verdict |
+/// |---|---|---|
+/// | none | closed by the mirror | orphan |
+/// | being restored or migrated | none | ignore |
+/// | any other | none | create |
+/// | any | its copy | adjust, or follow |
+/// | promoted from it | demoted, and not beyond the fork | reverse |
+/// | any | any other | stop |
+record TopicRules(ClusterView source, ClusterView target, FollowedConfigs configs, OptionalInt replicas) {
+
+    Verdict decide(String name) {
+        var original = source.topic(name);
+        var copy = target.topic(name);
+        if (original.isEmpty()) {
+            return copy.filter(TopicRules::isClosedByMirror).isPresent() ? new Verdict.Orphan() : new Verdict.Ignore();
+        }
+        if (copy.isEmpty()) {
+            boolean isFilling = original.get().isClosed() && !original.get().isMarked(MirrorMark.State.DEMOTED);
+            return isFilling ? new Verdict.Ignore() : create(original.get());
+        }
+        return decide(original.get(), copy.get());
+    }
+
+    private Verdict decide(TopicView original, TopicView copy) {
+        if (!isClosedByMirror(copy)) {
+            return stop(copy, "this cluster has an open topic of its own with this name");
+        }
+        if (!copy.isMarked(MirrorMark.State.COPY)) {
+            return reverse(original, copy);
+        }
+        if (!copy.mark().flatMap(MirrorMark::source).equals(mark(original, 0).source())) {
+            return stop(copy, "the source's topic has another id: it was created again, or restored");
+        }
+        if (copy.partitions() > original.partitions()) {
+            return stop(
+                    copy, "the copy has " + copy.partitions() + " partitions, and the source " + original.partitions());
+        }
+        if (copy.partitions() < original.partitions()) {
+            return new Verdict.Adjust(new Change.Grow(CreatePartitionsRequest.newBuilder()
+                    .setName(copy.name())
+                    .setPartitions(original.partitions())
+                    .setIfMirror(copy.config(MirrorMark.CONFIG))
+                    .build()));
+        }
+        var changes = configs.changes(original, copy);
+        return changes.isEmpty() ? new Verdict.Follow() : new Verdict.Adjust(alter(copy, changes));
+    }
+
+    private Verdict create(TopicView original) {
+        var request = CreateTopicRequest.newBuilder()
+                .setName(original.name())
+                .setPartitions(original.partitions())
+                .setLenientConfigs(true)
+                .putAllConfigs(configs.ofNewCopy(original))
+                .putConfigs(TopicConfigs.IMPORTING, "true")
+                .putConfigs(MirrorMark.CONFIG, mark(original, 0).text());
+        replicas.ifPresent(request::setReplicationFactor);
+        return new Verdict.Create(new Change.Create(request.build()));
+    }
+
+    private Verdict reverse(TopicView original, TopicView own) {
+        // The target has the fork if it was promoted for a test, and the source has stayed the primary.
+        var fork = fork(source, original, own).or(() -> fork(target, own, original));
+        if (fork.isEmpty()) {
+            return stop(own, "the source's topic is not a copy of this cluster's");
+        }
+        var extent = target.extent(own.name());
+        if (extent.isEmpty()) {
+            return new Verdict.Await();
+        }
+        var beyond = new ArrayList<String>();
+        for (int partition = 0; partition < own.partitions(); partition++) {
+            long common = partition < fork.get().getOffsetsCount() ? fork.get().getOffsets(partition) : 0;
+            long end = extent.get().ends().get(partition);
+            if (end > common) {
+                beyond.add(common + " to " + (end - 1) + " of partition " + partition);
+            }
+        }
+        if (!beyond.isEmpty()) {
+            return stop(own, "only this cluster has the offsets " + FollowedTopic.some(beyond));
+        }
+        var change = alter(
+                own, Map.of(MirrorMark.CONFIG, mark(original, own.generation()).text()));
+        return new Verdict.Reverse(change, fork.get().getMillis(), isHandedOver(own));
+    }
+
+    private static Optional<MirrorEnds> fork(ClusterView promoted, TopicView copy, TopicView original) {
+        return promoted.state()
+                .get(Kind.FORK, copy.name())
+                .filter(fork -> fork.getTopicId().equals(copy.id())
+                        && fork.getSourceTopicId().equals(original.id()));
+    }
+
+    /// Returns whether the source has taken all of this topic's delayed jobs at its promotion.
+    private boolean isHandedOver(TopicView own) {
+        var demotion = target.state().role().getDemotion();
+        return !demotion.isEmpty()
+                && source.state().role().getSourceDemotion().equals(demotion)
+                && source.state()
+                        .get(Kind.TOPIC, own.name())
+                        .filter(copied -> copied.getSourceTopicId().equals(own.id())
+                                && copied.getState() == MirroredTopicState.MIRRORED_TOPIC_STATE_FOLLOWING)
+                        .isPresent();
+    }
+
+    private MirrorMark mark(TopicView original, int generation) {
+        return MirrorMark.copy(
+                generation,
+                new MirrorMark.Source(
+                        source.identity(), Uuids.uuid(original.id()).orElseThrow()));
+    }
+
+    private static Change.Alter alter(TopicView copy, Map<String, String> configs) {
+        return new Change.Alter(AlterTopicRequest.newBuilder()
+                .setName(copy.name())
+                .putAllSetConfigs(configs)
+                .setLenientConfigs(true)
+                .setIfMirror(copy.config(MirrorMark.CONFIG))
+                .build());
+    }
+
+    private static boolean isClosedByMirror(TopicView topic) {
+        return topic.isClosed() && topic.mark().isPresent();
+    }
+
+    private static Verdict stop(TopicView copy, String cause) {
+        return new Verdict.Stop(withRemedy(copy.name(), cause));
+    }
+
+    static String withRemedy(String topic, String cause) {
+        return cause + ". Save the records that you need, and then run in this cluster: weirlog topic delete " + topic;
+    }
+}

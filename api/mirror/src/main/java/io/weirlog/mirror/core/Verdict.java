@@ -1,0 +1,27 @@
+package io.weirlog.mirror.core;
+
+/// What a mirror does with one topic name.
+sealed interface Verdict {
+    /// The name is not the mirror's business, or not yet.
+    record Ignore() implements Verdict {}
+
+    /// The target has no such topic.
+    record Create(Change.Create change) implements Verdict {}
+
+    /// The target's own topic becomes a copy.
+    ///
+    /// @param forkMillis when the source took over
+    record Reverse(Change.Alter change, long forkMillis, boolean isHandedOver) implements Verdict {}
+
+    /// A partition that decides about a reversal has not answered.
+    record Await() implements Verdict {}
+
+    /// The copy needs other configs, or more partitions.
+    record Adjust(Change change) implements Verdict {}
+
+    record Follow() implements Verdict {}
+
+    record Stop(String reason) implements Verdict {}
+
+    record Orphan() implements Verdict {}
+}
