@@ -1,24 +1,247 @@
 package io.weirlog.mirror.role;
 
+import static io.weirlog.server.explain.text.FindingTexts.brokers;
+import static io.weirlog.server.explain.text.FindingTexts.count;
+import static io.weirlog.server.explain.text.FindingTexts.names;
+
+import io.grpc.CallOptions;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.weirlog.mirror.readers.StandbyReaders;
+import io.weirlog.mirror.schemas.StandbySubjects;
 import io.weirlog.mirror.site.Site;
+import io.weirlog.mirror.site.TopicView;
+import io.weirlog.mirror.state.MirrorState;
+import io.weirlog.storage.v1.MirrorPhase;
+import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.Broker;
+import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.DescribeClusterRequest;
+import io.weirlog.v1.DescribeClusterResponse;
+import io.weirlog.v1.DescribeRecoveryRequest;
+import io.weirlog.v1.ListTopicsRequest;
+import io.weirlog.v1.RecoveryServiceGrpc;
+import io.weirlog.wire.MirrorMark;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /// The steps of `weirlog mirror demote`. Its methods block, and may be repeated after a kill.
+///
+/// The role says DEMOTED only when no topic can grow any more, because a promotion of the other site relies on that
+/// (Y6). Every earlier step looks at the cluster and does what is missing.
 public final class Demotion {
-    public Demotion(Site site, Duration timeout) {}
+    private static final int FEATURE_LEVEL = 6;
+    private static final long ASK_MILLIS = 3_000;
+
+    /// A client may reach only its bootstrap addresses. By this time, a broker has the metadata or has lost its
+    /// session.
+    private static final Duration UNREACHABLE_MAX = Duration.ofSeconds(15);
+
+    private final Site site;
+    private final Duration timeout;
+
+    /// @param timeout the limit of each wait
+    public Demotion(Site site, Duration timeout) {
+        this.site = site;
+        this.timeout = timeout;
+    }
 
     /// Changes nothing.
     ///
     /// @return sentences that say what [#run] would do; empty if nothing is left to do
     /// @throws RoleChangeFailed if the demotion is refused
     public List<String> plan() throws RoleChangeFailed {
-        throw new UnsupportedOperationException();
+        return plan(new RoleChange(site, timeout, _ -> {}));
+    }
+
+    private static List<String> plan(RoleChange change) throws RoleChangeFailed {
+        var plan = new ArrayList<String>();
+        change.require(() -> {
+            if (hasWork(change, change.log.read())) {
+                var open = change.catalog.topics().values().stream()
+                        .filter(Demotion::needsClosing)
+                        .map(TopicView::name)
+                        .toList();
+                if (change.log.state().phase() == MirrorPhase.MIRROR_PHASE_DEMOTING) {
+                    plan.add("An unfinished demotion goes on.");
+                }
+                plan.add(
+                        open.isEmpty()
+                                ? "No topic is open."
+                                : "Closes " + count(open.size(), "topic") + " to writers: " + names(open) + ".");
+                plan.add("Pauses the queues, closes the schema registry, and waits for open transactions.");
+                plan.add("`weirlog mirror promote --force` undoes the demotion.");
+            }
+            return Optional.empty();
+        });
+        return plan;
     }
 
     /// @param notes gets a sentence for each wait and each warning
     public void run(Consumer<String> notes) throws RoleChangeFailed {
-        throw new UnsupportedOperationException();
+        var change = new RoleChange(site, timeout, notes);
+        if (plan(change).isEmpty()) {
+            return;
+        }
+        change.step(change.log::create);
+        boolean hasWork = change.claim(state -> Optional.of(hasWork(change, state))
+                .filter(Boolean::booleanValue)
+                .map(_ -> state.role().toBuilder()
+                        .setPhase(MirrorPhase.MIRROR_PHASE_DEMOTING)
+                        .clearDemotion()));
+        if (!hasWork) {
+            return;
+        }
+        // Clients may create topics meanwhile.
+        long beganNanos = System.nanoTime();
+        while (!closeAll(change)) {
+            if (System.nanoTime() - beganNanos > timeout.toNanos()) {
+                throw change.failed(change.timedOut("the clients to stop creating topics"));
+            }
+        }
+        var demotion = UUID.randomUUID().toString();
+        change.end(role -> role.setPhase(MirrorPhase.MIRROR_PHASE_DEMOTED).setDemotion(demotion));
+    }
+
+    /// Returns whether no open topic has appeared meanwhile.
+    private static boolean closeAll(RoleChange change) throws RoleChangeFailed {
+        change.step(new StandbyReaders(change.site, change.log)::pause);
+        var refusals = Marks.changeAll(change, topic -> needsClosing(topic) && !isBeingFilled(topic), Marks::closing);
+        if (!refusals.isEmpty()) {
+            throw change.failed("cannot close " + Marks.describe(refusals));
+        }
+        change.step(new StandbySubjects(change.site, change.log)::close);
+        awaitBrokers(change);
+        var barrier = new Barrier(change);
+        var isComplete = new AtomicBoolean();
+        change.require(() -> {
+            var obstacle = barrier.look(Marks::isSealed);
+            var topics = change.catalog.topics().values();
+            refuseFilling(change, topics);
+            isComplete.set(topics.stream().noneMatch(Demotion::needsClosing));
+            return obstacle;
+        });
+        return isComplete.get();
+    }
+
+    /// Any broker takes a delayed job for a topic that it believes to be open, so the leaders are not enough.
+    private static void awaitBrokers(RoleChange change) throws RoleChangeFailed {
+        var index = new AtomicLong();
+        change.step(() -> index.set(change.site
+                .call(
+                        AdminServiceGrpc.getListTopicsMethod(),
+                        ListTopicsRequest.newBuilder()
+                                .setPageSize(1)
+                                .setNewest(true)
+                                .build())
+                .getMetadataIndex()));
+        var patience = Collections.min(List.of(UNREACHABLE_MAX, change.timeout.dividedBy(2)));
+        var informed = new HashSet<Integer>();
+        change.require(() -> {
+            var brokers = describe(change).getBrokersList().stream()
+                    .filter(broker -> !broker.getFenced() && !informed.contains(broker.getBrokerId()))
+                    .toList();
+            var answers = Site.concurrently(brokers, broker -> metadataIndex(change.site, broker));
+            var left = new ArrayList<Integer>();
+            for (int i = 0; i < brokers.size(); i++) {
+                if (answers.get(i).orElse(0) >= index.get()) {
+                    informed.add(brokers.get(i).getBrokerId());
+                } else {
+                    left.add(brokers.get(i).getBrokerId());
+                }
+            }
+            boolean lags = answers.stream().anyMatch(one -> one.orElse(Long.MAX_VALUE) < index.get());
+            if (!left.isEmpty() && (lags || change.waited().compareTo(patience) < 0)) {
+                return Optional.of(brokers(left) + " to learn that the topics are closed");
+            }
+            if (!left.isEmpty()) {
+                change.notes.accept(
+                        "this command cannot reach " + brokers(left) + ", and goes on without asking there");
+            }
+            return Optional.empty();
+        });
+    }
+
+    private static OptionalLong metadataIndex(Site site, Broker broker) {
+        site.checkCancelled();
+        try {
+            var answer = ClientCalls.blockingUnaryCall(
+                    site.at(broker.getAddress()),
+                    ClusterServiceGrpc.getDescribeClusterMethod(),
+                    CallOptions.DEFAULT.withDeadlineAfter(ASK_MILLIS, TimeUnit.MILLISECONDS),
+                    DescribeClusterRequest.getDefaultInstance());
+            return answer.getNodeId() == broker.getBrokerId()
+                    ? OptionalLong.of(answer.getMetadataIndex())
+                    : OptionalLong.empty();
+        } catch (StatusRuntimeException _) {
+            return OptionalLong.empty();
+        }
+    }
+
+    private static boolean hasWork(RoleChange change, MirrorState state) throws RoleChangeFailed {
+        int level = describe(change).getFeatureLevel();
+        if (level < FEATURE_LEVEL) {
+            throw new RoleChangeFailed("a mirror needs feature level " + FEATURE_LEVEL + ", but the cluster has level "
+                    + level + ": upgrade all nodes, and then run `weirlog cluster upgrade`");
+        }
+        var topics = change.catalog.topics().values();
+        boolean hasWork = switch (state.phase()) {
+            case MIRROR_PHASE_UNSPECIFIED, MIRROR_PHASE_DEMOTING -> true;
+            case MIRROR_PHASE_DEMOTED -> topics.stream().anyMatch(Demotion::needsClosing);
+            case MIRROR_PHASE_STANDBY -> false;
+            case MIRROR_PHASE_PROMOTING, UNRECOGNIZED ->
+                throw new RoleChangeFailed(RoleChange.unfinished(state.phase()).orElseThrow());
+        };
+        if (hasWork) {
+            refuseRecovery(change);
+            refuseFilling(change, topics);
+        }
+        return hasWork;
+    }
+
+    private static void refuseRecovery(RoleChange change) throws RoleChangeFailed {
+        var recovery = change.site.call(
+                RecoveryServiceGrpc.getDescribeRecoveryMethod(), DescribeRecoveryRequest.getDefaultInstance());
+        if (recovery.getOpen()) {
+            throw new RoleChangeFailed("the cluster has an open recovery, so its topics may still change:"
+                    + " end it first, with the help of `weirlog recovery status`");
+        }
+    }
+
+    private static void refuseFilling(RoleChange change, Collection<TopicView> topics) throws RoleChangeFailed {
+        var filled = topics.stream()
+                .filter(Demotion::isBeingFilled)
+                .map(TopicView::name)
+                .toList();
+        if (!filled.isEmpty()) {
+            throw change.failed("a migration or a restore is filling " + names(filled)
+                    + " (importing=true): let it end, or delete what it has begun");
+        }
+    }
+
+    private static boolean isBeingFilled(TopicView topic) {
+        return topic.isClosed() && topic.mark().isEmpty();
+    }
+
+    /// A closed copy is an orphan, and stays as it is.
+    private static boolean needsClosing(TopicView topic) {
+        return !topic.isClosed()
+                || !(topic.isMarked(MirrorMark.State.DEMOTED) || topic.isMarked(MirrorMark.State.COPY));
+    }
+
+    private static DescribeClusterResponse describe(RoleChange change) {
+        return change.site.call(
+                ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance());
     }
 }

@@ -1,14 +1,29 @@
 package io.weirlog.mirror.role;
 
+import static io.weirlog.server.explain.text.FindingTexts.count;
+import static io.weirlog.server.explain.text.FindingTexts.names;
+import static io.weirlog.server.explain.text.FindingTexts.time;
+
+import io.weirlog.mirror.site.Catalog;
 import io.weirlog.mirror.site.Site;
+import io.weirlog.mirror.site.TopicView;
+import io.weirlog.mirror.state.Kind;
+import io.weirlog.mirror.state.StateLog;
+import io.weirlog.server.config.Units;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.storage.v1.MirrorCheckpoint;
+import io.weirlog.storage.v1.MirrorPhase;
+import io.weirlog.storage.v1.MirroredTopic;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
 /// What `weirlog mirror status` shows.
 ///
-/// @param role `primary`, `demoted` or `standby`
+/// @param role `primary`, `demoted` or `standby`. A cluster counts as primary during its demotion and its promotion
 /// @param problems sentences; with any of them the command exits with 1
 /// @param notes sentences that need no action
 public record MirrorStatus(
@@ -17,7 +32,86 @@ public record MirrorStatus(
     public record Topic(String name, String state, String reason, long missedOffsets) {}
 
     /// Blocks.
+    ///
+    /// @throws ProblemException if the cluster does not answer
     public static MirrorStatus read(Site site, Duration lagMax) {
-        throw new UnsupportedOperationException();
+        var standby = new Standby(new StateLog(site).read());
+        return switch (standby.state().phase()) {
+            case MIRROR_PHASE_STANDBY -> ofStandby(standby, lagMax);
+            case MIRROR_PHASE_DEMOTED,
+                    MIRROR_PHASE_UNSPECIFIED,
+                    MIRROR_PHASE_DEMOTING,
+                    MIRROR_PHASE_PROMOTING,
+                    UNRECOGNIZED ->
+                ofOwnTopics(
+                        standby,
+                        new Catalog(site, TopicView::isMirrorable).topics().values());
+        };
+    }
+
+    private static MirrorStatus ofOwnTopics(Standby standby, Collection<TopicView> topics) {
+        var phase = standby.state().phase();
+        var orphans = topics.stream()
+                .filter(standby::isOrphaned)
+                .map(topic -> new Topic(topic.name(), "orphaned", "the former source had no such topic", 0))
+                .toList();
+        var problems = new ArrayList<String>();
+        RoleChange.unfinished(phase).ifPresent(problems::add);
+        var sealed = topics.stream()
+                .filter(standby::isLeftClosed)
+                .map(TopicView::name)
+                .toList();
+        if (phase == MirrorPhase.MIRROR_PHASE_UNSPECIFIED && !sealed.isEmpty()) {
+            problems.add(
+                    "a demotion has left " + names(sealed) + " closed: undo it with `weirlog mirror promote --force`");
+        }
+        boolean isDemoted = phase == MirrorPhase.MIRROR_PHASE_DEMOTED;
+        if (isDemoted) {
+            problems.add("there is no recovery point: no `weirlog mirror run` has found a primary to follow");
+        }
+        return new MirrorStatus(isDemoted ? "demoted" : "primary", Optional.empty(), orphans, problems, List.of());
+    }
+
+    private static MirrorStatus ofStandby(Standby standby, Duration lagMax) {
+        var state = standby.state();
+        var problems = new ArrayList<String>();
+        var notes = new ArrayList<String>();
+        var cause = standby.hindrance().map(why -> ": " + why).orElse("");
+        var age = standby.recoveryPoint().map(Standby::age);
+        if (age.isEmpty()) {
+            problems.add("there is no recovery point yet" + cause);
+        } else if (age.get().compareTo(lagMax) > 0) {
+            problems.add("the recovery point is " + time(age.get()) + " old, which exceeds "
+                    + Units.showDuration(lagMax) + cause);
+        } else {
+            standby.hindrance().ifPresent(notes::add);
+        }
+        standby.stopped().forEach((name, why) -> problems.add("topic '" + name + "' is stopped: " + why));
+        standby.stoppedSubjects().forEach((name, why) -> problems.add("subject '" + name + "' is stopped: " + why));
+        state.get(Kind.PROCESS)
+                .ifPresent(process ->
+                        process.getDifferentRightsList().forEach(one -> problems.add("the rights differ: " + one)));
+        state.get(Kind.CHECKPOINT)
+                .map(MirrorCheckpoint::getSkippedGroupsList)
+                .filter(groups -> !groups.isEmpty())
+                .ifPresent(groups ->
+                        notes.add("these groups have members here, so their offsets do not follow: " + names(groups)));
+        var topics = state.all(Kind.TOPIC).entrySet().stream()
+                .map(one -> topic(one.getKey(), one.getValue()))
+                .toList();
+        topics.stream()
+                .filter(topic -> topic.missedOffsets() > 0)
+                .forEach(topic -> notes.add("the source has deleted " + count(topic.missedOffsets(), "offset")
+                        + " of topic '" + topic.name() + "' before they were copied"));
+        return new MirrorStatus("standby", standby.recoveryPoint(), topics, problems, notes);
+    }
+
+    private static Topic topic(String name, MirroredTopic entry) {
+        var state = switch (entry.getState()) {
+            case MIRRORED_TOPIC_STATE_FOLLOWING -> "following";
+            case MIRRORED_TOPIC_STATE_ORPHANED -> "orphaned";
+            case MIRRORED_TOPIC_STATE_STOPPED, MIRRORED_TOPIC_STATE_UNSPECIFIED, UNRECOGNIZED -> "stopped";
+        };
+        return new Topic(name, state, entry.getReason(), entry.getMissedOffsets());
     }
 }

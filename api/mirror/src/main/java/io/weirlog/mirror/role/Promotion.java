@@ -1,24 +1,102 @@
 package io.weirlog.mirror.role;
 
 import io.weirlog.mirror.site.Site;
+import io.weirlog.mirror.state.MirrorState;
+import io.weirlog.storage.v1.MirrorPhase;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
 
 /// The steps of `weirlog mirror promote`. Its methods block, and may be repeated after a kill.
+///
+/// This class decides whether the cluster may be promoted, and writes the role PROMOTING. That write ends every `run`,
+/// so the state stays as it was then. [Opening] does the rest.
 public final class Promotion {
-    public Promotion(Site site, boolean isForced, Duration timeout) {}
+    private final Site site;
+    private final boolean isForced;
+    private final Duration timeout;
+
+    /// @param timeout the limit of each wait
+    public Promotion(Site site, boolean isForced, Duration timeout) {
+        this.site = site;
+        this.isForced = isForced;
+        this.timeout = timeout;
+    }
 
     /// Changes nothing, and does not wait for a checkpoint.
     ///
     /// @return sentences that say what [#run] would do; empty if nothing is left to do
     /// @throws RoleChangeFailed if the promotion is refused
     public List<String> plan() throws RoleChangeFailed {
-        throw new UnsupportedOperationException();
+        var change = new RoleChange(site, timeout, _ -> {});
+        var plan = new ArrayList<String>();
+        change.step(() -> {
+            if (hasWork(change, change.log.read())) {
+                plan.addAll(PromotionPlan.of(change, isForced));
+            }
+        });
+        return plan;
     }
 
     /// @param notes gets a sentence for each wait and each warning
     public void run(Consumer<String> notes) throws RoleChangeFailed {
-        throw new UnsupportedOperationException();
+        var change = new RoleChange(site, timeout, notes);
+        change.step(change.log::read);
+        var finalCheckpoint = new FinalCheckpoint(change);
+        if (!isForced) {
+            finalCheckpoint.await();
+        }
+        boolean hasWork = change.claim(state -> {
+            if (!hasWork(change, state)) {
+                return Optional.empty();
+            }
+            if (state.phase() == MirrorPhase.MIRROR_PHASE_PROMOTING) {
+                return Optional.of(state.role().toBuilder());
+            }
+            return Optional.of(state.role().toBuilder()
+                    .setPhase(MirrorPhase.MIRROR_PHASE_PROMOTING)
+                    .setPromotion(UUID.randomUUID().toString())
+                    .setSourceDemotion(isForced ? "" : finalCheckpoint.confirm(state))
+                    .setWasStandby(state.phase() == MirrorPhase.MIRROR_PHASE_STANDBY)
+                    .clearPrepared()
+                    .clearUnpreparedTopics()
+                    .clearSubjectsOpen());
+        });
+        if (hasWork) {
+            new Opening(change).run();
+            change.end(role -> role.setPhase(MirrorPhase.MIRROR_PHASE_UNSPECIFIED));
+        }
+    }
+
+    private boolean hasWork(RoleChange change, MirrorState state) throws RoleChangeFailed {
+        return switch (state.phase()) {
+            case MIRROR_PHASE_PROMOTING -> true;
+            case MIRROR_PHASE_STANDBY -> {
+                if (!isForced) {
+                    FinalCheckpoint.refuseDivergence(state);
+                }
+                yield true;
+            }
+            case MIRROR_PHASE_DEMOTING, MIRROR_PHASE_DEMOTED -> mayUndo();
+            // A demotion that was overtaken by its undoing may have closed topics afterwards.
+            case MIRROR_PHASE_UNSPECIFIED ->
+                state.end() > 0
+                        && change.catalog.topics().values().stream().anyMatch(new Standby(state)::isLeftClosed)
+                        && mayUndo();
+            case UNRECOGNIZED ->
+                throw new RoleChangeFailed(RoleChange.unfinished(state.phase()).orElseThrow());
+        };
+    }
+
+    private boolean mayUndo() throws RoleChangeFailed {
+        if (!isForced) {
+            throw new RoleChangeFailed(
+                    "this cluster was demoted, but is no standby: `weirlog mirror run` has not copied"
+                            + " into it since. Promote the other cluster, or undo the demotion with `weirlog mirror promote --force`");
+        }
+        return true;
     }
 }

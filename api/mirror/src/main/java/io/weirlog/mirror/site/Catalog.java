@@ -12,6 +12,7 @@ import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.Isolation;
 import io.weirlog.v1.ListOffsetsRequest;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.StartPosition;
@@ -110,15 +111,20 @@ public final class Catalog {
     ///
     /// A replaced leader may not know its fate yet, so its answer does not count: it could lack committed records.
     public Map<String, Extent> extents(Collection<TopicView> of) {
-        var starts = offsets(of, Positions.EARLIEST);
-        var ends = offsets(of, Positions.LATEST);
+        return extents(of, Isolation.ISOLATION_READ_UNCOMMITTED);
+    }
+
+    /// With `ISOLATION_READ_COMMITTED`, the ends are the last stable offsets.
+    public Map<String, Extent> extents(Collection<TopicView> of, Isolation isolation) {
+        var starts = offsets(of, Positions.EARLIEST, Isolation.ISOLATION_READ_UNCOMMITTED);
+        var ends = offsets(of, Positions.LATEST, isolation);
         var extents = new TreeMap<String, Extent>();
         starts.forEach((name, first) ->
                 Optional.ofNullable(ends.get(name)).ifPresent(last -> extents.put(name, new Extent(first, last))));
         return extents;
     }
 
-    private Map<String, List<Long>> offsets(Collection<TopicView> of, StartPosition position) {
+    private Map<String, List<Long>> offsets(Collection<TopicView> of, StartPosition position, Isolation isolation) {
         var led = of.stream()
                 .filter(topic -> topic.leaders().stream()
                         .noneMatch(one -> one.getAddress().isEmpty()))
@@ -133,6 +139,7 @@ public final class Catalog {
                                         ConsumerServiceGrpc.getListOffsetsMethod(),
                                         ListOffsetsRequest.newBuilder()
                                                 .addAllPartitions(some)
+                                                .setIsolation(isolation)
                                                 .build())
                                 .getOffsetsList())
                 .stream()

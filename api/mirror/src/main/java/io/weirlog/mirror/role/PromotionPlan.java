@@ -1,0 +1,122 @@
+package io.weirlog.mirror.role;
+
+import static io.weirlog.server.explain.text.FindingTexts.count;
+import static io.weirlog.server.explain.text.FindingTexts.names;
+import static io.weirlog.server.explain.text.FindingTexts.time;
+
+import io.weirlog.mirror.readers.DelayedJobs;
+import io.weirlog.mirror.readers.StandbyReaders;
+import io.weirlog.mirror.site.Extent;
+import io.weirlog.mirror.site.TopicView;
+import io.weirlog.server.backup.RestoreProblems;
+import io.weirlog.server.request.ProblemException;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+
+/// Says what a promotion would do and lose. It changes nothing, and a partition without a leader does not stop it.
+final class PromotionPlan {
+    private final RoleChange change;
+    private final Standby standby;
+    private final SortedMap<String, TopicView> topics;
+    private final List<TopicView> closed;
+    private final List<String> sentences = new ArrayList<>();
+
+    private PromotionPlan(RoleChange change) {
+        this.change = change;
+        this.standby = new Standby(change.log.state());
+        this.topics = change.catalog.topics();
+        this.closed = topics.values().stream()
+                .filter(topic -> topic.isClosed() && standby.isPromotable(topic))
+                .toList();
+    }
+
+    static List<String> of(RoleChange change, boolean isForced) {
+        var plan = new PromotionPlan(change);
+        switch (change.role().getPhase()) {
+            case MIRROR_PHASE_STANDBY -> {
+                plan.addRecoveryPoint(isForced);
+                plan.addLosses();
+            }
+            case MIRROR_PHASE_PROMOTING -> plan.sentences.add("An unfinished promotion goes on.");
+            case MIRROR_PHASE_UNSPECIFIED, MIRROR_PHASE_DEMOTING, MIRROR_PHASE_DEMOTED, UNRECOGNIZED ->
+                plan.sentences.add("Undoes the demotion. If the other site has been promoted, both will take records.");
+        }
+        plan.addTopics();
+        return plan.sentences;
+    }
+
+    private void addRecoveryPoint(boolean isForced) {
+        sentences.add(standby.recoveryPoint()
+                .map(point -> "The recovery point is " + point.truncatedTo(ChronoUnit.SECONDS) + ", "
+                        + time(Standby.age(point)) + " ago.")
+                .orElse("There is no recovery point yet: topics may be incomplete, and groups and queues may lack"
+                        + " their positions."));
+        sentences.add(
+                isForced
+                        ? "The source's later records may be missing here. Keep all clients away from the source."
+                        : "Waits until this cluster has all that the demoted source has.");
+    }
+
+    private void addLosses() {
+        var stopped = standby.stopped();
+        if (!stopped.isEmpty()) {
+            sentences.add("Stopped, and older than the recovery point: " + Marks.describe(stopped) + ".");
+        }
+        add("Stopped subjects of the schema registry", standby.stoppedSubjects().keySet());
+        add("These copies have been deleted", standby.deletedCopies(topics));
+        var extents = extents();
+        add("These partitions end before the checkpoint", standby.shortPartitions(topics, extents));
+        var measured = closed.stream()
+                .filter(topic -> extents.containsKey(topic.name()))
+                .toList();
+        add(
+                "These topics have a partition without a leader that answers, and stay closed until it has one",
+                closed.stream()
+                        .map(TopicView::name)
+                        .filter(name -> !extents.containsKey(name))
+                        .toList());
+        add(
+                "Jobs that may be repeated",
+                new StandbyReaders(change.site, change.log)
+                        .jobs(measured, extents).entrySet().stream()
+                                .filter(queue -> queue.getValue() > 0)
+                                .map(queue -> "up to " + queue.getValue() + " of queue '" + queue.getKey() + "'")
+                                .toList());
+        long delayed = DelayedJobs.count(standby.state());
+        if (delayed > 0) {
+            sentences.add("Puts about " + count(delayed, "delayed job") + ".");
+        }
+    }
+
+    private Map<String, Extent> extents() {
+        try {
+            return change.catalog.extents(closed);
+        } catch (ProblemException e) {
+            // The command's own waits say which leader is silent.
+            if (RestoreProblems.isTransient(e.problem())) {
+                return Map.of();
+            }
+            throw e;
+        }
+    }
+
+    private void addTopics() {
+        add(
+                "Orphaned topics stay closed",
+                topics.values().stream()
+                        .filter(standby::isOrphaned)
+                        .map(TopicView::name)
+                        .toList());
+        sentences.add("Opens " + count(closed.size(), "topic") + " and the schema registry, and resumes the queues.");
+    }
+
+    private void add(String heading, Collection<String> things) {
+        if (!things.isEmpty()) {
+            sentences.add(heading + ": " + names(things) + ".");
+        }
+    }
+}
