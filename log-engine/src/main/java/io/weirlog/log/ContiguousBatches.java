@@ -1,14 +1,18 @@
 package io.weirlog.log;
 
-import io.weirlog.common.Invariant;
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.memory.HeapAccount;
+import io.weirlog.memory.WorkMemory;
 import io.weirlog.record.BatchFormat;
+import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Closes the gaps between the batches of an import (ADR 12). Not thread-safe.
+/// Turns the committed batches of another log into those of an import, which has no gaps (ADR 12). Migrations, restores
+/// and the mirror all copy with it. Not thread-safe.
 ///
 /// Free offsets go to the batch before them, because some of Kafka's clients mishandle batches without records. Only a
 /// gap at the start, or one that exceeds the offsets of a batch, needs such a batch.
@@ -21,6 +25,12 @@ public final class ContiguousBatches {
     /// The number of offsets that a batch takes has to fit an i32.
     private static final long OFFSETS_MAX = Integer.MAX_VALUE;
 
+    /// The batches of one step through a long gap. Each takes a segment until the log's start has passed it.
+    private static final int GAPS_AT_ONCE = 32;
+
+    private static final WorkMemory UNLIMITED = HeapAccount.unlimited().work();
+
+    private final WorkMemory work;
     private final Consumer<ByteBuffer> sink;
 
     /// Waits until the gap after it is known.
@@ -28,9 +38,16 @@ public final class ContiguousBatches {
 
     private long end;
 
-    /// @param from the offset at which the first batch must begin
+    /// For programs other than a node.
     public ContiguousBatches(long from, Consumer<ByteBuffer> sink) {
+        this(from, UNLIMITED, sink);
+    }
+
+    /// @param from the offset at which the first batch must begin
+    /// @param work pays for the batches that must be rewritten
+    public ContiguousBatches(long from, WorkMemory work, Consumer<ByteBuffer> sink) {
         this.end = from;
+        this.work = work;
         this.sink = sink;
     }
 
@@ -39,18 +56,32 @@ public final class ContiguousBatches {
         return EmptyBatch.of(base, base + Math.min(end - base, OFFSETS_MAX), new LeaderEpoch(0));
     }
 
-    /// Returns the lowest offset at which the next batch may begin.
+    /// Returns the end of the offsets that are covered so far.
     public long end() {
         return end;
     }
 
-    /// @param batch begins at position 0, and belongs to this object from now on
-    public void add(ByteBuffer batch) {
+    /// Adds the records of a batch that lie before neither `start` nor [#end].
+    ///
+    /// @param source has a valid CRC. Its bytes belong to this object from now on
+    /// @throws io.weirlog.log.storage.NoRoomException if the heap has no room to rewrite the batch now
+    public void add(RecordBatch source, long start) throws IOException, MalformedBatchException {
+        if (source.recordCount() == 0 || source.nextOffset() <= Math.max(start, end)) {
+            return;
+        }
+        var batch = ImportableBatch.of(work, source, end, start);
         var header = RecordBatch.of(batch);
-        Invariant.check(header.baseOffset() >= end, "a batch at %s overlaps the end %s", header.baseOffset(), end);
-        finish(header.baseOffset());
-        last = batch;
-        end = header.nextOffset();
+        if (header.recordCount() > 0) {
+            finish(header.baseOffset());
+            last = batch;
+            end = header.nextOffset();
+        }
+    }
+
+    /// Works like [#finish], but stops after a few batches, because a log may begin at any offset. Repeat it until
+    /// [#end] has reached `offset`.
+    public void approach(long offset) {
+        finish(end + Math.min(offset - end, GAPS_AT_ONCE * OFFSETS_MAX));
     }
 
     /// Passes on the last batch, and covers all offsets before `offset`.

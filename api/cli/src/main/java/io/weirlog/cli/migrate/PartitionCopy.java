@@ -8,6 +8,7 @@ import io.weirlog.kafka.migrate.KafkaSource;
 import io.weirlog.kafka.migrate.SourceBatches;
 import io.weirlog.kafka.migrate.SourceRange;
 import io.weirlog.kafka.migrate.SourceTopic;
+import io.weirlog.log.ContiguousBatches;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
@@ -15,10 +16,6 @@ import java.util.concurrent.TimeUnit;
 
 /// Copies the records of a partition that Weirlog does not have yet, at the same offsets.
 final class PartitionCopy {
-    /// The gap batches to write before the log start offset is advanced. Each spans up to 2³¹ offsets and takes a
-    /// segment until then.
-    private static final int GAPS_AT_ONCE = 32;
-
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final KafkaSource source;
@@ -105,9 +102,7 @@ final class PartitionCopy {
     /// Advances the copy's log start offset to the original's.
     private TopicPlan.Extent beginAt(long start, PartitionImport copy, TopicPlan.Extent extent) throws MigrationFailed {
         do {
-            for (var gaps = 0; gaps < GAPS_AT_ONCE && copy.position() < start; gaps++) {
-                copy.append(SourceBatches.gap(copy.position(), start));
-            }
+            new ContiguousBatches(copy.position(), copy::append).approach(start);
             copy.flush();
             var before = Math.min(start, copy.position());
             var outcome =

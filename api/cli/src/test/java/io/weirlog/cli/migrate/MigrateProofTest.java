@@ -12,7 +12,7 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.kafka.migrate.SourceBatches;
+import io.weirlog.log.ContiguousBatches;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
 import io.weirlog.testing.ImportedBatches;
@@ -142,7 +142,7 @@ class MigrateProofTest {
         // The gap puts the key before the offsets that each run compares again.
         original.admin().alterTopic("former", Map.of("importing", "true"), Set.of());
         try (var writer = original.importTo(partition, 1)) {
-            writer.append(SourceBatches.gap(1, 20_000));
+            writer.append(ContiguousBatches.gap(1, 20_000));
             writer.flush();
         }
         original.admin().alterTopic("former", Map.of(), Set.of("importing"));
@@ -230,7 +230,7 @@ class MigrateProofTest {
         clusters.source.create("sparse", 1, Map.of("importing", "true", "retention.ms", "-1"));
         try (var writer = original.importTo(partition, 0)) {
             while (writer.position() < start) {
-                writer.append(SourceBatches.gap(writer.position(), start));
+                writer.append(ContiguousBatches.gap(writer.position(), start));
             }
             for (long base = start; base < start + 1_000; base += 10) {
                 writer.append(ImportedBatches.of(base, base + 10, 1_700_000_000_000L, base + 3));

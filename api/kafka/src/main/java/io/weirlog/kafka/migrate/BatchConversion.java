@@ -12,37 +12,21 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/// Converts Kafka's batches to Weirlog's. The records stay compressed as they are, unless some have to be left out or
-/// the batch is of a format that Weirlog does not keep.
+/// Copies Kafka's batches out of a fetch. Those of the formats before Kafka 0.11 are encoded anew.
 final class BatchConversion {
     private BatchConversion() {}
 
-    /// The records from an offset on; empty if the batch has none.
+    /// Returns empty if a batch of an old format has no record from this offset on.
     ///
     /// @throws org.apache.kafka.common.errors.CorruptRecordException if the batch is damaged
     static Optional<ByteBuffer> convert(MutableRecordBatch source, long from) {
         source.ensureValid();
-        var isWhole = source.baseOffset() >= from
-                && source.magic() == BatchFormat.MAGIC
-                && source.deleteHorizonMs().isEmpty();
-        return isWhole ? copy(source) : encodeAnew(source, from);
-    }
-
-    private static Optional<ByteBuffer> copy(MutableRecordBatch source) {
+        if (source.magic() != BatchFormat.MAGIC) {
+            return encodeAnew(source, from);
+        }
         var batch = ByteBuffer.allocate(source.sizeInBytes());
         source.writeTo(batch);
-        batch.flip();
-        if (RecordBatch.of(batch).recordCount() == 0) {
-            return Optional.empty();
-        }
-        // Clear the transactional flag and the producer: the transaction is decided, and the sequence does not continue
-        // in Weirlog.
-        var attributes = RecordBatch.of(batch).attributes() & ~BatchFormat.TRANSACTIONAL_BIT;
-        batch.putShort(BatchFormat.ATTRIBUTES_AT, (short) attributes);
-        RecordBatch.stampLeaderEpoch(batch, 0, BatchFormat.NO_LEADER_EPOCH);
-        RecordBatch.stampProducer(
-                batch, 0, BatchFormat.NO_PRODUCER_ID, BatchFormat.NO_PRODUCER_EPOCH, BatchFormat.NO_SEQUENCE);
-        return Optional.of(batch);
+        return Optional.of(batch.flip());
     }
 
     private static Optional<ByteBuffer> encodeAnew(MutableRecordBatch source, long from) {

@@ -1,6 +1,9 @@
 package io.weirlog.kafka.migrate;
 
 import io.weirlog.log.ContiguousBatches;
+import io.weirlog.record.MalformedBatchException;
+import io.weirlog.record.RecordBatch;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,7 +23,8 @@ final class CommittedBatches {
     /// @param aborted all aborted transactions that have records in `fetched`
     /// @return contiguous batches that start at `from`; empty only if nothing was fetched
     static List<ByteBuffer> of(
-            long from, Iterable<? extends MutableRecordBatch> fetched, List<AbortedTransaction> aborted) {
+            long from, Iterable<? extends MutableRecordBatch> fetched, List<AbortedTransaction> aborted)
+            throws IOException, MalformedBatchException {
         var batches = new ArrayList<ByteBuffer>();
         var made = new ContiguousBatches(from, batches::add);
         var ahead = new ArrayDeque<>(aborted.stream()
@@ -37,7 +41,10 @@ final class CommittedBatches {
                     abortedProducers.remove(batch.producerId());
                 }
             } else if (!batch.isTransactional() || !abortedProducers.contains(batch.producerId())) {
-                BatchConversion.convert(batch, from).ifPresent(made::add);
+                var converted = BatchConversion.convert(batch, from);
+                if (converted.isPresent()) {
+                    made.add(RecordBatch.of(converted.get()), from);
+                }
             }
             fetchedEnd = batch.nextOffset();
         }

@@ -1,7 +1,8 @@
 package io.weirlog.kafka.migrate;
 
-import io.weirlog.log.ContiguousBatches;
+import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -29,11 +30,6 @@ public final class SourceBatches implements AutoCloseable {
     SourceBatches(TopicPartition partition, BatchFetcher fetcher) {
         this.partition = partition;
         this.fetcher = fetcher;
-    }
-
-    /// Returns an empty batch that covers the offsets from `base` up to `end`, or as many as one batch allows.
-    public static ByteBuffer gap(long base, long end) {
-        return ContiguousBatches.gap(base, end);
     }
 
     /// Reads on while it finds only markers and aborted records, so that those become one gap.
@@ -69,7 +65,7 @@ public final class SourceBatches implements AutoCloseable {
         var aborted = fetched.abortedTransactions();
         try {
             return CommittedBatches.of(from, records.batches(), aborted == null ? List.of() : aborted);
-        } catch (RuntimeException e) {
+        } catch (IOException | MalformedBatchException | RuntimeException e) {
             // Kafka's classes report corrupt data with unchecked exceptions.
             throw SourceException.of("the log of " + partition + " is damaged near offset " + from, e);
         }

@@ -3,6 +3,7 @@ package io.weirlog.server.backup;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.common.Futures;
+import io.weirlog.log.storage.NoRoomException;
 import io.weirlog.log.store.StoreException;
 import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.server.ServerProblems;
@@ -40,6 +41,7 @@ public final class RestoreProblems {
             case StoreException e
             when e.kind() == StoreException.Kind.REFUSED ->
                 refused("the store failed: " + e.getMessage()).problem();
+            case NoRoomException e -> ServerProblems.overloaded(e.limit());
             case IOException e -> ServerProblems.logCorrupt(String.valueOf(e.getMessage()));
             case Throwable e -> {
                 LOG.error("a request for a backup failed", e);

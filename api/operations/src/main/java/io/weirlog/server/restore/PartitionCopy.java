@@ -2,15 +2,9 @@ package io.weirlog.server.restore;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.weirlog.log.ContiguousBatches;
-import io.weirlog.log.LeasedUnpacking;
-import io.weirlog.log.storage.NoRoomException;
-import io.weirlog.memory.WorkMemory;
 import io.weirlog.metadata.image.TopicImage;
-import io.weirlog.record.BatchFormat;
-import io.weirlog.record.BatchRewriter;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
-import io.weirlog.record.RecordReader;
 import io.weirlog.server.Positions;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
@@ -23,18 +17,15 @@ import io.weirlog.v1.DeleteRecordsRequest;
 import io.weirlog.v1.ListOffsetsRequest;
 import io.weirlog.wire.ImportWindow;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.OptionalLong;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
-/// Copies one partition from the archive or the trash into its new log, at the same offsets. [ContiguousBatches] closes
-/// the gaps. Each attempt builds the same batches, so the leader recognises those that it has.
-public final class PartitionCopy {
+/// Copies one partition from the archive or the trash into its new log, at the same offsets. Each attempt gets the same
+/// batches from [ContiguousBatches], so the leader recognises those that it has.
+final class PartitionCopy {
     private static final int IN_FLIGHT_MAX = 256;
     private static final int IN_FLIGHT_BYTES_MAX = 2 << 20;
-    private static final int DECOMPRESSED_BYTES_MAX = 256 << 20;
 
     private final ClusterCalls calls;
     private final TopicImage topic;
@@ -53,7 +44,7 @@ public final class PartitionCopy {
     @FunctionalInterface
     interface Batches {
         /// Takes a batch, without its records before `start`.
-        void accept(RecordBatch batch, long start) throws MalformedBatchException;
+        void accept(RecordBatch batch, long start) throws IOException, MalformedBatchException;
     }
 
     PartitionCopy(ClusterCalls calls, TopicImage topic, int partition) {
@@ -109,7 +100,7 @@ public final class PartitionCopy {
                 drain(stream);
                 return room.applyAsLong(bytes);
             });
-            var batches = new ContiguousBatches(window.position(), batch -> {
+            var batches = new ContiguousBatches(window.position(), calls.work(), batch -> {
                 credit.take(batch.remaining());
                 send(stream, batch);
             });
@@ -119,8 +110,11 @@ public final class PartitionCopy {
                             "the backup has changed since the restore began: delete the topic and restore it again");
                 }
                 // The source's bytes are valid only during this call, and would keep their whole block in memory.
-                var bytes = importable(calls.work(), batch, start);
-                batches.add(ByteBuffer.allocate(bytes.remaining()).put(bytes).flip());
+                batches.add(
+                        RecordBatch.of(ByteBuffer.allocate(batch.sizeBytes())
+                                .put(batch.slice())
+                                .flip()),
+                        start);
             });
             batches.finish(end);
             drain(stream);
@@ -131,44 +125,6 @@ public final class PartitionCopy {
     private void drain(AppendStream stream) {
         while (!window.isEmpty()) {
             awaitResult(stream);
-        }
-    }
-
-    /// Removes the producer, the delete horizon, and the records before `start`. Tombstones get a new horizon later.
-    public static ByteBuffer importable(WorkMemory work, RecordBatch batch, long start) throws MalformedBatchException {
-        var bytes = batch.hasDeleteHorizon() || batch.baseOffset() < start
-                ? rewritten(work, batch, bytesMax -> recordsFrom(batch, start, RecordReader.open(batch, bytesMax)))
-                : batch.slice();
-        bytes.putShort(BatchFormat.ATTRIBUTES_AT, (short)
-                (batch.attributes() & ~(BatchFormat.TRANSACTIONAL_BIT | BatchFormat.DELETE_HORIZON_BIT)));
-        RecordBatch.stampProducer(
-                bytes, 0, BatchFormat.NO_PRODUCER_ID, BatchFormat.NO_PRODUCER_EPOCH, BatchFormat.NO_SEQUENCE);
-        return bytes;
-    }
-
-    private static ByteBuffer recordsFrom(RecordBatch batch, long start, RecordReader records)
-            throws MalformedBatchException {
-        var rewriter = new BatchRewriter();
-        boolean more = records.next();
-        // The first record's time takes the horizon's place as the base timestamp.
-        rewriter.start(batch, OptionalLong.of(records.createTimestampMillis()));
-        for (; more; more = records.next()) {
-            if (records.offset() >= start) {
-                rewriter.keep(records);
-            }
-        }
-        return rewriter.finish(batch);
-    }
-
-    /// Rewrites a batch in memory within a lease. A lack of heap is a transient failure, so the copy goes on later.
-    static ByteBuffer rewritten(WorkMemory work, RecordBatch batch, LeasedUnpacking.Attempt<ByteBuffer> rewrite)
-            throws MalformedBatchException {
-        try {
-            return new LeasedUnpacking(work, DECOMPRESSED_BYTES_MAX).rewrite(batch, rewrite);
-        } catch (NoRoomException e) {
-            throw new ProblemException(ServerProblems.overloaded(e.limit()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 

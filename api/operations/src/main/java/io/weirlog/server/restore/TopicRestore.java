@@ -27,6 +27,7 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.MissingCause;
 import io.weirlog.v1.RestoreState;
 import io.weirlog.v1.RestoredTopic;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -312,7 +313,7 @@ final class TopicRestore implements ReaderRestore.Target {
             }
 
             @Override
-            public void visit(int number, RecordBatch batch, long start) throws MalformedBatchException {
+            public void visit(int number, RecordBatch batch, long start) throws IOException, MalformedBatchException {
                 batches.accept(batch, start);
                 progress.accept(batch.sizeBytes());
             }

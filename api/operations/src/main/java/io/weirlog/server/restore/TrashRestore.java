@@ -2,6 +2,7 @@ package io.weirlog.server.restore;
 
 import io.weirlog.common.Durability;
 import io.weirlog.internal.v1.ReadTrashRequest;
+import io.weirlog.log.ImportableBatch;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
@@ -9,7 +10,6 @@ import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.command.TrashRequest;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
-import io.weirlog.record.BatchRewriter;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.server.ServerProblems;
@@ -288,11 +288,8 @@ final class TrashRestore {
         try {
             var part = batch.baseOffset() >= from && batch.nextOffset() <= end
                     ? batch
-                    : RecordBatch.of(PartitionCopy.rewritten(
-                            calls.work(), batch, bytesMax -> new BatchRewriter().part(batch, from, end, bytesMax)));
-            if (part.recordCount() > 0) {
-                batches.accept(part, from);
-            }
+                    : ImportableBatch.part(calls.work(), batch, from, end);
+            batches.accept(part, from);
         } catch (MalformedBatchException e) {
             throw new IOException("the batch at offset " + batch.baseOffset() + " is malformed: " + e.getMessage(), e);
         }

@@ -8,18 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.grpc.inprocess.InProcessChannelBuilder;
+import io.weirlog.log.ImportableBatch;
 import io.weirlog.log.archive.DamagedObjectException;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.memory.Holder;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.record.BatchRewriter;
 import io.weirlog.record.Compression;
-import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.record.RecordReader;
-import io.weirlog.server.request.ProblemException;
-import io.weirlog.server.restore.PartitionCopy;
 import io.weirlog.storage.v1.CheckpointReader;
 import io.weirlog.storage.v1.CheckpointRecord;
 import java.io.IOException;
@@ -118,7 +116,7 @@ class CheckpointTest {
     }
 
     @Test
-    void aCleanedTransactionalBatchIsImportedWithItsOffsetsAndTimes() throws MalformedBatchException {
+    void aCleanedTransactionalBatchIsImportedWithItsOffsetsAndTimes() throws Exception {
         var builder = new RecordBatchBuilder(Compression.GZIP, 256);
         builder.producer(7, (short) 1, 0);
         builder.transactional();
@@ -133,7 +131,7 @@ class CheckpointTest {
         }
 
         var imported = RecordBatch.of(
-                PartitionCopy.importable(HeapAccount.unlimited().work(), RecordBatch.of(cleaner.finish(original)), 1));
+                ImportableBatch.of(HeapAccount.unlimited().work(), RecordBatch.of(cleaner.finish(original)), 0, 1));
 
         assertEquals(RecordReader.readAll(original, 1024).subList(1, 4), RecordReader.readAll(imported, 1024));
         assertTrue(imported.crcIsValid());
@@ -150,13 +148,12 @@ class CheckpointTest {
         var account = new HeapAccount(128 << 20, 100, Runnable::run);
         account.heap().charge(Holder.GROUPS, account.heap().room());
 
-        var refusal = assertThrows(ProblemException.class, () -> PartitionCopy.importable(account.work(), batch, 1));
-        assertTrue(RestoreProblems.isTransient(refusal.problem()));
+        var refusal = assertThrows(IOException.class, () -> ImportableBatch.of(account.work(), batch, 0, 1));
+        assertTrue(RestoreProblems.isTransient(RestoreProblems.of(refusal)));
 
         account.heap().release(Holder.GROUPS, account.heap().room());
         assertEquals(
                 1,
-                RecordBatch.of(PartitionCopy.importable(account.work(), batch, 1))
-                        .recordCount());
+                RecordBatch.of(ImportableBatch.of(account.work(), batch, 0, 1)).recordCount());
     }
 }
