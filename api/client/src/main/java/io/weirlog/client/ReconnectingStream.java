@@ -12,6 +12,7 @@ import io.weirlog.v1.Problem;
 import io.weirlog.wire.DataPlane;
 import io.weirlog.wire.Framed;
 import io.weirlog.wire.Problems;
+import io.weirlog.wire.ReceiveBuffers;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;

@@ -15,6 +15,7 @@ import io.weirlog.v1.WorkSettled;
 import io.weirlog.wire.DataPlane;
 import io.weirlog.wire.Framed;
 import io.weirlog.wire.Problems;
+import io.weirlog.wire.ReceiveBuffers;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;

@@ -1,12 +1,11 @@
-package io.weirlog.client;
+package io.weirlog.wire;
 
 import io.netty.buffer.PooledByteBufAllocator;
-import io.weirlog.wire.BufferSource;
 
 /// Allocates heap buffers for received records, and takes large ones from Netty's pool. Garbage collectors treat arrays
 /// from 512 KiB specially, which costs more CPU than reading the records. A leaked pooled buffer is still
 /// garbage-collected.
-final class ReceiveBuffers implements BufferSource {
+public final class ReceiveBuffers implements BufferSource {
     private static final int POOLED_BYTES_MIN = 64 * 1024;
 
     @Override
