@@ -2,6 +2,7 @@ package io.weirlog.cli.migrate;
 
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.mirror.copy.RemotePartition;
 import io.weirlog.record.Record;
 import io.weirlog.v1.SchemaVersion;
 import java.nio.ByteBuffer;
@@ -42,7 +43,7 @@ final class GuidCheck {
         if (from >= extent.end()) {
             return;
         }
-        try (var records = new CopiedRecords(target, partition, from, extent.end())) {
+        try (var records = RemotePartition.records(target, partition, from, extent.end())) {
             long notedNanos = System.nanoTime();
             for (var next = records.next(); next.isPresent(); next = records.next()) {
                 var lacking = lackingGuid(next.get());

@@ -241,8 +241,8 @@ public final class Migration {
                 ? new PartitionCheck(source, target, plan.topic(), partition, marks, listener).run(after)
                 : 0;
         if (options.compares() && plan.wasCompacted()) {
-            new KeyCheck(source, target, plan.topic(), partition, listener)
-                    .run(Math.min(before.proved(), before.end()), after);
+            new MigratedKeys(source, plan.topic(), partition)
+                    .check(target, Math.min(before.proved(), before.end()), after, listener);
         }
         if (guids.isPresent()) {
             guids.get().run(partition, plan.topic().id(), after, listener);

@@ -12,6 +12,7 @@ import io.weirlog.kafka.migrate.ConfigNames;
 import io.weirlog.kafka.migrate.KafkaSource;
 import io.weirlog.kafka.migrate.SourceGroup;
 import io.weirlog.kafka.migrate.SourceRange;
+import io.weirlog.mirror.copy.RemotePartition;
 import io.weirlog.record.Record;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -116,7 +117,7 @@ final class MovedTopic {
             return false;
         }
         try (var originals = source.records(partition.topic(), partition.partition(), from, range.end());
-                var copies = new CopiedRecords(target, partition, from, range.end())) {
+                var copies = RemotePartition.records(target, partition, from, range.end())) {
             var original = originals.next();
             for (var record = copies.next(); record.isPresent(); record = copies.next()) {
                 long offset = record.get().offset();
@@ -162,7 +163,7 @@ final class MovedTopic {
         if (last.isEmpty() || last.get().offset() < start) {
             return Math.min(range.start(), start) >= range.end() ? range.end() : compared;
         }
-        try (var copies = new CopiedRecords(
+        try (var copies = RemotePartition.records(
                 target, partition, last.get().offset(), last.get().offset() + 1)) {
             return copies.next().equals(last) ? range.stableEnd() : compared;
         }

@@ -5,6 +5,7 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.kafka.migrate.KafkaSource;
 import io.weirlog.kafka.migrate.SourceRange;
 import io.weirlog.kafka.migrate.SourceTopic;
+import io.weirlog.mirror.copy.RemotePartition;
 import io.weirlog.record.Record;
 import java.util.Arrays;
 import java.util.Optional;
@@ -49,7 +50,7 @@ final class PartitionCheck {
         }
         var compared = 0L;
         try (var originals = source.records(topic.name(), partition.partition(), from, end);
-                var copies = new CopiedRecords(target, partition, from, end)) {
+                var copies = RemotePartition.records(target, partition, from, end)) {
             var reached = from;
             var notedNanos = System.nanoTime();
             var original = originals.next();
@@ -102,8 +103,8 @@ final class PartitionCheck {
         }
     }
 
-    /// A record may be missing in Kafka only because it was compacted or deleted there after it was copied. [KeyCheck]
-    /// validates the effect of compaction.
+    /// A record may be missing in Kafka only because it was compacted or deleted there after it was copied.
+    /// [MigratedKeys] validates the effect of compaction.
     private void requireGone(long offset) throws MigrationFailed {
         if (topic.isCompacted() || offset < originalStart) {
             return;

@@ -2,6 +2,7 @@ package io.weirlog.cli.migrate;
 
 import io.weirlog.client.WeirlogException;
 import io.weirlog.kafka.migrate.SourceException;
+import io.weirlog.server.request.ProblemException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -71,7 +72,7 @@ final class TopicMigration {
     void attempt(Step step) {
         try {
             step.run();
-        } catch (MigrationFailed | WeirlogException | SourceException e) {
+        } catch (MigrationFailed | WeirlogException | SourceException | ProblemException e) {
             failed(e);
         }
     }
@@ -79,6 +80,7 @@ final class TopicMigration {
     void failed(Throwable failure) {
         boolean isKnown = failure instanceof MigrationFailed
                 || failure instanceof WeirlogException
+                || failure instanceof ProblemException
                 || failure instanceof SourceException;
         var text = isKnown ? String.valueOf(failure.getMessage()) : "unexpected " + failure;
         if (problem.isEmpty()) {

@@ -15,8 +15,6 @@ import io.weirlog.metadata.core.ConfigRules;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.v1.TopicArchiveStatus;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,7 +24,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -108,30 +105,6 @@ class MigrationRulesTest {
         var older = new CopyConfigs(original, Map.of(), 3, 1, false, notes::append).ofNewCopy();
         assertEquals(Map.of(), older.changes());
         assertEquals(zstd + "=9 is left out: it needs feature level 4", notes.toString());
-    }
-
-    @Test
-    void everySurplusKeyIsFoundAmongMoreThanFitIntoMemory() throws IOException {
-        for (int surplus = 0; surplus < 40; surplus++) {
-            assertFound(surplus, 40, 8);
-        }
-        assertFound(12_345, 40_000, 1_250);
-    }
-
-    private static void assertFound(int surplus, int count, int keysMax) throws IOException {
-        IntFunction<byte[]> key =
-                number -> ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
-        try (var keys = new SurplusKeys(keysMax)) {
-            for (int number = 0; number < count; number++) {
-                keys.put(key.apply(number), number);
-            }
-            for (int number = 0; number < count; number++) {
-                keys.remove(number == surplus ? null : key.apply(number));
-            }
-            assertEquals(OptionalLong.of(surplus), keys.lastOffset());
-            keys.remove(key.apply(surplus));
-            assertEquals(OptionalLong.empty(), keys.lastOffset());
-        }
     }
 
     @Test

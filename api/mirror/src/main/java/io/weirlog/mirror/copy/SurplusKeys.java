@@ -1,4 +1,4 @@
-package io.weirlog.cli.migrate;
+package io.weirlog.mirror.copy;
 
 import java.io.Closeable;
 import java.io.EOFException;
@@ -17,8 +17,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// The keys whose latest value only the copy has, in bounded memory. Once they are too many, all changes go to
-/// temporary
-/// files that are partitioned by the key's hash, and each file is replayed alone.
+/// temporary files that are partitioned by the key's hash, and each file is replayed alone.
 final class SurplusKeys implements Closeable {
     private static final int FILE_BITS = 5;
     private static final int FILES = 1 << FILE_BITS;

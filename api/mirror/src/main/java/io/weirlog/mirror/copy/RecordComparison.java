@@ -1,0 +1,124 @@
+package io.weirlog.mirror.copy;
+
+import io.weirlog.mirror.core.Lane;
+import io.weirlog.mirror.core.LaneEvent;
+import io.weirlog.mirror.site.Site;
+import io.weirlog.record.Record;
+import io.weirlog.storage.v1.MirroredPartition;
+import io.weirlog.v1.Isolation;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/// One comparison of the end of a copy with its source. A difference is only a suspicion, which [Comparisons] confirms.
+///
+/// A log that has lost records has other ones from some offset on, so the last records decide. Leader epochs reveal
+/// most losses, but not those of a source that has started from a snapshot.
+final class RecordComparison {
+    /// A partition without a leader must not hold up the comparisons of the others.
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    private static final long LOOK_BACK_OFFSETS_MIN = 8;
+    private static final long LOOK_BACK_OFFSETS_MAX = 1 << 16;
+
+    private final Lane lane;
+    private final RemotePartition original;
+    private final RemotePartition copy;
+    private final ReadBudget budget;
+    private final boolean mayHaveHoles;
+
+    /// The copy's records in `[lostFrom, lostEnd)` are from a leader epoch that now ends at `lostFrom`.
+    private long lostFrom;
+
+    private long lostEnd;
+    private boolean hasEqualRecord;
+
+    RecordComparison(Site source, Site target, Lane lane, ReadBudget budget) {
+        this.lane = lane;
+        this.original = RemotePartition.of(source, lane.source(), lane.partition(), PATIENCE);
+        this.copy = RemotePartition.of(target, lane.target(), lane.partition(), PATIENCE);
+        this.budget = budget;
+        this.mayHaveHoles = lane.source().wasCompacted() || lane.target().wasCompacted();
+    }
+
+    LaneEvent run(MirroredPartition checked) {
+        var copied = copy.bounds(Isolation.ISOLATION_READ_UNCOMMITTED, OptionalInt.empty());
+        long end = copied.end();
+        var equal = MirroredPartition.newBuilder().setCheckedOffset(end);
+        if (end == 0) {
+            return new LaneEvent.Equal(lane, equal.build());
+        }
+        var stored = checked.hasLeaderEpoch() ? OptionalInt.of(checked.getLeaderEpoch()) : OptionalInt.empty();
+        var present = original.bounds(Isolation.ISOLATION_READ_UNCOMMITTED, stored);
+        if (present.end() < end) {
+            return diverged("ends at offset " + present.end() + " in the source, and at " + end + " in the copy");
+        }
+        lostEnd = Math.min(checked.getCheckedOffset(), end);
+        lostFrom = Math.min(present.epochEnd().orElse(lostEnd), lostEnd);
+        // The epoch is read before the records, so that the stream notices a truncation in between.
+        boolean isKnown = stored.isPresent() && checked.getCheckedOffset() == end && lostFrom == end;
+        (isKnown ? stored : original.epochBefore(end)).ifPresent(equal::setLeaderEpoch);
+        long start =
+                Math.max(copied.start(), lostFrom < lostEnd ? Math.min(lostFrom, present.start()) : present.start());
+        return lastDifference(start, end)
+                .map(what -> diverged(what + ", and the copy ends at offset " + end))
+                .orElseGet(() -> new LaneEvent.Equal(lane, equal.build()));
+    }
+
+    private LaneEvent diverged(String what) {
+        return new LaneEvent.Diverged(lane, "partition " + lane.partition() + " " + what);
+    }
+
+    /// Goes back in growing steps while it finds only markers, aborted records or the holes of compaction.
+    private Optional<String> lastDifference(long start, long end) {
+        long next = end;
+        for (long back = LOOK_BACK_OFFSETS_MIN;
+                next > start && !hasEqualRecord && back <= LOOK_BACK_OFFSETS_MAX;
+                back *= 4) {
+            long from = Math.max(start, lostFrom - back);
+            long to = next;
+            var difference = budget.within(to - from, pageBytes -> difference(from, to, pageBytes));
+            if (difference.isPresent()) {
+                return difference;
+            }
+            next = from;
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> difference(long from, long end, int pageBytes) {
+        var originals = original.records(from, end, pageBytes);
+        var copies = copy.records(from, end, pageBytes);
+        var lacking = Optional.<String>empty();
+        var theirs = originals.next();
+        var ours = copies.next();
+        budget.saw(Math.max(originals.recordBytes(), copies.recordBytes()));
+        while (theirs.isPresent() || ours.isPresent()) {
+            long offset = Math.min(offset(theirs), offset(ours));
+            if (offset(ours) > offset) {
+                if (lacking.isEmpty() && !mayHaveHoles && !copies.wasDeleted(offset)) {
+                    lacking = Optional.of("has a record at offset " + offset + " only in the source");
+                }
+                theirs = originals.next();
+            } else if (offset(theirs) > offset) {
+                if ((offset >= lostFrom && offset < lostEnd) || !(mayHaveHoles || originals.wasDeleted(offset))) {
+                    return Optional.of("has a record at offset " + offset + " only in the copy");
+                }
+                ours = copies.next();
+            } else if (theirs.equals(ours)) {
+                // A new leader may still have records that the former one had deleted before they were copied.
+                lacking = Optional.empty();
+                hasEqualRecord = true;
+                theirs = originals.next();
+                ours = copies.next();
+            } else {
+                return Optional.of("has another record at offset " + offset + " in the source");
+            }
+        }
+        return lacking;
+    }
+
+    private static long offset(Optional<Record> record) {
+        return record.map(Record::offset).orElse(Long.MAX_VALUE);
+    }
+}
