@@ -426,7 +426,7 @@ final class LogAppender {
         }
         var lagMillisMax = config.compaction().lagMillisMax();
         return config.compacted()
-                && !config.importing()
+                && (!config.importing() || config.isCopy())
                 && lagMillisMax < Long.MAX_VALUE
                 && nowMillis - firstTimestamp(view).orElse(latest) > lagMillisMax;
     }

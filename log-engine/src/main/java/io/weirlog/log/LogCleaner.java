@@ -301,7 +301,7 @@ public final class LogCleaner implements AutoCloseable {
         try {
             var cleanPointMax = entry.log.cleanPointMax();
             var config = entry.log.log().config();
-            return cleanPointMax.isEmpty() || !config.compacted() || config.keepsAll()
+            return cleanPointMax.isEmpty() || !config.compacted() || config.suspendsCompaction()
                     ? Optional.empty()
                     : Optional.of(entry.log.log().compaction().need(cleanPointMax.get(), wallMillis.getAsLong()));
         } catch (IOException | RuntimeException | InternalError e) {

@@ -3,6 +3,7 @@ package io.weirlog.log;
 import io.weirlog.common.Durability;
 import io.weirlog.common.TopicDefaults;
 import io.weirlog.record.TimestampType;
+import io.weirlog.wire.MirrorMark;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -34,6 +35,7 @@ import java.util.OptionalLong;
 /// @param timestampType `message.timestamp.type`
 /// @param importing `importing`: the log becomes a copy of another one. Batches keep their times, and neither
 ///     retention nor compaction takes anything away
+/// @param mirror why a mirror has closed the importing log. Only a copy takes imports, and is compacted
 /// @param uploadsImport whether an importing log is tiered already, so that its local retention applies
 /// @param held whether a recovery of the cluster suspends retention and compaction
 /// @param paused whether the leader refuses appends while a recovery adopts newer archive heads
@@ -65,6 +67,7 @@ public record LogConfig(
         Durability durability,
         TimestampType timestampType,
         boolean importing,
+        Optional<MirrorMark.State> mirror,
         boolean uploadsImport,
         boolean held,
         boolean paused,
@@ -89,19 +92,33 @@ public record LogConfig(
         return new BatchLimits(Integer.MAX_VALUE, decompressedBytesMax, false, true);
     }
 
-    /// Whether neither retention nor compaction may remove a record now.
-    public boolean keepsAll() {
+    /// Whether retention may remove no record now.
+    public boolean suspendsRetention() {
         return importing || held;
+    }
+
+    public boolean suspendsCompaction() {
+        return (importing && !isCopy()) || held;
+    }
+
+    /// Whether a mirror fills the log.
+    public boolean isCopy() {
+        return mirror.isPresent() && mirror.get() == MirrorMark.State.COPY;
+    }
+
+    /// Whether the log takes only the markers of its open transactions.
+    public boolean isSealed() {
+        return mirror.isPresent() && !isCopy();
     }
 
     /// Returns the age at which retention deletes records; empty if it deletes none by age.
     public OptionalLong expiryMillis() {
-        return deleting && !keepsAll() ? retentionMillis : OptionalLong.empty();
+        return deleting && !suspendsRetention() ? retentionMillis : OptionalLong.empty();
     }
 
     /// Returns the size beyond which retention deletes records; empty if it deletes none by size.
     public OptionalLong expiryBytes() {
-        return deleting && !keepsAll() ? retentionBytes : OptionalLong.empty();
+        return deleting && !suspendsRetention() ? retentionBytes : OptionalLong.empty();
     }
 
     /// Whether the local retention of a tiered log is suspended too.
@@ -156,6 +173,7 @@ public record LogConfig(
         private Durability durability = TopicDefaults.DURABILITY;
         private TimestampType timestampType = TimestampType.CREATE_TIME;
         private boolean importing;
+        private Optional<MirrorMark.State> mirror = Optional.empty();
         private boolean uploadsImport;
         private boolean held;
         private boolean paused;
@@ -279,6 +297,11 @@ public record LogConfig(
             return this;
         }
 
+        public Builder mirror(Optional<MirrorMark.State> value) {
+            mirror = value;
+            return this;
+        }
+
         public Builder uploadsImport(boolean value) {
             uploadsImport = value;
             return this;
@@ -335,6 +358,7 @@ public record LogConfig(
                     durability,
                     timestampType,
                     importing,
+                    mirror,
                     uploadsImport,
                     held,
                     paused,

@@ -239,7 +239,8 @@ public final class PartitionLog implements AutoCloseable {
         retention.deleteRecordsBefore(offset);
     }
 
-    /// Says that the records before an offset are finished jobs, whose deletion is no mistake. Any thread may call it.
+    /// Says that deleting the records before an offset is no mistake: they are finished jobs, or a copy's source has
+    /// deleted them. Any thread may call it.
     public void markFinished(Offset end) {
         retention.markFinished(end);
     }

@@ -31,7 +31,7 @@ final class RetentionPolicy {
     /// @param local empty to go by the limits of the whole partition
     RetentionPolicy(LogConfig config, Optional<LocalRetention> local) {
         this(
-                local.isPresent() ? config.keepsLocalStart() : (!config.deleting() || config.keepsAll()),
+                local.isPresent() ? config.keepsLocalStart() : (!config.deleting() || config.suspendsRetention()),
                 config.graceMillis(),
                 local.isPresent(),
                 local.map(LocalRetention::millis).orElse(config.retentionMillis()),

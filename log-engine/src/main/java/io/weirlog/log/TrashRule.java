@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /// Decides which of the records that leave the front of a log go to the trash: all, unless the archive serves them or
 /// ordinary retention would have deleted them. The rule ignores the cause of a deletion, which followers do not know.
-/// Only a queue's finished jobs are set apart, as routine. A follower takes all deleted jobs for finished ones.
+/// Only a queue's finished jobs and a mirror's deletions are set apart, as routine. A follower takes all deletions of
+/// such topics for routine ones.
 ///
 /// A segment's age counts from its last write as well as from its timestamps, so that wrong timestamps lose nothing.
 final class TrashRule {
@@ -47,15 +48,16 @@ final class TrashRule {
     /// @param finishedEnd see [PartitionLog#markFinished]
     Kept kept(long newStart, long finishedEnd, LatestTimestamps timestamps) {
         var ordinary = context.trash().ordinary().orElse(null);
-        // An import deletes only to match the start of its source.
-        if (ordinary == null || context.config().importing()) {
+        // A restore or migration deletes only to match the start of its source.
+        var config = context.config();
+        if (ordinary == null || (config.importing() && config.mirror().isEmpty())) {
             return Kept.nothingBefore(newStart);
         }
         var from = keptFrom(ordinary, newStart, timestamps);
         // Local retention deletes the copies of archived jobs whether or not they are finished.
         var deletedEnd = servingHead().map(head -> head.start().value()).orElse(newStart);
         var jobsEnd = Math.clamp(ordinary.follows() ? deletedEnd : finishedEnd, from, newStart);
-        return switch (ordinary.jobs()) {
+        return switch (config.isCopy() ? LogTrash.Jobs.ROUTINE : ordinary.jobs()) {
             case NONE -> new Kept(from, from);
             case DROPPED -> new Kept(jobsEnd, jobsEnd);
             case ROUTINE -> new Kept(from, jobsEnd);

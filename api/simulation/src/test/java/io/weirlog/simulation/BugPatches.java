@@ -84,7 +84,10 @@ final class BugPatches {
                 List.of(new Patch.Returns("io.weirlog.metadata.controller.LogReview", "holds", true));
             case HISTORIES_JOINED ->
                 List.of(new Patch.Returns("io.weirlog.metadata.image.MetadataLineage$Relation", "isPast", true));
-            case RETENTION_IN_RECOVERY -> List.of(new Patch.Returns("io.weirlog.log.LogConfig", "keepsAll", false));
+            case RETENTION_IN_RECOVERY ->
+                List.of(
+                        new Patch.Returns("io.weirlog.log.LogConfig", "suspendsRetention", false),
+                        new Patch.Returns("io.weirlog.log.LogConfig", "suspendsCompaction", false));
             case GROUP_STAYS_BEYOND_FORK ->
                 List.of(new Patch.Returns("io.weirlog.coordinator.group.ForkedOffsets", "isInDoubt", false));
             case QUEUE_STAYS_BEYOND_FORK -> List.of(new Patch.Skip("io.weirlog.coordinator.queue.Feed", "forked"));

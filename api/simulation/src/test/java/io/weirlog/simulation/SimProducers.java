@@ -384,6 +384,8 @@ final class SimProducers {
                 case AppendRefusal.UnexpectedOffset _,
                         AppendRefusal.ByBroker _,
                         AppendRefusal.Importing _,
+                        AppendRefusal.Closed _,
+                        AppendRefusal.Sealed _,
                         AppendRefusal.NotImporting _,
                         AppendRefusal.OutsideTransaction _,
                         AppendRefusal.TransactionNotOpen _,

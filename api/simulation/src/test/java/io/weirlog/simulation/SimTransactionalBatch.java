@@ -139,6 +139,8 @@ final class SimTransactionalBatch extends SimStep<Boolean> {
                     AppendRefusal.OutsideTransaction _,
                     AppendRefusal.ByBroker _,
                     AppendRefusal.Importing _,
+                    AppendRefusal.Closed _,
+                    AppendRefusal.Sealed _,
                     AppendRefusal.NotImporting _,
                     AppendRefusal.TransactionNotOpen _ -> true;
         };

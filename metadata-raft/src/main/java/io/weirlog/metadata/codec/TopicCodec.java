@@ -16,6 +16,7 @@ import io.weirlog.storage.v1.DeleteTopicsRecord;
 import io.weirlog.storage.v1.ReplicasRecord;
 import io.weirlog.storage.v1.TopicRefRecord;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// Encodes the commands about topics.
@@ -81,8 +82,9 @@ final class TopicCodec {
     }
 
     static CreatePartitionsRecord encoded(CreatePartitions command) {
-        return CreatePartitionsRecord.newBuilder()
-                .setTopic(encoded(command.topic()))
+        var record = CreatePartitionsRecord.newBuilder();
+        command.ifMirror().ifPresent(record::setIfMirror);
+        return record.setTopic(encoded(command.topic()))
                 .setPartitions(command.partitions())
                 .addAllReplicas(encoded(command.replicas()))
                 .build();
@@ -91,12 +93,17 @@ final class TopicCodec {
     static CreatePartitions decoded(RequestId requestId, CreatePartitionsRecord record)
             throws MalformedRecordException {
         return new CreatePartitions(
-                requestId, decoded(record.getTopic()), record.getPartitions(), decoded(record.getReplicasList()));
+                requestId,
+                decoded(record.getTopic()),
+                record.getPartitions(),
+                decoded(record.getReplicasList()),
+                record.hasIfMirror() ? Optional.of(record.getIfMirror()) : Optional.empty());
     }
 
     static AlterTopicConfigsRecord encoded(AlterTopicConfigs command) {
-        return AlterTopicConfigsRecord.newBuilder()
-                .setTopic(encoded(command.topic()))
+        var record = AlterTopicConfigsRecord.newBuilder();
+        command.ifMirror().ifPresent(record::setIfMirror);
+        return record.setTopic(encoded(command.topic()))
                 .addAllSet(Fields.configs(command.set()))
                 .addAllDelete(command.delete())
                 .build();
@@ -108,7 +115,8 @@ final class TopicCodec {
                 requestId,
                 decoded(record.getTopic()),
                 Fields.configs(record.getSetList()),
-                Set.copyOf(record.getDeleteList()));
+                Set.copyOf(record.getDeleteList()),
+                record.hasIfMirror() ? Optional.of(record.getIfMirror()) : Optional.empty());
     }
 
     static ReplicasRecord replicas(List<BrokerId> replicas) {

@@ -250,8 +250,18 @@ public sealed interface MetadataCommand {
     ///
     /// @param partitions the new total, which must exceed the current number
     /// @param replicas the replicas of each partition added, preferred leader first; empty to have them placed
-    record CreatePartitions(RequestId requestId, TopicRef topic, int partitions, List<List<BrokerId>> replicas)
+    /// @param ifMirror the value that the topic's config `mirror` must have
+    record CreatePartitions(
+            RequestId requestId,
+            TopicRef topic,
+            int partitions,
+            List<List<BrokerId>> replicas,
+            Optional<String> ifMirror)
             implements MetadataCommand {
+        public CreatePartitions(RequestId requestId, TopicRef topic, int partitions, List<List<BrokerId>> replicas) {
+            this(requestId, topic, partitions, replicas, Optional.empty());
+        }
+
         public CreatePartitions {
             replicas = replicas.stream().map(List::copyOf).toList();
         }
@@ -261,8 +271,14 @@ public sealed interface MetadataCommand {
     ///
     /// @param set values by key
     /// @param delete the keys to reset to their defaults; keys that are not set are ignored
-    record AlterTopicConfigs(RequestId requestId, TopicRef topic, Map<String, String> set, Set<String> delete)
+    /// @param ifMirror the value that the topic's config `mirror` must have before the change
+    record AlterTopicConfigs(
+            RequestId requestId, TopicRef topic, Map<String, String> set, Set<String> delete, Optional<String> ifMirror)
             implements MetadataCommand {
+        public AlterTopicConfigs(RequestId requestId, TopicRef topic, Map<String, String> set, Set<String> delete) {
+            this(requestId, topic, set, delete, Optional.empty());
+        }
+
         public AlterTopicConfigs {
             // Sort, so that problems are always reported in the same order.
             set = Collections.unmodifiableMap(new TreeMap<>(set));

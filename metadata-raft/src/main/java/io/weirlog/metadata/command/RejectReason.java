@@ -69,5 +69,7 @@ public enum RejectReason {
     /// The request contradicts the state of the recovery.
     INVALID_RECOVERY,
     /// A node's heap or open files cannot hold the result. The same request may succeed later.
-    NO_ROOM
+    NO_ROOM,
+    /// The topic's config `mirror` differs from the value that the command expects.
+    MIRROR_MISMATCH
 }

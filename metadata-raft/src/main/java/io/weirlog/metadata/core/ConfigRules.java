@@ -30,7 +30,7 @@ public final class ConfigRules {
     private static List<String> lenientProblems(Map<String, String> configs, int featureLevel) {
         var problems = new ArrayList<String>();
         new TreeMap<>(configs).forEach((name, value) -> {
-            var problem = name.equals(TopicConfigs.MIGRATION)
+            var problem = TopicConfigs.belongsToTool(name)
                     ? TopicConfigs.problem(name, value, featureLevel)
                     : LenientConfigs.problem(ownName(name), value, featureLevel);
             problem.ifPresent(problems::add);
@@ -75,6 +75,10 @@ public final class ConfigRules {
             return TopicRules.notFound(command.topic());
         }
         var topic = found.get();
+        var mismatch = TopicRules.mirrorMismatch(topic, command.ifMirror());
+        if (mismatch.isPresent()) {
+            return mismatch.get();
+        }
         if (topic.configs().containsKey(SwitchOffRules.PENDING) && command.set().containsKey(SwitchOffRules.PENDING)) {
             return SwitchOffRules.complete(state, topic, command);
         }

@@ -22,7 +22,7 @@ public final class EffectiveConfigs {
 
     /// Every config of [TopicConfigs], and the others that are set, in the order of the names.
     public List<Entry> entries() {
-        var others = Stream.concat(LenientConfigs.keys().values().stream(), Stream.of(TopicConfigs.MIGRATION_KEY))
+        var others = Stream.concat(LenientConfigs.keys().values().stream(), TopicConfigs.TOOL_KEYS.values().stream())
                 .filter(key -> explicit.containsKey(key.name()));
         return Stream.concat(TopicConfigs.keys().values().stream(), others)
                 .sorted(Comparator.comparing(TopicConfigKey::name))

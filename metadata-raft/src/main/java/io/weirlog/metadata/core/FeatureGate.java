@@ -113,6 +113,8 @@ public final class FeatureGate {
     /// ignore needs no level, because its rule checks [MetadataState#has].
     private static int since(MetadataCommand command) {
         return switch (command) { // No default: a new command must not compile without its level.
+            case CreatePartitions create when create.ifMirror().isPresent() -> Feature.MIRRORS.since();
+            case AlterTopicConfigs alter when alter.ifMirror().isPresent() -> Feature.MIRRORS.since();
             case RegisterBroker _,
                     FenceBroker _,
                     UnfenceBroker _,

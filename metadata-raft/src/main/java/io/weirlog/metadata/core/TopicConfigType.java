@@ -2,6 +2,7 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.common.Invariant;
 import io.weirlog.common.Printable;
+import io.weirlog.wire.MirrorMark;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -169,6 +170,22 @@ public sealed interface TopicConfigType {
         @Override
         public String words() {
             return "at most " + charsMax + " printable ASCII characters";
+        }
+    }
+
+    /// The text of a [MirrorMark]. Guards compare texts, so each mark has only one spelling.
+    record Mark() implements TopicConfigType {
+        @Override
+        public Optional<String> problem(String value) {
+            return MirrorMark.parse(value).map(MirrorMark::text).equals(Optional.of(value))
+                            && value.chars().noneMatch(Character::isISOControl)
+                    ? Optional.empty()
+                    : Optional.of("must be " + words() + ", not " + quoted(value));
+        }
+
+        @Override
+        public String words() {
+            return "a mark that weirlog mirror sets, such as demoted/0";
         }
     }
 

@@ -11,6 +11,7 @@ import io.weirlog.metadata.core.TopicConfigType.OneOf;
 import io.weirlog.metadata.core.TopicConfigType.SomeOf;
 import io.weirlog.metadata.core.TopicConfigType.Whole;
 import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.wire.MirrorMark;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -44,6 +45,7 @@ public final class TopicConfigs {
     public static final String MIN_CLEANABLE_DIRTY_RATIO = "min.cleanable.dirty.ratio";
     public static final String MIN_COMPACTION_LAG_MS = "min.compaction.lag.ms";
     public static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
+    public static final String MIRROR = MirrorMark.CONFIG;
     public static final String PREALLOCATE = "preallocate";
     public static final String REMOTE_LOG_DELETE_ON_DISABLE = "remote.log.delete.on.disable";
     public static final String REMOTE_STORAGE_ENABLE = "remote.storage.enable";
@@ -241,13 +243,20 @@ public final class TopicConfigs {
                     "Whether a replica that is not in sync may lead when no other can. Records may be lost."),
             schemaRequired(VALUE_SCHEMA_REQUIRED, "value"));
 
-    /// This config is missing from [#keys], because it has no default and is listed only where it is set.
-    static final TopicConfigKey MIGRATION_KEY = new TopicConfigKey(
-            MIGRATION,
-            new TopicConfigType.Text(1 << 18),
-            "",
-            "What weirlog migrate has proved about the topic.",
-            Feature.MIGRATION_PROOFS.since());
+    /// These configs are missing from [#keys], because they have no default and are listed only where they are set.
+    static final SortedMap<String, TopicConfigKey> TOOL_KEYS = table(
+            new TopicConfigKey(
+                    MIGRATION,
+                    new TopicConfigType.Text(1 << 18),
+                    "",
+                    "What weirlog migrate has proved about the topic.",
+                    Feature.MIGRATION_PROOFS.since()),
+            new TopicConfigKey(
+                    MIRROR,
+                    new TopicConfigType.Mark(),
+                    "",
+                    "Whether weirlog mirror has demoted, copied or promoted the topic.",
+                    Feature.MIRRORS.since()));
 
     private TopicConfigs() {}
 
@@ -260,6 +269,11 @@ public final class TopicConfigs {
     /// All configs by name, in the order of the names.
     public static SortedMap<String, TopicConfigKey> keys() {
         return KEYS;
+    }
+
+    /// Whether one of Weirlog's tools keeps its state in this config, which therefore has no default.
+    public static boolean belongsToTool(String name) {
+        return TOOL_KEYS.containsKey(name);
     }
 
     /// Whether the config exists, and only matters in a cluster with an archive.
@@ -284,6 +298,37 @@ public final class TopicConfigs {
     /// Combines a topic's explicit configs with the defaults. The values were validated when they were set.
     public static EffectiveConfigs effective(Map<String, String> explicit) {
         return new EffectiveConfigs(explicit);
+    }
+
+    public static Optional<MirrorMark> mirrorMark(Map<String, String> explicit) {
+        return Optional.ofNullable(explicit.get(MIRROR)).flatMap(MirrorMark::parse);
+    }
+
+    /// Returns whether a restore or a migration has closed the topic. A mirror marks the topics that it closes.
+    public static boolean isImporting(Map<String, String> explicit) {
+        return !explicit.containsKey(MIRROR) && effective(explicit).booleanValue(IMPORTING);
+    }
+
+    /// Returns the configs that a restore sets as it removes `importing`. An earlier mark would seal the topic
+    /// against the restore's own imports.
+    ///
+    /// @param inPlace whether the topic replaces the original, and so takes its role. Otherwise it keeps only the
+    ///     generation, so that void delayed records stay void
+    public static Map<String, String> mirrorAfterRestore(Map<String, String> original, boolean inPlace) {
+        return mirrorMark(original)
+                .filter(mark -> inPlace || mark.generation() > 0)
+                .map(mark -> inPlace && effective(original).booleanValue(IMPORTING)
+                        ? Map.of(MIRROR, mark.text(), IMPORTING, "true")
+                        : Map.of(MIRROR, MirrorMark.promoted(mark.generation()).text()))
+                .orElse(Map.of());
+    }
+
+    /// Returns why a request with `if_mirror` must be refused. The empty text expects a topic without a mark.
+    public static Optional<String> mirrorMismatch(String topic, Map<String, String> explicit, String expected) {
+        return explicit.getOrDefault(MIRROR, "").equals(expected)
+                ? Optional.empty()
+                : Optional.of("topic '" + Printable.text(topic) + "' lacks the value of the config mirror that the"
+                        + " request expects: weirlog mirror status shows this cluster's role");
     }
 
     /// The name under which a topic stores the value that it took from a node's defaults, from
@@ -327,14 +372,14 @@ public final class TopicConfigs {
 
     static Optional<String> problem(String name, String value, int featureLevel) {
         return unknown(name, featureLevel)
-                .or(() -> Optional.ofNullable(name.equals(MIGRATION) ? MIGRATION_KEY : KEYS.get(name))
+                .or(() -> Optional.ofNullable(TOOL_KEYS.getOrDefault(name, KEYS.get(name)))
                         .flatMap(key -> key.type().problem(value))
                         .map(problem -> name + ": " + problem));
     }
 
     /// Returns an error message if no config has this name at that feature level, and otherwise empty.
     public static Optional<String> unknown(String name, int featureLevel) {
-        var known = Stream.concat(KEYS.values().stream(), Stream.of(MIGRATION_KEY))
+        var known = Stream.concat(KEYS.values().stream(), TOOL_KEYS.values().stream())
                 .filter(key -> key.since() <= featureLevel)
                 .map(TopicConfigKey::name)
                 .toList();

@@ -13,6 +13,7 @@ import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Creates and deletes topics, and adds partitions to them.
@@ -77,6 +78,10 @@ public final class TopicRules {
             return notFound(command.topic());
         }
         var topic = found.get();
+        var mismatch = mirrorMismatch(topic, command.ifMirror());
+        if (mismatch.isPresent()) {
+            return mismatch.get();
+        }
         int before = topic.partitions().size();
         if (command.partitions() <= before) {
             return Decision.reject(
@@ -96,6 +101,11 @@ public final class TopicRules {
             return CapacityRules.withinRoom(
                     state, new Decision(events.toList(), new MetadataReply.Done(state.index())));
         });
+    }
+
+    static Optional<Decision> mirrorMismatch(TopicImage topic, Optional<String> expected) {
+        return expected.flatMap(mark -> TopicConfigs.mirrorMismatch(topic.name(), topic.configs(), mark))
+                .map(message -> Decision.reject(RejectReason.MIRROR_MISMATCH, message));
     }
 
     static Decision notFound(TopicRef topic) {

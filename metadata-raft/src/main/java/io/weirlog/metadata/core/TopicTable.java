@@ -239,7 +239,7 @@ public final class TopicTable {
         if (!TopicConfigs.effective(configs).isArchived()) {
             topic = topic.withArchive(topic.archive().withHeads(Map.of()));
         }
-        if (!TopicConfigs.effective(configs).booleanValue(TopicConfigs.IMPORTING)) {
+        if (!TopicConfigs.isImporting(configs)) {
             topic = topic.withArchive(topic.archive().withRestoreFinished());
         }
         long bytes = textBytes + MetadataSize.ofTexts(topic) - MetadataSize.ofTexts(existing(id));

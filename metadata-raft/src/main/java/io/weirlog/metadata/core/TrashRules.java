@@ -195,7 +195,7 @@ public final class TrashRules {
         if (state.topics().deleted().contains(topic.topicId())) {
             return Decision.reject(RejectReason.TOPIC_ID_IN_USE, "the topic was deleted during the restore");
         }
-        if (!isImporting(topic.configs())) {
+        if (!TopicConfigs.isImporting(topic.configs())) {
             return Decision.reject(RejectReason.INVALID_CONFIG, "a restore's topic needs importing=true");
         }
         // Clients that know a topic only by its name ignore lower leader epochs than they have seen.
@@ -218,22 +218,22 @@ public final class TrashRules {
         // An unfinished import comes back as one, so that it can be continued.
         boolean staysClosed = state.trash()
                 .deletedTopic(source)
-                .filter(topic -> isImporting(topic.configs()))
+                .filter(topic -> TopicConfigs.isImporting(topic.configs()))
                 .isPresent();
         if (staysClosed || !state.trash().sourceOf(request.target()).equals(Optional.of(source))) {
             return ArchiveRules.done(state);
         }
         var configs = new TreeMap<>(target.get().configs());
         configs.remove(TopicConfigs.IMPORTING);
+        state.trash()
+                .deletedTopic(source)
+                .ifPresent(original -> configs.putAll(TopicConfigs.mirrorAfterRestore(
+                        original.configs(), original.name().equals(target.get().name()))));
         return ConfigRules.altered(state, target.get(), configs);
     }
 
     private static Optional<TopicImage> topic(MetadataState state, TopicId id) {
         return state.topics().byId(id).or(() -> state.trash().deletedTopic(id));
-    }
-
-    private static boolean isImporting(Map<String, String> configs) {
-        return TopicConfigs.effective(configs).booleanValue(TopicConfigs.IMPORTING);
     }
 
     static TrashTable after(MetadataState state, TrashRequest request) {
@@ -356,7 +356,7 @@ public final class TrashRules {
         if (!state.has(Feature.TRASH)) {
             return state.trash();
         }
-        var trash = isImporting(configs) ? state.trash() : withoutRestoreInto(state.trash(), id);
+        var trash = TopicConfigs.isImporting(configs) ? state.trash() : withoutRestoreInto(state.trash(), id);
         var topic = state.topics().existing(id);
         var was = deciding(topic.configs());
         var is = deciding(configs);

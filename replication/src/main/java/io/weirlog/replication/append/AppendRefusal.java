@@ -2,6 +2,7 @@ package io.weirlog.replication.append;
 
 import io.weirlog.common.Offset;
 import io.weirlog.log.BatchCheckResult;
+import io.weirlog.wire.MirrorMark;
 
 /// Why an append was turned away before anything was written.
 public sealed interface AppendRefusal {
@@ -13,6 +14,12 @@ public sealed interface AppendRefusal {
 
     /// The topic takes imported batches only, as long as it is `importing`.
     record Importing() implements AppendRefusal {}
+
+    /// A mirror has closed the topic to ordinary writers.
+    record Closed(MirrorMark.State state) implements AppendRefusal {}
+
+    /// The batch is imported, and a demotion or promotion has sealed the topic.
+    record Sealed(Offset logEndOffset) implements AppendRefusal {}
 
     /// The batch is imported, and the topic is not `importing`.
     record NotImporting() implements AppendRefusal {}

@@ -129,13 +129,22 @@ final class LeaderAppends {
         if (command.epoch().isPresent() && !command.epoch().get().equals(leader.epoch())) {
             return Optional.of(new AppendRefusal.NotLeader());
         }
-        if (command.imported() != log.config().importing() && !isMarker(command)) {
-            return Optional.of(command.imported() ? new AppendRefusal.NotImporting() : new AppendRefusal.Importing());
+        var config = log.config();
+        if (command.imported() && (!config.importing() || config.isSealed())) {
+            return Optional.of(
+                    config.isSealed()
+                            ? new AppendRefusal.Sealed(log.logEndOffset())
+                            : new AppendRefusal.NotImporting());
+        }
+        if (config.importing() && !command.imported() && !isMarker(command)) {
+            return Optional.of(config.mirror()
+                    .<AppendRefusal>map(AppendRefusal.Closed::new)
+                    .orElseGet(AppendRefusal.Importing::new));
         }
         if (command.obstacle().isPresent()) {
             return command.obstacle();
         }
-        if (log.config().paused()) {
+        if (config.paused()) {
             return Optional.of(new AppendRefusal.Paused());
         }
         if (full) {

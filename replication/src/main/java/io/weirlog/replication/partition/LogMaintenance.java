@@ -217,7 +217,7 @@ public final class LogMaintenance {
         var openLog = log.current().orElseThrow();
         var config = openLog.config();
         // An importing topic must be able to match the start of its source, whatever its cleanup policy.
-        if (config.compacted() && !config.deleting() && !config.importing()) {
+        if (config.compacted() && !config.deleting() && (!config.importing() || config.isSealed())) {
             return completedFuture(new DeletionResult.OnlyCompacted());
         }
         return switch (leader.get().judgeDeletion(before)) {

@@ -70,7 +70,7 @@ public final class KeyRules {
     static Optional<String> problem(String name, String value) {
         if (name.startsWith(ConfigKeys.TOPIC_DEFAULTS_PREFIX)) {
             var config = topicConfig(name);
-            if (config.equals(TopicConfigs.MIGRATION)) {
+            if (TopicConfigs.belongsToTool(config)) {
                 return Optional.of(config + " has no default");
             }
             return TopicConfigs.problems(Map.of(config, Units.plainConfig(config, value))).stream()

@@ -56,6 +56,7 @@ final class AppendOutcomes {
     private static boolean judgesLog(AppendRefusal refusal) {
         return switch (refusal) {
             case AppendRefusal.UnexpectedOffset _,
+                    AppendRefusal.Sealed _,
                     AppendRefusal.OutOfOrderSequence _,
                     AppendRefusal.UnknownProducer _,
                     AppendRefusal.ProducerFenced _,
@@ -63,6 +64,7 @@ final class AppendOutcomes {
             case AppendRefusal.NotLeader _,
                     AppendRefusal.ByBroker _,
                     AppendRefusal.Importing _,
+                    AppendRefusal.Closed _,
                     AppendRefusal.NotImporting _,
                     AppendRefusal.TransactionNotOpen _,
                     AppendRefusal.TransactionUnconfirmed _,

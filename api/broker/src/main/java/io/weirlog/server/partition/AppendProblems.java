@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
+import io.weirlog.server.MirrorProblems;
 import io.weirlog.server.QuotaProblems;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.v1.AppendFailure;
@@ -91,6 +92,8 @@ public final class AppendProblems {
                                 + ": another writer has appended",
                         Map.of("expected", expected.toString(), "log_end_offset", logEnd.toString()));
             case AppendRefusal.Importing() -> ServerProblems.importing(topic);
+            case AppendRefusal.Closed(var state) -> MirrorProblems.closed(topic, state);
+            case AppendRefusal.Sealed(var logEnd) -> MirrorProblems.sealed(topic, logEnd);
             case AppendRefusal.NotImporting() -> ServerProblems.notImporting(topic);
             case AppendRefusal.OutOfOrderSequence(var expected, var found) ->
                 ServerProblems.outOfOrderSequence(expected, found);

@@ -322,8 +322,9 @@ public final class BatchAppends {
     }
 
     private boolean isOnFullDisk(TopicPartition id) {
-        // If this broker is not the leader, the append is refused for that reason instead.
+        // If this broker does not lead, or the log is sealed, the append is refused for that reason instead.
         return partitions.view(id).orElse(null) instanceof PartitionView.Leading view
+                && !view.log().config().isSealed()
                 && disk.isFull(view.log().directory());
     }
 

@@ -60,11 +60,6 @@ final class MetadataWait implements MetadataListener {
                 .whenCompleteAsync((_, _) -> waiting.remove(waiter), executor);
     }
 
-    /// Completes once the metadata have caught up, and fails if no controller confirms that.
-    CompletableFuture<Void> confirmed() {
-        return CompletableFuture.completedFuture(caughtUp).thenComposeAsync(Supplier::get, executor);
-    }
-
     @Override
     public void onSnapshot(MetadataImage image) {
         waiting.forEach(Waiter::look);

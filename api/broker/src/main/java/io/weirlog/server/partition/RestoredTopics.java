@@ -10,6 +10,7 @@ import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TopicOrigin;
 import io.weirlog.metadata.image.TrashEntry;
 import io.weirlog.server.Uuids;
+import io.weirlog.wire.MirrorMark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -96,8 +97,21 @@ public final class RestoredTopics {
         return sourceFingerprint(topic.id()) == fingerprint(Uuids.bytes(source));
     }
 
-    public static boolean isImporting(TopicImage topic) {
+    /// Returns whether the topic refuses ordinary writers, for any reason.
+    public static boolean isClosed(TopicImage topic) {
         return TopicConfigs.effective(topic.configs()).booleanValue(TopicConfigs.IMPORTING);
+    }
+
+    /// Returns whether a restore or a migration has closed the topic.
+    public static boolean isImporting(TopicImage topic) {
+        return TopicConfigs.isImporting(topic.configs());
+    }
+
+    /// Returns why a mirror has closed the topic, if one has.
+    public static Optional<MirrorMark.State> closedByMirror(TopicImage topic) {
+        return TopicConfigs.mirrorMark(topic.configs())
+                .filter(_ -> isClosed(topic))
+                .map(MirrorMark::state);
     }
 
     /// Returns whether uploads wait for the end of an import. Only a restore may change the heads of its topics, but a

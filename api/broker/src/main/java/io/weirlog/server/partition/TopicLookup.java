@@ -45,6 +45,8 @@ public final class TopicLookup {
     /// Waits for unknown names to reach this broker's metadata. It is empty for requests that other brokers forward.
     private final Optional<MetadataWait> metadataWait;
 
+    private final Supplier<CompletableFuture<Void>> confirmation;
+
     private volatile Leaders leaders = new Leaders(MetadataImage.EMPTY, new ConcurrentHashMap<>());
 
     /// Caches the leader messages until the image changes, because each append and each fetched partition needs one.
@@ -69,10 +71,21 @@ public final class TopicLookup {
     /// @param executor resumes the requests that have waited for the metadata
     public TopicLookup(
             MetadataFeed feed, BrokerId self, Supplier<CompletableFuture<Void>> caughtUp, Executor executor) {
-        this(feed, self, Optional.of(new MetadataWait(caughtUp, executor)));
+        this(
+                feed,
+                self,
+                Optional.of(new MetadataWait(caughtUp, executor)),
+                () -> CompletableFuture.completedFuture(caughtUp)
+                        .thenComposeAsync(Supplier::get, executor)
+                        .whenCompleteAsync((_, _) -> {}, executor));
     }
 
-    private TopicLookup(MetadataFeed feed, BrokerId self, Optional<MetadataWait> metadataWait) {
+    private TopicLookup(
+            MetadataFeed feed,
+            BrokerId self,
+            Optional<MetadataWait> metadataWait,
+            Supplier<CompletableFuture<Void>> confirmation) {
+        this.confirmation = confirmation;
         this.feed = feed;
         this.self = self;
         this.metadataWait = metadataWait;
@@ -81,7 +94,7 @@ public final class TopicLookup {
     /// Returns a lookup for requests that other brokers forward. The sender knows the partition, so an unknown name
     /// means that this broker's metadata lag. The lookup does not wait, and the sender retries.
     public TopicLookup forBrokers() {
-        return new TopicLookup(feed, self, Optional.empty());
+        return new TopicLookup(feed, self, Optional.empty(), confirmation);
     }
 
     /// Returns the listeners that must be registered for metadata changes.
@@ -123,7 +136,24 @@ public final class TopicLookup {
     /// As [#newest], but fails within five seconds if no controller confirms the metadata. Use it before a final answer
     /// that rests on an absence.
     public CompletableFuture<Void> surelyNewest() {
-        return metadataWait.orElseThrow().confirmed();
+        return confirmation.get();
+    }
+
+    /// Continues a call, in its context, after [#surelyNewest]. Without the confirmation it fails with a retriable
+    /// [ProblemException].
+    public <T> CompletableFuture<T> onceNewest(Supplier<CompletableFuture<T>> next) {
+        return surelyNewest()
+                .handle((_, failure) -> failure == null)
+                .thenComposeAsync(
+                        confirmed -> confirmed ? next.get() : ProblemException.<T>failed(unconfirmed()),
+                        Context.current().fixedContextExecutor(Runnable::run));
+    }
+
+    /// Returns the error for a request that needs [#surelyNewest], if that has failed.
+    public static Problem unconfirmed() {
+        return ServerProblems.unavailable(
+                ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,
+                "no controller confirms that this broker has the newest metadata: try again");
     }
 
     private CompletableFuture<Void> once(BooleanSupplier arrived) {

@@ -151,7 +151,8 @@ public final class TopicSettings {
                 .durability(configs.durability())
                 .timestampType(TimestampType.fromConfig(configs.text(TopicConfigs.MESSAGE_TIMESTAMP_TYPE))
                         .orElseThrow())
-                .uploadsImport(RestoredTopics.isImporting(topic) && !RestoredTopics.defersUploads(topic))
+                .mirror(RestoredTopics.closedByMirror(topic))
+                .uploadsImport(RestoredTopics.isClosed(topic) && !RestoredTopics.defersUploads(topic))
                 .importing(configs.booleanValue(TopicConfigs.IMPORTING));
     }
 

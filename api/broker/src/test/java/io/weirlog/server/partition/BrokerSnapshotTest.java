@@ -139,10 +139,10 @@ class BrokerSnapshotTest {
             broker.onSnapshot(inRecovery(image, true));
             assertTrue(partitions.assignments().awaitOpen(List.of(MOVED), 20_000));
             var log = partitions.hosted().soundLog(MOVED).orElseThrow();
-            assertTrue(log.config().keepsAll());
+            assertTrue(log.config().suspendsRetention());
 
             broker.onEvents(inRecovery(image, false), List.of());
-            await(() -> !log.config().keepsAll());
+            await(() -> !log.config().suspendsRetention());
         }
     }
 

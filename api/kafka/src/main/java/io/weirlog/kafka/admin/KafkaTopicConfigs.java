@@ -141,7 +141,7 @@ public final class KafkaTopicConfigs {
                         : DescribeConfigsResponse.ConfigType.LONG;
             case TopicConfigType.Fraction _ -> DescribeConfigsResponse.ConfigType.DOUBLE;
             case TopicConfigType.Flag() -> DescribeConfigsResponse.ConfigType.BOOLEAN;
-            case TopicConfigType.OneOf _, TopicConfigType.Name _, TopicConfigType.Text _ ->
+            case TopicConfigType.OneOf _, TopicConfigType.Name _, TopicConfigType.Text _, TopicConfigType.Mark _ ->
                 DescribeConfigsResponse.ConfigType.STRING;
             case TopicConfigType.SomeOf _, TopicConfigType.Replicas _ -> DescribeConfigsResponse.ConfigType.LIST;
         };

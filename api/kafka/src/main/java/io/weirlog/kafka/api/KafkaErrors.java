@@ -183,7 +183,10 @@ public final class KafkaErrors {
             case AppendRefusal.QuotaFull _ -> Errors.POLICY_VIOLATION;
             case AppendRefusal.Failed() -> Errors.UNKNOWN_SERVER_ERROR;
             case AppendRefusal.UnexpectedOffset _ -> Errors.INVALID_REQUEST;
-            case AppendRefusal.Importing _, AppendRefusal.NotImporting _ -> Errors.POLICY_VIOLATION;
+            case AppendRefusal.Importing _,
+                    AppendRefusal.Closed _,
+                    AppendRefusal.Sealed _,
+                    AppendRefusal.NotImporting _ -> Errors.POLICY_VIOLATION;
             case AppendRefusal.OutOfOrderSequence _ -> Errors.OUT_OF_ORDER_SEQUENCE_NUMBER;
             case AppendRefusal.UnknownProducer _ -> Errors.UNKNOWN_PRODUCER_ID;
             case AppendRefusal.ProducerFenced _ -> Errors.INVALID_PRODUCER_EPOCH;

@@ -12,6 +12,7 @@ import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.server.MirrorProblems;
 import io.weirlog.server.QuotaProblems;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.request.ClientIdentity;
@@ -141,6 +142,10 @@ final class PendingProduce {
                                     : KafkaErrors.of(refusal));
                     if (refusal instanceof AppendRefusal.Importing) {
                         response.setErrorMessage("the topic is closed to writers while records are copied into it");
+                    }
+                    if (refusal instanceof AppendRefusal.Closed(var state)) {
+                        response.setErrorMessage(
+                                MirrorProblems.closed(topic, state).getMessage());
                     }
                     if (refusal instanceof AppendRefusal.Overloaded(var limit)) {
                         response.setErrorMessage(

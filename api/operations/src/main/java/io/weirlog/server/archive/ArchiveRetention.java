@@ -31,7 +31,7 @@ public record ArchiveRetention(OptionalLong millis, OptionalLong bytes, long tru
     }
 
     private static ArchiveRetention of(LogConfig config, PartitionLog log, Offset archiveEnd, long trustedMillis) {
-        if (!config.deleting() || config.keepsAll()) {
+        if (!config.deleting() || config.suspendsRetention()) {
             return NONE;
         }
         var bytes = config.retentionBytes();

@@ -205,8 +205,11 @@ record RestoreSource(
             throw ProblemException.invalid("the time must lie in the years from 1970 to 9999, not at epoch second "
                     + request.getAt().getSeconds());
         }
-        for (var key :
-                List.of(TopicConfigs.IMPORTING, TopicConfigs.REMOTE_STORAGE_ENABLE, TopicConfigs.CLEANUP_POLICY)) {
+        for (var key : List.of(
+                TopicConfigs.IMPORTING,
+                TopicConfigs.MIRROR,
+                TopicConfigs.REMOTE_STORAGE_ENABLE,
+                TopicConfigs.CLEANUP_POLICY)) {
             if (request.containsConfigs(key)) {
                 throw ProblemException.invalid("a restore cannot change " + key);
             }

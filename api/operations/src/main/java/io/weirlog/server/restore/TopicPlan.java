@@ -1,5 +1,6 @@
 package io.weirlog.server.restore;
 
+import com.google.common.collect.Sets;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
@@ -191,6 +192,7 @@ record TopicPlan(
         if (from.request().containsConfigs(TopicConfigs.COMPRESSION_TYPE)) {
             configs.put(TopicConfigs.LEADERS_COMPRESS, "true");
         }
+        configs.remove(TopicConfigs.MIRROR);
         configs.put(TopicConfigs.IMPORTING, "true");
         return configs;
     }
@@ -201,7 +203,7 @@ record TopicPlan(
         if (existing.isEmpty()) {
             return Optional.of(new MetadataCommand.AlterArchive(Uuids.newRequestId(), creation()));
         }
-        return overrides.isEmpty() ? Optional.empty() : Optional.of(alteration(overrides, Set.of()));
+        return overrides.isEmpty() ? Optional.empty() : Optional.of(alteration(id, overrides, Set.of()));
     }
 
     private ArchiveRequest creation() {
@@ -237,13 +239,23 @@ record TopicPlan(
     /// Returns the command that finishes the topic.
     Optional<MetadataCommand> completion() {
         if (!staysClosed()) {
-            return Optional.of(alteration(Map.of(), Set.of(TopicConfigs.IMPORTING)));
+            return Optional.of(completion(
+                    id,
+                    Feature.MIRRORS.isIn(cluster.featureLevel())
+                            ? TopicConfigs.mirrorAfterRestore(
+                                    source.configs(), from.isOwn() && name.equals(source.name()))
+                            : Map.of()));
         }
         return Optional.of(ClusterCalls.recording(new RestoreStep.TopicFinished(id), Optional.empty()))
                 .filter(_ -> isRecorded());
     }
 
-    private MetadataCommand alteration(Map<String, String> set, Set<String> removed) {
-        return new MetadataCommand.AlterTopicConfigs(Uuids.newRequestId(), new TopicRef.ById(id), set, removed);
+    /// @param marks see [TopicConfigs#mirrorAfterRestore]
+    static MetadataCommand completion(TopicId topic, Map<String, String> marks) {
+        return alteration(topic, marks, Sets.difference(Set.of(TopicConfigs.IMPORTING), marks.keySet()));
+    }
+
+    private static MetadataCommand alteration(TopicId topic, Map<String, String> set, Set<String> removed) {
+        return new MetadataCommand.AlterTopicConfigs(Uuids.newRequestId(), new TopicRef.ById(topic), set, removed);
     }
 }

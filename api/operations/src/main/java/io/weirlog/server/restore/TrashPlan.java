@@ -82,9 +82,9 @@ final class TrashPlan {
                 : request.getNewName();
         requested.putAll(TopicConfigs.plain(request.getConfigsMap()));
         var problems = new ArrayList<>(TopicConfigs.problems(requested));
-        if (requested.containsKey(TopicConfigs.IMPORTING)) {
-            problems.add(TopicConfigs.IMPORTING + ": a restore sets this config itself");
-        }
+        Stream.of(TopicConfigs.IMPORTING, TopicConfigs.MIRROR)
+                .filter(requested::containsKey)
+                .forEach(key -> problems.add(key + ": a restore sets this config itself"));
         if (!problems.isEmpty()) {
             throw ProblemException.invalid(BackupFolder.some(problems));
         }

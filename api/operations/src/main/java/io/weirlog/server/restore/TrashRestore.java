@@ -6,7 +6,6 @@ import io.weirlog.log.ImportableBatch;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.command.TrashRequest;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
@@ -34,7 +33,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
@@ -159,8 +157,13 @@ final class TrashRestore {
         if (RestoredTopics.isImporting(target())
                 && !(plan.source().isDeleted()
                         && RestoredTopics.isImporting(plan.source().topic()))) {
-            calls.propose(new MetadataCommand.AlterTopicConfigs(
-                    Uuids.newRequestId(), new TopicRef.ById(target.id()), Map.of(), Set.of(TopicConfigs.IMPORTING)));
+            var original = plan.source().topic();
+            calls.propose(TopicPlan.completion(
+                    target.id(),
+                    plan.source().isDeleted()
+                            ? TopicConfigs.mirrorAfterRestore(
+                                    original.configs(), original.name().equals(target.name()))
+                            : Map.of()));
         }
         parts.openings().await(target());
         LOG.info("topic {} is restored from the trash", plan.name());

@@ -36,13 +36,13 @@ record ConfigRisk(
                 after,
                 isLess(after.expiryMillis(), before.expiryMillis())
                         || isLess(after.expiryBytes(), before.expiryBytes()),
-                after.compacted() && !after.keepsAll() && compactsMore(before, after),
+                after.compacted() && !after.suspendsCompaction() && compactsMore(before, after),
                 !queue.isEmpty()
                         && after.deleting()
-                        && !after.keepsAll()
+                        && !after.suspendsRetention()
                         && (!queue.equals(was.text(TopicConfigs.RETENTION_QUEUE))
                                 || !before.deleting()
-                                || before.keepsAll()),
+                                || before.suspendsRetention()),
                 was.isTiered()
                         && !is.isArchived()
                         && (isLess(is.localRetentionMillis(), after.expiryMillis())
@@ -51,7 +51,7 @@ record ConfigRisk(
 
     private static boolean compactsMore(LogConfig before, LogConfig after) {
         return !before.compacted()
-                || before.keepsAll()
+                || before.suspendsCompaction()
                 || after.compaction().lagMillisMin() < before.compaction().lagMillisMin()
                 || (before.compaction().limited() && !after.compaction().limited());
     }

@@ -206,6 +206,7 @@ public record TrashedTopic(
         var configs = SafeDefaults.unmarked(SwitchOffRules.cancelled(topic));
         configs.putAll(formerConfigs());
         configs.putAll(requested);
+        configs.remove(TopicConfigs.MIRROR);
         var queue = TopicConfigs.effective(configs).text(TopicConfigs.RETENTION_QUEUE);
         boolean losesQueue =
                 !name.equals(topic.name()) && !queue.isEmpty() && !requested.containsKey(TopicConfigs.RETENTION_QUEUE);

@@ -64,6 +64,9 @@ public record CoordinatorCall<M, A, Q, R>(
         record Request<Q>(Q request) implements Read<Q> {}
 
         record Wrong<Q>(Problem problem) implements Read<Q> {}
+
+        /// The message is wrong, unless this broker's metadata are older than the caller's.
+        record Mismatched<Q>(Problem problem) implements Read<Q> {}
     }
 
     @FunctionalInterface

@@ -116,7 +116,18 @@ public final class CoordinatorCalls<Q, R> {
     }
 
     private <M, A> CompletableFuture<A> here(CoordinatorCall<M, A, Q, R> call, M message, TopicPartition partition) {
-        return switch (call.reader().read(message, topics.image())) {
+        var read = call.reader().read(message, topics.image());
+        if (read instanceof CoordinatorCall.Read.Mismatched<Q>) {
+            return topics.onceNewest(
+                    () -> ask(call, message, partition, call.reader().read(message, topics.image())));
+        }
+        return ask(call, message, partition, read);
+    }
+
+    private <M, A> CompletableFuture<A> ask(
+            CoordinatorCall<M, A, Q, R> call, M message, TopicPartition partition, CoordinatorCall.Read<Q> read) {
+        return switch (read) {
+            case CoordinatorCall.Read.Mismatched<Q>(var problem) -> ProblemException.failed(problem);
             case CoordinatorCall.Read.Wrong<Q>(var problem) -> ProblemException.failed(problem);
             case CoordinatorCall.Read.Request<Q>(var request) ->
                 coordinators

@@ -14,6 +14,7 @@ import io.weirlog.coordinator.group.MemberMetadata;
 import io.weirlog.coordinator.group.Subscription;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.server.MirrorProblems;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
@@ -31,6 +32,7 @@ import io.weirlog.v1.TopicPartitions;
 import io.weirlog.v1.TransactionRef;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -113,7 +115,13 @@ public final class GroupRequests {
     }
 
     static Read<GroupRequest> commit(CommitOffsetsRequest request, MetadataImage image) {
-        return wrongRequestId(request.getRequestId()).orElseGet(() -> commitRead(request, image));
+        return wrongRequestId(request.getRequestId())
+                .or(() -> mismatched(request.getIfMirrorMap(), image))
+                .orElseGet(() -> commitRead(request, image));
+    }
+
+    private static Optional<Read<GroupRequest>> mismatched(Map<String, String> ifMirror, MetadataImage image) {
+        return MirrorProblems.mismatch(image, ifMirror).map(Read.Mismatched::new);
     }
 
     private static Read<GroupRequest> commitRead(CommitOffsetsRequest request, MetadataImage image) {
@@ -178,10 +186,11 @@ public final class GroupRequests {
     }
 
     static Read<GroupRequest> deleteOffsets(DeleteOffsetsRequest request, MetadataImage image) {
-        return read(new GroupRequest.DeleteOffsets(
-                new GroupId(request.getGroupId()),
-                partitions(request.getPartitionsList(), image),
-                request.getValidateOnly()));
+        return mismatched(request.getIfMirrorMap(), image)
+                .orElseGet(() -> read(new GroupRequest.DeleteOffsets(
+                        new GroupId(request.getGroupId()),
+                        partitions(request.getPartitionsList(), image),
+                        request.getValidateOnly())));
     }
 
     /// Returns the partitions in request order, including unknown ones.

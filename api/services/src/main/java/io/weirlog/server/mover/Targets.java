@@ -93,7 +93,7 @@ final class Targets {
         if (successor.isEmpty() && (isEvicted || !RestoredTopics.isRestorable(image, id.topicId(), address.topic()))) {
             return new Target.Deleted(Feature.QUEUE_CONTROLS.isIn(image.featureLevel()));
         }
-        if (successor.isEmpty() || RestoredTopics.isImporting(successor.get())) {
+        if (successor.isEmpty() || RestoredTopics.isClosed(successor.get())) {
             return new Target.Unavailable();
         }
         var topic = successor.get();

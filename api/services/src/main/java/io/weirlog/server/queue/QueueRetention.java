@@ -141,7 +141,7 @@ public final class QueueRetention implements MetadataListener {
                         .topic(id.topicId())
                         .filter(topic -> queueOf(topic).equals(queue))
                         // A restore sets the queue's position only after it has created the queue.
-                        .filter(topic -> !RestoredTopics.isImporting(topic))
+                        .filter(topic -> !RestoredTopics.isClosed(topic))
                         .isEmpty()
                 || topics.image().isRecovering()
                 // A queue passes older and foreign records of its dead topic without finishing them.

@@ -14,6 +14,7 @@ import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.InternalTopics;
+import io.weirlog.server.MirrorProblems;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.balance.EvacuationPlans;
 import io.weirlog.server.config.NodeConfig;
@@ -45,6 +46,7 @@ import io.weirlog.v1.ListTopicConfigsResponse;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.ListTopicsResponse;
 import io.weirlog.v1.TopicSummary;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
@@ -58,8 +60,8 @@ public final class AdminApi {
 
     /// The configs that cannot be changed on internal topics. A change could lose groups and transactions, or leave
     /// them without a coordinator.
-    private static final Set<String> KEEPING_CONFIGS =
-            Set.of(TopicConfigs.CLEANUP_POLICY, TopicConfigs.IMPORTING, TopicConfigs.RETENTION_QUEUE);
+    private static final Set<String> KEEPING_CONFIGS = Set.of(
+            TopicConfigs.CLEANUP_POLICY, TopicConfigs.IMPORTING, TopicConfigs.MIRROR, TopicConfigs.RETENTION_QUEUE);
 
     private final TopicLookup topics;
     private final MetadataRequests requests;
@@ -117,7 +119,11 @@ public final class AdminApi {
                 .async(AdminServiceGrpc.getDeleteTopicMethod(), this::deleteTopic)
                 .async(AdminServiceGrpc.getAlterTopicMethod(), request -> alterTopic(RequestedConfigs.parsed(request)))
                 .async(AdminServiceGrpc.getCreatePartitionsMethod(), this::createPartitions)
-                .unary(AdminServiceGrpc.getListTopicsMethod(), this::listTopics)
+                .async(
+                        AdminServiceGrpc.getListTopicsMethod(),
+                        request -> request.getNewest()
+                                ? topics.onceNewest(() -> CompletableFuture.completedFuture(listTopics(request)))
+                                : CompletableFuture.completedFuture(listTopics(request)))
                 .unary(AdminServiceGrpc.getDescribeTopicMethod(), this::describeTopic)
                 .unary(AdminServiceGrpc.getListTopicConfigsMethod(), _ -> listTopicConfigs())
                 .async(AdminServiceGrpc.getMeasureTopicsMethod(), measures::measure)
@@ -139,7 +145,17 @@ public final class AdminApi {
         if (isInternal(request.getName()) && fixed.stream().anyMatch(key -> names(request, key))) {
             throw new ProblemException(ServerProblems.internalTopic(request.getName()));
         }
-        return changes.alterTopic(request, archive, estimates);
+        return request.hasIfMirror()
+                ? onceMarked(
+                        request.getName(), request.getIfMirror(), () -> changes.alterTopic(request, archive, estimates))
+                : changes.alterTopic(request, archive, estimates);
+    }
+
+    /// The metadata machine applies the guard. This broker's own checks and dry runs must not see older metadata.
+    private <T> CompletableFuture<T> onceMarked(String topic, String mark, Supplier<CompletableFuture<T>> next) {
+        return MirrorProblems.mismatch(topics.image(), Map.of(topic, mark)).isEmpty()
+                ? next.get()
+                : topics.onceNewest(next);
     }
 
     private static boolean names(AlterTopicRequest request, String config) {
@@ -156,7 +172,9 @@ public final class AdminApi {
             // The partition count maps groups and transactional ids to partitions, so a change would misplace them.
             throw new ProblemException(ServerProblems.internalTopic(request.getName()));
         }
-        return changes.createPartitions(request);
+        return request.hasIfMirror()
+                ? onceMarked(request.getName(), request.getIfMirror(), () -> changes.createPartitions(request))
+                : changes.createPartitions(request);
     }
 
     private ListTopicConfigsResponse listTopicConfigs() {

@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.admin;
 
+import com.google.common.base.Suppliers;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.weirlog.common.BrokerId;
@@ -10,6 +11,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.partition.DeletionResult;
 import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.server.MirrorProblems;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.delay.DelayedTopic;
 import io.weirlog.server.partition.LeadershipCheck;
@@ -29,12 +31,14 @@ import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /// Serves `DeleteRecords` for the partitions that this broker leads, and forwards the others to their leaders.
 public final class DeleteRecordsCalls {
@@ -94,7 +98,9 @@ public final class DeleteRecordsCalls {
     }
 
     private CompletableFuture<List<DeletedRecords>> delete(List<DeleteRecordsPartition> wanted) {
-        return Futures.all(wanted.stream().map(this::delete).toList());
+        var newest = Suppliers.memoize(() -> topics.surelyNewest().handle((_, failure) -> failure == null));
+        return Futures.all(
+                wanted.stream().map(one -> deleteGuarded(one, newest)).toList());
     }
 
     private final class Asked implements LeaderQuery.Asked<DeleteRecordsPartition, DeletedRecords> {
@@ -134,6 +140,24 @@ public final class DeleteRecordsCalls {
         }
     }
 
+    /// A guard fails only in the newest metadata, because this broker's may be older than the caller's.
+    private CompletableFuture<DeletedRecords> deleteGuarded(
+            DeleteRecordsPartition wanted, Supplier<CompletableFuture<Boolean>> newest) {
+        if (mismatch(wanted).isEmpty()) {
+            return delete(wanted);
+        }
+        return newest.get()
+                .thenCompose(confirmed -> confirmed
+                        ? delete(wanted)
+                        : CompletableFuture.completedFuture(refused(wanted, TopicLookup.unconfirmed())));
+    }
+
+    private Optional<Problem> mismatch(DeleteRecordsPartition wanted) {
+        return wanted.hasIfMirror()
+                ? MirrorProblems.mismatch(topics.image(), Map.of(wanted.getTopic(), wanted.getIfMirror()))
+                : Optional.empty();
+    }
+
     private CompletableFuture<DeletedRecords> delete(DeleteRecordsPartition wanted) {
         var mistake = mistake(wanted);
         if (mistake.isPresent()) {
@@ -146,9 +170,7 @@ public final class DeleteRecordsCalls {
             case TopicLookup.Found.Nothing(var problem) -> CompletableFuture.completedFuture(refused(wanted, problem));
             case TopicLookup.Found.Topic(var topic) -> {
                 var id = new TopicPartition(topic.id(), wanted.getPartition());
-                var before =
-                        wanted.hasOffset() ? Optional.of(new Offset(wanted.getOffset())) : Optional.<Offset>empty();
-                yield delete(id, before, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LEADER_MILLIS_MAX))
+                yield delete(wanted, id, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LEADER_MILLIS_MAX))
                         .orTimeout(WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS)
                         .handle((result, failure) ->
                                 failure == null ? told(wanted, id, result) : refused(wanted, problem(failure)));
@@ -158,8 +180,20 @@ public final class DeleteRecordsCalls {
 
     /// Deletes records locally. A new leader first waits for its high watermark to catch up. The new start or range
     /// error is reported only after a leadership check, because replicas do not follow a deposed leader.
-    private CompletableFuture<DeletionResult> delete(TopicPartition id, Optional<Offset> before, long deadlineNanos) {
+    private CompletableFuture<DeletionResult> delete(
+            DeleteRecordsPartition wanted, TopicPartition id, long deadlineNanos) {
+        var mismatch = mismatch(wanted);
+        if (mismatch.isPresent()) {
+            return ProblemException.failed(mismatch.get());
+        }
+        var before = wanted.hasOffset() ? Optional.of(new Offset(wanted.getOffset())) : Optional.<Offset>empty();
         var judge = partitions.view(id);
+        if (wanted.hasIfMirror()
+                && judge.orElse(null) instanceof PartitionView.Leading leader
+                && leader.log().config().isCopy()) {
+            // The source has deleted these records, so they are the first to leave the trash.
+            leader.log().markFinished(before.orElse(leader.highWatermark()));
+        }
         return partitions.deleteRecords(id, before).thenCompose(result -> {
             if (!(judge.orElse(null) instanceof PartitionView.Leading view)) {
                 return CompletableFuture.completedFuture(result);
@@ -168,7 +202,7 @@ public final class DeleteRecordsCalls {
                 case DeletionResult.EndUnknown unknown ->
                     moved(id, view.highWatermark(), deadlineNanos)
                             .thenCompose(moved -> moved
-                                    ? delete(id, before, deadlineNanos)
+                                    ? delete(wanted, id, deadlineNanos)
                                     : CompletableFuture.completedFuture(unknown));
                 case DeletionResult.Begins _ ->
                     isReplicated(id, view.epoch()).thenApply(is -> is ? result : new DeletionResult.NotLeader());
@@ -219,6 +253,9 @@ public final class DeleteRecordsCalls {
     }
 
     private static Problem problem(Throwable failure) {
+        if (Futures.cause(failure) instanceof ProblemException refused) {
+            return refused.problem();
+        }
         return failure instanceof TimeoutException
                 ? Problems.problem(
                         Status.Code.DEADLINE_EXCEEDED,

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.weirlog.common.Futures;
 import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.server.MirrorProblems;
 import io.weirlog.server.QuotaProblems;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.v1.ErrorReason;
@@ -69,6 +70,7 @@ final class Rejections {
                 of(Status.Code.INVALID_ARGUMENT, ErrorReason.ERROR_REASON_INVALID_RULE, rejected, topic);
             case INVALID_QUOTA ->
                 of(Status.Code.INVALID_ARGUMENT, ErrorReason.ERROR_REASON_INVALID_QUOTA, rejected, topic);
+            case MIRROR_MISMATCH -> MirrorProblems.mismatch(topic, rejected.message());
             case QUOTA_FULL -> QuotaProblems.partitions(rejected.message(), topic);
             case STALE_ARCHIVE_HEAD,
                     INVALID_ARCHIVE,

@@ -147,6 +147,11 @@ final class RequestedConfigs {
                 set.put(TopicConfigs.inherited(name), value);
             }
         }
-        return new AlterTopicConfigs(requestId, new TopicRef.ByName(request.getName()), set, deleted);
+        return new AlterTopicConfigs(
+                requestId,
+                new TopicRef.ByName(request.getName()),
+                set,
+                deleted,
+                request.hasIfMirror() ? Optional.of(request.getIfMirror()) : Optional.empty());
     }
 }

@@ -46,6 +46,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Changes the configs, partition counts, replicas and leaders of existing topics.
 final class TopicChanges {
@@ -104,7 +105,7 @@ final class TopicChanges {
             AlterTopicRequest request, MetadataCommand command, CallRights rights, Runnable committed) {
         return requests.propose(command, MetadataReply.Done.class, request.getName(), _ -> {
             committed.run();
-            if (namesImporting(request)) {
+            if (concernsWriters(request)) {
                 // Wait for the leaders: writers start at once, and a stale leader's refusal would be final.
                 topics.image().topic(request.getName()).ifPresent(openings::await);
             }
@@ -118,9 +119,10 @@ final class TopicChanges {
         });
     }
 
-    private static boolean namesImporting(AlterTopicRequest request) {
-        return request.containsSetConfigs(TopicConfigs.IMPORTING)
-                || request.getDeleteConfigsList().contains(TopicConfigs.IMPORTING);
+    private static boolean concernsWriters(AlterTopicRequest request) {
+        return Stream.of(TopicConfigs.IMPORTING, TopicConfigs.MIRROR)
+                .anyMatch(key -> request.containsSetConfigs(key)
+                        || request.getDeleteConfigsList().contains(key));
     }
 
     CompletableFuture<CreatePartitionsResponse> createPartitions(CreatePartitionsRequest request) {
@@ -129,7 +131,8 @@ final class TopicChanges {
                 MetadataRequests.id(request.getRequestId()),
                 new TopicRef.ByName(request.getName()),
                 request.getPartitions(),
-                replicas(request.getReplicasList()));
+                replicas(request.getReplicasList()),
+                request.hasIfMirror() ? Optional.of(request.getIfMirror()) : Optional.empty());
         if (request.getValidateOnly()) {
             MetadataRequests.accepted(quota.dryRun(command), request.getName());
             return CompletableFuture.completedFuture(CreatePartitionsResponse.getDefaultInstance());

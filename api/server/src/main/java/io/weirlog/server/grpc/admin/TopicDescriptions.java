@@ -51,6 +51,10 @@ final class TopicDescriptions {
                     .setValue(config.value())
                     .setOverridden(config.explicit()));
         }
+        if (configs.containsKey(TopicConfigs.ONCE_COMPACTED)) {
+            // It does not count as overridden, because tools copy such configs, and nobody can set this one.
+            description.addConfigsBuilder().setKey(TopicConfigs.ONCE_COMPACTED).setValue("true");
+        }
         return description.build();
     }
 

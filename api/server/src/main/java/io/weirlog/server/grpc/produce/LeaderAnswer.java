@@ -21,6 +21,8 @@ sealed interface LeaderAnswer {
                 case AppendRefusal.UnexpectedOffset _,
                         AppendRefusal.ByBroker _,
                         AppendRefusal.Importing _,
+                        AppendRefusal.Closed _,
+                        AppendRefusal.Sealed _,
                         AppendRefusal.NotImporting _,
                         AppendRefusal.OutOfOrderSequence _,
                         AppendRefusal.UnknownProducer _,

@@ -38,7 +38,7 @@ public final class RetentionNotices {
         for (var topic : image.topics()) {
             var queue = QueueRetention.queueOf(topic);
             if (!queue.isEmpty()
-                    && !RestoredTopics.isImporting(topic)
+                    && !RestoredTopics.isClosed(topic)
                     && rights.seesTopic(topic.name())
                     && rights.sees(ResourceType.GROUP, queue)) {
                 byQueue.computeIfAbsent(queue, _ -> new ArrayList<>()).add(topic.name());
