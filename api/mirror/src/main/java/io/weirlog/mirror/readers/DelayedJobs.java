@@ -1,39 +1,124 @@
 package io.weirlog.mirror.readers;
 
+import com.google.common.collect.Lists;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.site.TopicView;
+import io.weirlog.mirror.state.Changes;
+import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.mirror.state.StateLog;
+import io.weirlog.server.InternalTopics;
+import io.weirlog.server.restore.ParcelIds;
 import io.weirlog.storage.v1.MirrorDelays;
+import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.DescribeTopicRequest;
+import io.weirlog.v1.ErrorReason;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 
-/// Keeps the source's delayed jobs in the target's state, and puts them at a promotion. Its methods block.
+/// Keeps the source's delayed jobs in the target's state, and puts them at a promotion (ADR 64). Its methods block.
 public final class DelayedJobs {
     private DelayedJobs() {}
 
-    /// Stores the new delayed jobs of the selected topics, or fails. It keeps its progress even then.
+    /// Stores the new delayed jobs of the selected topics, or fails. It keeps its progress even then. Two calls must
+    /// not overlap, but [#settle] may run at the same time.
     ///
     /// @return how far the movers had come, for [#settle]
     public static MirrorDelays copyNew(Site source, StateLog log, Predicate<String> selected) {
-        throw new UnsupportedOperationException();
+        return source.find(
+                        AdminServiceGrpc.getDescribeTopicMethod(),
+                        DescribeTopicRequest.newBuilder()
+                                .setName(InternalTopics.DELAYED)
+                                .build(),
+                        Set.of(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC))
+                .map(steps -> new ParcelCopy(source, log, selected, steps.getTopic()).run())
+                .orElse(MirrorDelays.getDefaultInstance());
     }
 
     /// Removes the jobs that had left their steps. The copy must have reached ends that were read after `scanned`.
     public static void settle(StateLog log, MirrorDelays scanned) {
-        throw new UnsupportedOperationException();
+        if (scanned.getStepsCount() == 0) {
+            return;
+        }
+        keepLost(log, scanned);
+        var cursors = scanned.toBuilder().clearSteps();
+        scanned.getStepsList().forEach(step -> cursors.addStepsBuilder().setCursor(step.getCursor()));
+        log.update(state -> {
+            var changes = new Changes();
+            if (!cursors.build().equals(ParcelEntries.delays(state, ParcelEntries.SETTLED))) {
+                changes.put(Kind.DELAYS, ParcelEntries.SETTLED, cursors.build());
+            }
+            state.all(Kind.PARCELS).forEach((name, entry) -> {
+                if (entry.getEnd() <= ParcelEntries.cursor(entry, scanned)) {
+                    changes.remove(Kind.PARCELS, name);
+                }
+            });
+            return changes;
+        });
+    }
+
+    /// Thins out the entries from before a truncation. The scan has copied the parcels that the source still has once
+    /// more. It may have lost the others, so those stay until the promotion.
+    private static void keepLost(StateLog log, MirrorDelays scanned) {
+        var state = log.state();
+        var entries = state.all(Kind.PARCELS).entrySet().stream()
+                .filter(one -> one.getValue().hasSeries())
+                .collect(Collectors.partitioningBy(one -> one.getValue().getSeries()
+                        < scanned.getSeries(one.getValue().getStep())));
+        var former = entries.getOrDefault(true, List.of());
+        if (former.isEmpty()) {
+            return;
+        }
+        var present = new ParcelIds();
+        entries.getOrDefault(false, List.of()).stream()
+                .gather(Gatherers.mapConcurrent(
+                        ParcelEntries.READS_MAX,
+                        one -> ParcelEntries.waiting(log, one.getKey(), one.getValue(), scanned)))
+                .forEach(parcels ->
+                        parcels.forEach(one -> present.add(one.getParcel().getId())));
+        var settled = ParcelEntries.delays(state, ParcelEntries.SETTLED);
+        for (var some : Lists.partition(former, ParcelEntries.READS_MAX)) {
+            var changes = new Changes();
+            var read = Site.concurrently(some, one -> ParcelEntries.waiting(log, one.getKey(), one.getValue(), settled))
+                    .iterator();
+            for (var entry : some) {
+                var lost = read.next().stream()
+                        .filter(one -> !present.contains(one.getParcel().getId()))
+                        .toList();
+                if (lost.isEmpty()) {
+                    changes.remove(Kind.PARCELS, entry.getKey());
+                } else {
+                    changes.put(
+                            Kind.PARCELS,
+                            entry.getKey(),
+                            ParcelEntries.entry(entry.getValue().getStep(), lost)
+                                    .build());
+                }
+            }
+            log.write(changes);
+        }
     }
 
     /// Returns about how many jobs are stored.
     public static long count(MirrorState state) {
-        throw new UnsupportedOperationException();
+        var settled = ParcelEntries.delays(state, ParcelEntries.SETTLED);
+        long jobs = 0;
+        for (var entry : state.all(Kind.PARCELS).values()) {
+            long offsets = entry.getEnd() - entry.getStart();
+            long waiting = Math.clamp(entry.getEnd() - ParcelEntries.cursor(entry, settled), 0, offsets);
+            jobs += Math.ceilDiv(entry.getRecordCount() * waiting, offsets);
+        }
+        return jobs;
     }
 
     /// Puts the stored jobs into the open topics, and removes them from the state. It may be repeated after a kill.
     ///
     /// @return sentences about jobs that could not be put
     public static List<String> putAll(Site site, StateLog log, Collection<TopicView> topics) {
-        throw new UnsupportedOperationException();
+        return new ParcelRelease(log, new ParcelPuts(site, log.state(), topics)).run();
     }
 }

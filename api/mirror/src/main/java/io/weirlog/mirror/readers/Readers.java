@@ -1,26 +1,123 @@
 package io.weirlog.mirror.readers;
 
+import com.google.protobuf.ByteString;
 import io.weirlog.mirror.core.CopiedTopic;
 import io.weirlog.mirror.site.Site;
+import io.weirlog.mirror.state.Changes;
+import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.mirror.state.StateLog;
 import io.weirlog.server.backup.PackedReader;
+import io.weirlog.server.backup.ReaderSurvey;
+import io.weirlog.storage.v1.CheckpointPosition;
+import io.weirlog.storage.v1.CheckpointReader;
+import io.weirlog.storage.v1.MirrorPhase;
+import io.weirlog.storage.v1.MirroredTopic;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /// Copies the positions of groups and queues. Its methods block.
+///
+/// A group's offsets are committed in the standby. A queue is only stored in the state, because it would hand out jobs.
+/// [StandbyReaders] creates it at the promotion.
 public final class Readers {
     private Readers() {}
 
     /// Returns all groups and queues, or fails. A queue that only the source's demotion has paused counts as running.
     /// In a demoted source, it awaits the offsets of transactions that are ending.
     public static List<PackedReader> survey(Site source, MirrorState sourceState) {
-        throw new UnsupportedOperationException();
+        var purpose = sourceState.phase() == MirrorPhase.MIRROR_PHASE_DEMOTED
+                ? ReaderSurvey.Purpose.SWITCH
+                : ReaderSurvey.Purpose.MIRROR;
+        var readers = source.retry(() -> new ReaderSurvey(source, purpose).all());
+        if (readers.stream().noneMatch(one -> one.unpack().getQueueSettings().getPaused())) {
+            return readers;
+        }
+        // A demotion may have begun since the state was read.
+        var demoted = new HashSet<>(
+                new StateLog(source, sourceState).read().all(Kind.PAUSE).keySet());
+        demoted.addAll(sourceState.all(Kind.PAUSE).keySet());
+        return readers.stream().map(packed -> running(packed, demoted)).toList();
+    }
+
+    private static PackedReader running(PackedReader packed, Set<String> queues) {
+        var reader = packed.unpack().toBuilder();
+        if (reader.hasQueueSettings() && queues.contains(reader.getName())) {
+            reader.getQueueSettingsBuilder().clearPaused();
+        }
+        return PackedReader.of(reader.build());
     }
 
     /// Commits the groups' offsets in these topics, and stores the queues.
     ///
-    /// @return the groups that were skipped, because they have members in the target
+    /// @return the groups that were skipped, because they have members in the target. A group that the target has
+    ///     refused is followed by the reason, in parentheses
     public static List<String> store(Site target, StateLog log, List<PackedReader> readers, List<CopiedTopic> topics) {
-        throw new UnsupportedOperationException();
+        var copies = ReadTopic.bySourceId(topics);
+        var groups = new HashMap<String, PackedReader>();
+        var queues = new ArrayList<CheckpointReader>();
+        for (var packed : readers) {
+            var reader = packed.unpack();
+            if (reader.hasQueueSettings()) {
+                queues.add(reader);
+            } else {
+                groups.put(reader.getName(), packed);
+            }
+        }
+        var skipped = new GroupOffsets(target, copies.values())
+                .follow(
+                        groups.keySet(),
+                        name -> Optional.ofNullable(groups.get(name))
+                                .map(group -> ReadTopic.translate(group.unpack(), copies))
+                                .orElse(List.of()));
+        log.update(state -> changes(state, queues, copies));
+        return skipped;
+    }
+
+    private static Changes changes(
+            MirrorState state, List<CheckpointReader> queues, Map<ByteString, ReadTopic> copies) {
+        var leftOut = state.all(Kind.TOPIC);
+        copies.values().forEach(copy -> leftOut.remove(copy.name()));
+        var stored = state.all(Kind.QUEUE);
+        var changes = new Changes();
+        for (var queue : queues) {
+            var earlier =
+                    Objects.requireNonNullElse(stored.remove(queue.getName()), CheckpointReader.getDefaultInstance());
+            var next = queue.toBuilder().clearPositions().addAllPositions(ReadTopic.translate(queue, copies));
+            QueueSetup.allTopics(queue)
+                    .flatMap(name -> Stream.ofNullable(leftOut.get(name)))
+                    .forEach(topic -> next.addAllPositions(positionsIn(topic, queue, earlier)));
+            if (!next.build().equals(earlier)) {
+                changes.put(Kind.QUEUE, queue.getName(), next.build());
+            }
+        }
+        stored.keySet().forEach(name -> changes.remove(Kind.QUEUE, name));
+        return changes;
+    }
+
+    /// Returns the positions in a topic that the checkpoint leaves out. They stay as they were, because the results of
+    /// later work may be missing. A queue that had none gets the offsets at which it began in the source.
+    private static List<CheckpointPosition> positionsIn(
+            MirroredTopic topic, CheckpointReader queue, CheckpointReader earlier) {
+        var kept = earlier.getPositionsList().stream()
+                .filter(one -> one.getTopicId().equals(topic.getTopicId()))
+                .toList();
+        if (!kept.isEmpty() || topic.getDiverged()) {
+            return kept;
+        }
+        return queue.getPositionsList().stream()
+                .filter(one -> one.getTopicId().equals(topic.getSourceTopicId()) && one.getFirstOffset() > 0)
+                .map(one -> one.toBuilder()
+                        .setTopicId(topic.getTopicId())
+                        .setOffset(one.getFirstOffset())
+                        .build())
+                .toList();
     }
 }

@@ -30,6 +30,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -133,7 +134,13 @@ public final class StateLog {
     /// @throws StateConflict if another process has written first
     /// @throws ProblemException if the outcome is unknown
     public MirrorState write(Changes changes) {
+        return update(_ -> changes);
+    }
+
+    /// As [#write]. No other thread writes between the decision and its changes.
+    public MirrorState update(Function<MirrorState, Changes> decision) {
         return inTurn(() -> {
+            var changes = decision.apply(state);
             var batch = RecordList.newBuilder();
             var next = state;
             long bytes = 0;

@@ -72,7 +72,7 @@ final class DelayCopy {
             for (int step = 0; step < topic.get().partitions().size(); step++) {
                 copy.steps.add(copy.resumed(copy.earlier(step)));
             }
-            new DelayScan(context.services(), topic.get(), copy.steps, copy::add)
+            new DelayScan(context.services(), topic.get().id(), copy.steps, copy::add)
                     .run(effort.deadline().get(), effort.patience())
                     .ifPresent(next::setProblem);
             next.clearSteps();

@@ -3,9 +3,10 @@ package io.weirlog.server.backup;
 import io.grpc.Channel;
 import io.grpc.Deadline;
 import io.grpc.StatusRuntimeException;
+import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.delay.StepLog;
-import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.InternalTopics;
 import io.weirlog.server.Positions;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
@@ -47,7 +48,7 @@ public final class DelayScan {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Channel services;
-    private final TopicImage steps;
+    private final TopicId steps;
     private final List<CheckpointStep.Builder> positions;
     private final Visitor visitor;
 
@@ -58,7 +59,7 @@ public final class DelayScan {
     }
 
     /// @param positions one for each step. The scan advances their offsets, and clears one whose log was truncated.
-    public DelayScan(Channel services, TopicImage steps, List<CheckpointStep.Builder> positions, Visitor visitor) {
+    public DelayScan(Channel services, TopicId steps, List<CheckpointStep.Builder> positions, Visitor visitor) {
         this.services = services;
         this.steps = steps;
         this.positions = positions;
@@ -101,8 +102,8 @@ public final class DelayScan {
     private boolean round(Deadline deadline) {
         var request = ListOffsetsRequest.newBuilder().setIsolation(Isolation.ISOLATION_READ_UNCOMMITTED);
         var numbers = IntStream.range(0, positions.size()).boxed().toList();
-        numbers.forEach(step ->
-                request.addPartitions(Positions.query(steps.name(), Uuids.bytes(steps.id()), step, Positions.LATEST)));
+        numbers.forEach(step -> request.addPartitions(
+                Positions.query(InternalTopics.DELAYED, Uuids.bytes(steps), step, Positions.LATEST)));
         List<ListedOffset> ends;
         try {
             ends = stub().listOffsets(request.build()).getOffsetsList();
@@ -110,7 +111,7 @@ public final class DelayScan {
             throw new ProblemException(RestoreProblems.of(e));
         }
         var problems = new ConcurrentSkipListMap<Integer, Problem>();
-        var whole = ClusterCalls.concurrently(numbers, step -> {
+        var whole = ServiceCalls.concurrently(numbers, step -> {
             try {
                 return read(step, ends.get(step), deadline);
             } catch (IOException | ProblemException | StatusRuntimeException e) {
@@ -143,7 +144,7 @@ public final class DelayScan {
             if (position.getEnd() != from) {
                 movedNanos = System.nanoTime();
             } else if (System.nanoTime() - movedNanos > STALL_NANOS_MAX) {
-                throw timedOut("a transaction is open in partition " + step + " of " + steps.name());
+                throw timedOut("a transaction is open in partition " + step + " of " + InternalTopics.DELAYED);
             }
         }
         return whole;
@@ -155,8 +156,8 @@ public final class DelayScan {
                 .setMinBytes(1)
                 .setMaxWait(ProtoTimes.duration(FETCH_WAIT_MILLIS));
         var partition = request.addPartitionsBuilder()
-                .setTopic(steps.name())
-                .setTopicId(Uuids.bytes(steps.id()))
+                .setTopic(InternalTopics.DELAYED)
+                .setTopicId(Uuids.bytes(steps))
                 .setPartition(step)
                 .setOffset(position.getEnd());
         if (position.hasLastLeaderEpoch()) {
@@ -185,7 +186,7 @@ public final class DelayScan {
         long cursor = position.getSeenCursor();
         for (var record : page.getRecords().getRecordsList()) {
             var value = record.getValue().asReadOnlyByteBuffer();
-            switch (DelayCodec.decode(new TopicPartition(steps.id(), step), record.getOffset(), 0, value)) {
+            switch (DelayCodec.decode(new TopicPartition(steps, step), record.getOffset(), 0, value)) {
                 case StepLog.Held held ->
                     parcels.add(CopiedParcel.newBuilder()
                             .setOffset(held.offset())
@@ -207,7 +208,7 @@ public final class DelayScan {
 
     private void requireTime(Deadline deadline) {
         if (deadline.isExpired()) {
-            throw timedOut("the time ran out before the end of " + steps.name());
+            throw timedOut("the time ran out before the end of " + InternalTopics.DELAYED);
         }
     }
 

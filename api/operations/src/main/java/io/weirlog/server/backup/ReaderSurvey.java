@@ -29,7 +29,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,16 +39,35 @@ import java.util.stream.Stream;
 /// Collects the positions of all groups and queues for one checkpoint. A coordinator that fails does not fail the
 /// checkpoint: its groups and queues keep the positions of the previous one.
 public final class ReaderSurvey {
-    private final GroupsServiceGrpc.GroupsServiceBlockingStub groups;
-    private final QueueServiceGrpc.QueueServiceBlockingStub queues;
-    private final QueueCoordinatorServiceGrpc.QueueCoordinatorServiceBlockingStub coordinators;
+    private static final long MIRROR_CALL_SECONDS = 5;
+
+    private final Channel services;
+    private final Supplier<Deadline> deadline;
+    private final Purpose purpose;
     private final Map<String, PackedReader> found = new ConcurrentSkipListMap<>();
     private volatile Optional<String> failure = Optional.empty();
 
+    /// A mirror is a client, which cannot ask for a queue's configurers.
+    public enum Purpose {
+        BACKUP,
+        MIRROR,
+        /// Fails while a transaction may still change the offsets of a group.
+        SWITCH
+    }
+
     public ReaderSurvey(Channel services, Deadline deadline) {
-        groups = GroupsServiceGrpc.newBlockingStub(services).withDeadline(deadline);
-        coordinators = QueueCoordinatorServiceGrpc.newBlockingStub(services).withDeadline(deadline);
-        queues = QueueServiceGrpc.newBlockingStub(services).withDeadline(deadline);
+        this(services, () -> deadline, Purpose.BACKUP);
+    }
+
+    private ReaderSurvey(Channel services, Supplier<Deadline> deadline, Purpose purpose) {
+        this.services = services;
+        this.deadline = deadline;
+        this.purpose = purpose;
+    }
+
+    /// Each call has a deadline of its own, because the cluster may be far away.
+    public ReaderSurvey(ServiceCalls calls, Purpose purpose) {
+        this(calls.services(), () -> Deadline.after(MIRROR_CALL_SECONDS, TimeUnit.SECONDS), purpose);
     }
 
     /// Names a reader uniquely: a group and a queue may share a name.
@@ -64,6 +85,16 @@ public final class ReaderSurvey {
     /// Blocks, and fails unless all coordinators answer.
     public List<PackedReader> allQueues() {
         addQueues();
+        return complete();
+    }
+
+    /// Blocks, and fails unless all coordinators answer.
+    public List<PackedReader> all() {
+        run();
+        return complete();
+    }
+
+    private List<PackedReader> complete() {
         ProblemException.throwIfPresent(
                 failure.map(why -> ServerProblems.unavailable(ErrorReason.ERROR_REASON_NOT_COORDINATOR, why)));
         return List.copyOf(found.values());
@@ -71,7 +102,7 @@ public final class ReaderSurvey {
 
     private void addQueues() {
         pages(token -> {
-            var page = queues.listQueues(ListQueuesRequest.newBuilder()
+            var page = queues().listQueues(ListQueuesRequest.newBuilder()
                     .setWithGroupConfigs(true)
                     .setPageToken(token)
                     .build());
@@ -82,8 +113,8 @@ public final class ReaderSurvey {
 
     private void addGroups() {
         pages(token -> {
-            var page = groups.listGroups(
-                    ListGroupsRequest.newBuilder().setPageToken(token).build());
+            var page = groups().listGroups(
+                            ListGroupsRequest.newBuilder().setPageToken(token).build());
             add(page.getGroupsList(), page.getProblemsList(), one -> group(one.getGroupId()));
             return page.getNextPageToken();
         });
@@ -134,15 +165,18 @@ public final class ReaderSurvey {
 
     private <T> void add(List<T> listed, List<Problem> problems, Function<T, CheckpointReader> describe) {
         problems.forEach(this::failed);
-        ClusterCalls.concurrently(listed, one -> {
-            try {
-                var reader = describe.apply(one);
-                found.put(title(reader), PackedReader.of(reader));
-            } catch (StatusRuntimeException e) {
-                failed(Problems.fromThrowable(e));
-            }
-            return one;
-        });
+        ServiceCalls.concurrently(
+                listed,
+                purpose == Purpose.BACKUP ? ServiceCalls.CONCURRENCY : ServiceCalls.DISTANT_CONCURRENCY,
+                one -> {
+                    try {
+                        var reader = describe.apply(one);
+                        found.put(title(reader), PackedReader.of(reader));
+                    } catch (StatusRuntimeException e) {
+                        failed(Problems.fromThrowable(e));
+                    }
+                    return one;
+                });
     }
 
     private void failed(Problem problem) {
@@ -153,8 +187,11 @@ public final class ReaderSurvey {
 
     private CheckpointReader group(String name) {
         var reader = CheckpointReader.newBuilder().setName(name);
-        var request = FetchOffsetsRequest.newBuilder().setGroupId(name).setAnyGroupId(true);
-        for (var offset : groups.fetchOffsets(request.build()).getOffsetsList()) {
+        var request = FetchOffsetsRequest.newBuilder()
+                .setGroupId(name)
+                .setAnyGroupId(true)
+                .setRequireStable(purpose == Purpose.SWITCH);
+        for (var offset : groups().fetchOffsets(request.build()).getOffsetsList()) {
             reader.addPositionsBuilder()
                     .setTopicId(offset.getTopicId())
                     .setPartition(offset.getPartition())
@@ -165,24 +202,31 @@ public final class ReaderSurvey {
     }
 
     private CheckpointReader queue(String name) {
-        var queue = queues.describeQueue(
-                DescribeQueueRequest.newBuilder().setQueue(name).build());
+        var queue = queues().describeQueue(
+                        DescribeQueueRequest.newBuilder().setQueue(name).build());
         var reader = CheckpointReader.newBuilder()
                 .setName(name)
                 .setQueueSettings(queue.getSettings())
                 .addAllQueueTopics(queue.getSummary().getTopicsList());
         // Only a coordinator at feature level 4 reports `gone_by` and supports this request.
-        if (queue.getSummary().getFigures().hasGoneBy()
+        if (purpose == Purpose.BACKUP
+                && queue.getSummary().getFigures().hasGoneBy()
                 && !queue.getSettings().getDeadTopic().isEmpty()) {
             var request = ChangeQueueRequest.newBuilder()
                     .setQueue(name)
                     .setRequestId(Uuids.bytes(UUID.randomUUID()))
                     .setReadConfigurers(true);
+            var coordinators =
+                    QueueCoordinatorServiceGrpc.newBlockingStub(services).withDeadline(deadline.get());
             reader.addAllQueueConfigurers(
                     coordinators.changeQueue(request.build()).getConfigurersList());
         }
         for (var partition : queue.getPartitionsList()) {
-
+            if (purpose != Purpose.BACKUP && partition.getOfDeadTopic()) {
+                var jobs = partition.getFigures();
+                long unfinished = jobs.getReady() + jobs.getLeased() + jobs.getWaiting() + jobs.getDying();
+                reader.setKickedJobs(reader.getKickedJobs() + unfinished);
+            }
             reader.addPositionsBuilder()
                     .setTopicId(partition.getTopicId())
                     .setPartition(partition.getPartition())
@@ -190,5 +234,13 @@ public final class ReaderSurvey {
                     .setOffset(partition.getStartOffset());
         }
         return reader.build();
+    }
+
+    private GroupsServiceGrpc.GroupsServiceBlockingStub groups() {
+        return GroupsServiceGrpc.newBlockingStub(services).withDeadline(deadline.get());
+    }
+
+    private QueueServiceGrpc.QueueServiceBlockingStub queues() {
+        return QueueServiceGrpc.newBlockingStub(services).withDeadline(deadline.get());
     }
 }

@@ -32,7 +32,10 @@ import java.util.stream.Stream;
 /// [ProblemException]. Thread-safe.
 public class ServiceCalls {
     private static final Backoff BACKOFF = new Backoff(50, 2_000);
-    private static final int CONCURRENCY = 16;
+    static final int CONCURRENCY = 16;
+
+    /// A distant cluster needs many calls at a time.
+    public static final int DISTANT_CONCURRENCY = 64;
 
     private final Channel services;
     private final Duration attemptMax;
@@ -54,8 +57,12 @@ public class ServiceCalls {
 
     /// Applies a blocking function to several items at a time, and keeps their order.
     public static <T, R> List<R> concurrently(Collection<T> items, Function<T, R> function) {
+        return concurrently(items, CONCURRENCY, function);
+    }
+
+    public static <T, R> List<R> concurrently(Collection<T> items, int concurrency, Function<T, R> function) {
         return items.stream()
-                .gather(Gatherers.mapConcurrent(CONCURRENCY, function))
+                .gather(Gatherers.mapConcurrent(concurrency, function))
                 .toList();
     }
 

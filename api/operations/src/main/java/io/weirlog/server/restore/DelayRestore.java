@@ -139,7 +139,7 @@ final class DelayRestore {
                 .limit(steps.get().partitions().size())
                 .toList();
         var read = new AtomicLong();
-        var scan = new DelayScan(calls.services(), steps.get(), positions, (_, parcels) -> {
+        var scan = new DelayScan(calls.services(), steps.get().id(), positions, (_, parcels) -> {
             read.addAndGet(parcels.size());
             for (var one : parcels) {
                 var parcel = one.getParcel();

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.Positions;
 import io.weirlog.server.Uuids;
-import io.weirlog.server.backup.ClusterCalls;
+import io.weirlog.server.backup.ServiceCalls;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.storage.v1.CheckpointReader;
 import io.weirlog.v1.ConsumerServiceGrpc;
@@ -40,7 +40,7 @@ final class LetterRestore {
     }
 
     /// Raises each position to the start of its log, because retention already applies to the topic.
-    static Map<Integer, Long> offsets(ClusterCalls calls, CheckpointReader reader, MetadataImage image) {
+    static Map<Integer, Long> offsets(ServiceCalls calls, CheckpointReader reader, MetadataImage image) {
         var offsets = new TreeMap<>(positions(reader, image));
         var dead = reader.getQueueSettings().getDeadTopic();
         for (var some : offsets.keySet().stream()

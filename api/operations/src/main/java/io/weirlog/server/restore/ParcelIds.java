@@ -1,7 +1,7 @@
 package io.weirlog.server.restore;
 
 /// A set of parcel ids with open addressing. It takes at most 24 bytes for an id, a third of a `HashSet`'s size.
-final class ParcelIds {
+public final class ParcelIds {
     /// Zero marks a free slot. The ids are hashes, so their low bits choose the slot.
     private long[] slots = new long[16];
 
@@ -9,7 +9,7 @@ final class ParcelIds {
     private boolean hasZero;
 
     /// Returns whether the id is new.
-    boolean add(long id) {
+    public boolean add(long id) {
         if (contains(id)) {
             return false;
         }
@@ -28,7 +28,7 @@ final class ParcelIds {
         return true;
     }
 
-    boolean contains(long id) {
+    public boolean contains(long id) {
         return id == 0 ? hasZero : slots[slot(id)] == id;
     }
 

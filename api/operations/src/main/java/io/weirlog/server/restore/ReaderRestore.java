@@ -7,10 +7,10 @@ import io.weirlog.internal.v1.QueueCoordinatorServiceGrpc;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.Uuids;
-import io.weirlog.server.backup.ClusterCalls;
 import io.weirlog.server.backup.PackedReader;
 import io.weirlog.server.backup.ReaderSurvey;
 import io.weirlog.server.backup.RestoreProblems;
+import io.weirlog.server.backup.ServiceCalls;
 import io.weirlog.server.queue.ConfigQueues;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.CheckpointPosition;
@@ -43,11 +43,11 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Restores the positions of one group or queue in the pending topics. If that fails, these topics fail.
-final class ReaderRestore {
-    /// This many positions keep a commit below 1 MiB, even if each has a note of 4 KiB.
-    static final int POSITIONS_PER_REQUEST = 200;
+public final class ReaderRestore {
+    /// A commit may have this many positions, even with notes of 4 KiB and the longest id of a Kafka group.
+    static final int POSITIONS_PER_REQUEST = 128;
 
-    private final ClusterCalls calls;
+    private final ServiceCalls calls;
     private final Function<ByteString, Optional<? extends Target>> lookup;
     private List<Target> topics;
 
@@ -56,8 +56,8 @@ final class ReaderRestore {
 
     private PackedReader packed;
 
-    /// A topic that is being restored, from the archive or the trash.
-    interface Target {
+    /// A topic that is being restored, from the archive or the trash, or by a mirror.
+    public interface Target {
         String name();
 
         TopicId id();
@@ -70,12 +70,18 @@ final class ReaderRestore {
         long clamp(int partition, long offset);
 
         void fail(String why);
+
+        /// Returns the value that the topic's config `mirror` must have at a commit.
+        default Optional<String> guard() {
+            return Optional.empty();
+        }
     }
 
     private record Place(Target topic, int partition) {}
 
     /// @param lookup finds the restore of a topic id of the backup
-    ReaderRestore(ClusterCalls calls, PackedReader packed, Function<ByteString, Optional<? extends Target>> lookup) {
+    public ReaderRestore(
+            ServiceCalls calls, PackedReader packed, Function<ByteString, Optional<? extends Target>> lookup) {
         this.calls = calls;
         this.packed = packed;
         this.lookup = lookup;
@@ -182,13 +188,14 @@ final class ReaderRestore {
         }
     }
 
-    void commit() {
+    public void commit() {
         for (var chunk : chunks(_ -> true)) {
             var request = CommitOffsetsRequest.newBuilder()
                     .setGroupId(reader.getName())
                     .setAnyGroupId(true);
             for (var entry : chunk) {
                 var place = entry.getKey();
+                place.topic.guard().ifPresent(mark -> request.putIfMirror(place.topic.name(), mark));
                 // Omit the leader epoch, because a lowered offset may belong to an earlier epoch.
                 request.addOffsetsBuilder()
                         .setTopic(place.topic.name())
@@ -285,7 +292,7 @@ final class ReaderRestore {
     }
 
     /// Leaves out the topics that the queue no longer reads. The position in the dead topic needs feature level 4.
-    void seekQueue(int featureLevel) {
+    public void seekQueue(int featureLevel) {
         var names = describeQueue().stream()
                 .flatMap(queue -> Stream.concat(
                         queue.getSummary().getTopicsList().stream().map(QueueTopic::getTopic),

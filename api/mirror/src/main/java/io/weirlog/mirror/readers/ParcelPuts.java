@@ -1,0 +1,171 @@
+package io.weirlog.mirror.readers;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.grpc.Status;
+import io.weirlog.common.TopicId;
+import io.weirlog.mirror.site.Site;
+import io.weirlog.mirror.site.TopicView;
+import io.weirlog.mirror.state.Kind;
+import io.weirlog.mirror.state.MirrorState;
+import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
+import io.weirlog.server.partition.RestoredTopics;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.storage.v1.DelayParcel;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.PutRequest;
+import io.weirlog.v1.QueueServiceGrpc;
+import io.weirlog.v1.RecordList;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/// Turns the source's parcels into calls of `QueueService.Put` to the promoted topics. Its methods block.
+final class ParcelPuts {
+    /// Each call is a transaction, whose time is mostly spent waiting.
+    private static final int CONCURRENCY = 128;
+
+    private static final int MERGED_BYTES_MAX = 256 << 10;
+
+    private final Site site;
+    private final String promotion;
+    private final List<Target> targets = new ArrayList<>();
+    private final Map<ByteString, Optional<Target>> byAddress = new HashMap<>();
+    private final SortedMap<String, Loss> losses = new TreeMap<>();
+
+    private record Target(TopicView topic, TopicId sourceId, int generation) {}
+
+    /// The parcels of a lane are put one after another. All overdue ones of a partition share a lane.
+    private record Lane(Target target, int partition, long dueMillis) {}
+
+    private record Loss(String topic, long jobs, String why) {}
+
+    ParcelPuts(Site site, MirrorState state, Collection<TopicView> topics) {
+        this.site = site;
+        promotion = state.role().getPromotion();
+        for (var topic : topics) {
+            state.get(Kind.TOPIC, topic.name())
+                    .ifPresent(entry -> Uuids.topicId(entry.getSourceTopicId())
+                            .ifPresent(id -> targets.add(new Target(topic, id, entry.getSourceGeneration()))));
+        }
+    }
+
+    /// Returns whether the parcel is to be put. One of an earlier generation is void: a promotion has put it again.
+    boolean admit(DelayParcel parcel) {
+        var target = target(parcel);
+        if (target.isEmpty()) {
+            note(new Loss(parcel.getTopic(), parcel.getRecordCount(), "their topic has no promoted copy"));
+        }
+        return target.filter(one -> parcel.getGeneration() >= one.generation()).isPresent();
+    }
+
+    /// The parcels of a deleted topic follow it to its restore from the trash or the archive.
+    private Optional<Target> target(DelayParcel parcel) {
+        return byAddress.computeIfAbsent(parcel.getTopicId(), address -> {
+            var id = Uuids.topicId(address).orElseThrow();
+            long fingerprint = RestoredTopics.fingerprint(address);
+            return targets.stream()
+                    .filter(one -> one.sourceId().equals(id)
+                            || RestoredTopics.replaces(one.sourceId(), id)
+                            || (one.topic().name().equals(parcel.getTopic())
+                                    && RestoredTopics.sourceFingerprint(one.sourceId()) == fingerprint))
+                    .findFirst();
+        });
+    }
+
+    /// The same arguments give the same requests.
+    ///
+    /// @param parcels admitted ones, in the order of their due times
+    void put(List<DelayParcel> parcels, long nowMillis) {
+        var lanes = new LinkedHashMap<Lane, List<DelayParcel>>();
+        for (var parcel : parcels) {
+            var target = target(parcel).orElseThrow();
+            var lane = new Lane(
+                    target,
+                    parcel.getPartition() % target.topic().partitions(),
+                    Math.max(parcel.getDueMillis(), nowMillis));
+            lanes.computeIfAbsent(lane, _ -> new ArrayList<>()).add(parcel);
+        }
+        Site.concurrently(lanes.entrySet(), CONCURRENCY, lane -> putInOrder(lane.getKey(), lane.getValue()))
+                .forEach(refused -> refused.forEach(this::note));
+    }
+
+    private List<Loss> putInOrder(Lane lane, List<DelayParcel> parcels) {
+        var refused = new ArrayList<Loss>();
+        for (var some : ParcelEntries.chunks(parcels, DelayParcel::getBatchBytes, MERGED_BYTES_MAX)) {
+            putOrSplit(lane, some, refused);
+        }
+        return refused;
+    }
+
+    /// Halves a refused request, so that a parcel fails alone.
+    private void putOrSplit(Lane lane, List<DelayParcel> parcels, List<Loss> refused) {
+        var refusal = send(lane, parcels);
+        if (refusal.isPresent() && parcels.size() == 1) {
+            refused.add(
+                    new Loss(lane.target().topic().name(), parcels.getFirst().getRecordCount(), refusal.get()));
+        } else if (refusal.isPresent()) {
+            Lists.partition(parcels, Math.ceilDiv(parcels.size(), 2)).forEach(half -> putOrSplit(lane, half, refused));
+        }
+    }
+
+    /// Returns why the records are invalid. All other failures may pass, so they are thrown and the jobs are kept.
+    private Optional<String> send(Lane lane, List<DelayParcel> parcels) {
+        var id = promotion + "/" + parcels.getFirst().getId() + "/" + parcels.size();
+        var request = PutRequest.newBuilder()
+                .setTopic(lane.target().topic().name())
+                .setPartition(lane.partition())
+                .setDueTime(ProtoTimes.timestamp(parcels.getLast().getDueMillis()))
+                .setRequestId(Uuids.bytes(UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8))));
+        try {
+            for (var parcel : parcels) {
+                request.addAllRecords(RecordList.parseFrom(parcel.getRecords()).getRecordsList());
+            }
+        } catch (InvalidProtocolBufferException _) {
+            return Optional.of("their records are damaged");
+        }
+        var whole = request.build();
+        return site.retry(() -> attempt(whole));
+    }
+
+    private Optional<String> attempt(PutRequest request) {
+        try {
+            site.call(QueueServiceGrpc.getPutMethod(), request);
+            return Optional.empty();
+        } catch (ProblemException e) {
+            var problem = e.problem();
+            if (problem.getCode() == Status.Code.INVALID_ARGUMENT.value()) {
+                return Optional.of(problem.getMessage());
+            }
+            // A leader may not know yet that the topic is open.
+            if (problem.getReason() == ErrorReason.ERROR_REASON_POLICY_VIOLATION
+                    || problem.getCode() == Status.Code.ABORTED.value()) {
+                throw new ProblemException(ServerProblems.unavailable(problem.getReason(), problem.getMessage()));
+            }
+            throw e;
+        }
+    }
+
+    private void note(Loss loss) {
+        losses.merge(
+                loss.topic(), loss, (first, next) -> new Loss(first.topic(), first.jobs() + next.jobs(), first.why()));
+    }
+
+    List<String> notes() {
+        return losses.values().stream()
+                .map(loss ->
+                        "%d delayed jobs of topic %s are dropped: %s".formatted(loss.jobs(), loss.topic(), loss.why()))
+                .toList();
+    }
+}

@@ -1,0 +1,174 @@
+package io.weirlog.mirror.readers;
+
+import com.google.protobuf.ByteString;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.mirror.site.Site;
+import io.weirlog.server.Positions;
+import io.weirlog.server.Uuids;
+import io.weirlog.server.queue.ConfigQueues;
+import io.weirlog.storage.v1.CheckpointPosition;
+import io.weirlog.storage.v1.CheckpointReader;
+import io.weirlog.v1.AlterQueueRequest;
+import io.weirlog.v1.CreateQueueRequest;
+import io.weirlog.v1.DescribeQueueRequest;
+import io.weirlog.v1.DescribeQueueResponse;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.QueueServiceGrpc;
+import io.weirlog.v1.QueueSettings;
+import io.weirlog.v1.QueueTopic;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Gives one queue of a promoted cluster its stored settings and positions, and leaves it paused. It blocks, and may be
+/// repeated after a kill at any call.
+///
+/// A missing queue is first created without topics. So it takes the same steps as the old queue of a former primary.
+final class QueueSetup {
+    private final Site site;
+    private final CheckpointReader stored;
+    private final String name;
+    private final Map<ByteString, ReadTopic> topics;
+    private final List<String> notes = new ArrayList<>();
+    private boolean mayRun = true;
+
+    /// @param topics the closed topics that the promotion will open, by their ids
+    QueueSetup(Site site, CheckpointReader stored, Map<ByteString, ReadTopic> topics) {
+        this.site = site;
+        this.stored = stored;
+        this.name = stored.getName();
+        this.topics = topics;
+    }
+
+    /// Returns the names of the topics of the jobs, and that of the dead topic.
+    static Stream<String> allTopics(CheckpointReader queue) {
+        return Stream.concat(
+                queue.getQueueTopicsList().stream().map(QueueTopic::getTopic),
+                Stream.of(queue.getQueueSettings().getDeadTopic()).filter(dead -> !dead.isEmpty()));
+    }
+
+    /// @param mayRun false if the queue is incomplete, so that its workers could lose jobs
+    record Outcome(String queue, boolean mayRun, List<String> notes) {}
+
+    Outcome run() {
+        ReadTopic.refusal(this::setUp).ifPresent(why -> keepPaused("it could not be set up: " + why));
+        return new Outcome(name, mayRun, notes);
+    }
+
+    private void setUp() {
+        var before = describe().orElseGet(this::create);
+        var change = change(before);
+        if (site.find(
+                        QueueServiceGrpc.getAlterQueueMethod(),
+                        change.build(),
+                        Set.of(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC))
+                .isEmpty()) {
+            change.getSettingsBuilder().setDeadTopic("");
+            site.call(QueueServiceGrpc.getAlterQueueMethod(), change.build());
+            keepPaused("its dead topic " + stored.getQueueSettings().getDeadTopic() + " does not exist");
+        }
+        var positions = stored.toBuilder().clearPositions().addAllPositions(positions(before));
+        ReadTopic.restore(site, positions, topics).seekQueue(Feature.QUEUE_CONTROLS.since());
+        // The order can change only now, since the seek has dropped the open jobs.
+        var rest = stored.getQueueSettings().toBuilder().clearDeadTopic().clearPaused();
+        site.call(
+                QueueServiceGrpc.getAlterQueueMethod(),
+                AlterQueueRequest.newBuilder()
+                        .setQueue(name)
+                        .setSettings(rest.setJitter(rest.getJitter()))
+                        .build());
+        if (stored.getKickedJobs() > 0) {
+            notes.add(
+                    "queue '%s' had %d unfinished jobs from a kick, which are dead letters again. Repeat it: weirlog queue kick %s"
+                            .formatted(name, stored.getKickedJobs(), name));
+        }
+    }
+
+    private void keepPaused(String why) {
+        mayRun = false;
+        notes.add("queue '%s' is not resumed, because %s. Mend that, and run: weirlog queue resume %s"
+                .formatted(name, why, name));
+    }
+
+    private Optional<DescribeQueueResponse> describe() {
+        return site.find(
+                QueueServiceGrpc.getDescribeQueueMethod(),
+                DescribeQueueRequest.newBuilder().setQueue(name).build(),
+                Set.of(ErrorReason.ERROR_REASON_UNKNOWN_QUEUE));
+    }
+
+    /// Without this mark, a queue that names no topic would read the topic of its own name.
+    private DescribeQueueResponse create() {
+        var settings = QueueSettings.newBuilder().putShareConfigs(ConfigQueues.MARK, ConfigQueues.MARK_CONFIGS);
+        var request = CreateQueueRequest.newBuilder()
+                .setQueue(name)
+                .setSettings(settings)
+                .setRequestId(Uuids.bytes(UUID.randomUUID()));
+        site.call(QueueServiceGrpc.getCreateQueueMethod(), request.build());
+        return DescribeQueueResponse.newBuilder().setSettings(settings).build();
+    }
+
+    /// Added topics are read from their start until the seek, so that a repetition finds no position that skips jobs.
+    private AlterQueueRequest.Builder change(DescribeQueueResponse before) {
+        var wanted = stored.getQueueSettings();
+        // An absent setting would stay unchanged.
+        var settings = wanted.toBuilder()
+                .setMaxCrashes(wanted.getMaxCrashes())
+                .setJitter(wanted.getJitter())
+                .setPaused(wanted.getPaused() || stored.getQueueTopicsCount() > 0)
+                .clearOrderByKey()
+                .clearStartAgo()
+                .setStart(Positions.EARLIEST);
+        before.getSettings()
+                .getShareConfigsMap()
+                .keySet()
+                .forEach(key -> settings.putShareConfigs(key, wanted.getShareConfigsOrDefault(key, "")));
+        var change = AlterQueueRequest.newBuilder().setQueue(name).setSettings(settings);
+        var surplus = before.getSummary().getTopicsList().stream()
+                .map(QueueTopic::getTopic)
+                .collect(Collectors.toCollection(TreeSet::new));
+        var opened = topics.values().stream().map(ReadTopic::name).collect(Collectors.toSet());
+        for (var topic : stored.getQueueTopicsList()) {
+            if (opened.contains(topic.getTopic())) {
+                surplus.remove(topic.getTopic());
+                change.addSetTopics(topic);
+            } else {
+                notes.add("queue '%s' does not read topic %s, which is not promoted".formatted(name, topic.getTopic()));
+            }
+        }
+        return change.addAllRemoveTopics(surplus);
+    }
+
+    /// Returns a position for each partition. Without a stored one, the queue keeps its own or reads from the start.
+    private Collection<CheckpointPosition> positions(DescribeQueueResponse before) {
+        var positions = new LinkedHashMap<Place, CheckpointPosition>();
+        var names = allTopics(stored).collect(Collectors.toSet());
+        for (var topic : topics.values()) {
+            for (int number = 0; names.contains(topic.name()) && topic.hasPartition(number); number++) {
+                var place = new Place(topic.view().id(), number);
+                positions.put(place, place.at(0).build());
+            }
+        }
+        for (var own : before.getPartitionsList()) {
+            var place = new Place(own.getTopicId(), own.getPartition());
+            // A queue begins at the end of its dead topic, so an interrupted setup may have left it there.
+            if (!own.getOfDeadTopic()) {
+                positions.replace(
+                        place,
+                        place.at(own.getStartOffset())
+                                .setFirstOffset(own.getFirstOffset())
+                                .build());
+            }
+        }
+        stored.getPositionsList().forEach(one -> positions.replace(Place.of(one), one));
+        return positions.values();
+    }
+}
