@@ -37,11 +37,14 @@ final class QueueSetup {
     private final CheckpointReader stored;
     private final String name;
     private final Map<ByteString, ReadTopic> topics;
+    private final boolean isFirst;
     private final List<String> notes = new ArrayList<>();
     private boolean mayRun = true;
 
     /// @param topics the closed topics that the promotion will open, by their ids
-    QueueSetup(Site site, CheckpointReader stored, Map<ByteString, ReadTopic> topics) {
+    /// @param isFirst false if the promotion may have opened other topics, in which the queue must stay as it is
+    QueueSetup(Site site, CheckpointReader stored, Map<ByteString, ReadTopic> topics, boolean isFirst) {
+        this.isFirst = isFirst;
         this.site = site;
         this.stored = stored;
         this.name = stored.getName();
@@ -83,7 +86,7 @@ final class QueueSetup {
                 QueueServiceGrpc.getAlterQueueMethod(),
                 AlterQueueRequest.newBuilder()
                         .setQueue(name)
-                        .setSettings(rest.setJitter(rest.getJitter()))
+                        .setSettings(rest.setJitter(stored.getQueueSettings().getJitter()))
                         .build());
         if (stored.getKickedJobs() > 0) {
             notes.add(
@@ -140,11 +143,11 @@ final class QueueSetup {
             if (opened.contains(topic.getTopic())) {
                 surplus.remove(topic.getTopic());
                 change.addSetTopics(topic);
-            } else {
-                notes.add("queue '%s' does not read topic %s, which is not promoted".formatted(name, topic.getTopic()));
+            } else if (isFirst) {
+                notes.add("queue '%s' does not read topic %s, which the promotion does not open now".formatted(name, topic.getTopic()));
             }
         }
-        return change.addAllRemoveTopics(surplus);
+        return isFirst ? change.addAllRemoveTopics(surplus) : change;
     }
 
     /// Returns a position for each partition. Without a stored one, the queue keeps its own or reads from the start.

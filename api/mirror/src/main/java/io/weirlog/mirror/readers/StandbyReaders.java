@@ -60,7 +60,7 @@ public final class StandbyReaders {
     /// Gives the queues their stored settings and positions, and moves the groups' offsets into the topics' extents.
     /// It changes nothing if the promotion only undoes a demotion.
     ///
-    /// @param topics those that the promotion will open. They are still closed
+    /// @param topics those that the promotion will open. They are still closed. A later call may add others
     /// @return sentences about what could not be set up
     public List<String> setUp(Collection<TopicView> topics, Map<String, Extent> extents) {
         var state = log.state();
@@ -68,7 +68,10 @@ public final class StandbyReaders {
             return List.of();
         }
         var byId = ReadTopic.byId(topics, extents);
+        boolean isFirst = !state.role().getPrepared();
+        var names = topics.stream().map(TopicView::name).collect(Collectors.toSet());
         var stored = state.all(Kind.QUEUE);
+        stored.values().removeIf(queue -> !isFirst && QueueSetup.allTopics(queue).noneMatch(names::contains));
         var marks = new Changes();
         stored.forEach((name, queue) -> {
             if (queue.getQueueSettings().getPaused()) {
@@ -78,9 +81,9 @@ public final class StandbyReaders {
             }
         });
         log.write(marks);
-        var notes = new ArrayList<>(deleteSurplus(state));
+        var notes = new ArrayList<String>(isFirst ? deleteSurplus(state) : List.of());
         var incomplete = new Changes();
-        for (var outcome : Site.concurrently(stored.values(), queue -> new QueueSetup(site, queue, byId).run())) {
+        for (var outcome : Site.concurrently(stored.values(), queue -> new QueueSetup(site, queue, byId, isFirst).run())) {
             notes.addAll(outcome.notes());
             if (!outcome.mayRun()) {
                 incomplete.remove(Kind.PAUSE, outcome.queue());
