@@ -92,6 +92,11 @@ weirlog_jvm_options() { # sets common_options, the same for all commands, and op
         weirlog_memory_options '' ''
         ;;
     produce | consume | migrate) options='' && weirlog_memory_options -XX:+UseSerialGC -Xmx512m ;;
+    # A mirror runs for months. Without heap it must end, so that its supervisor starts it again.
+    mirror)
+        options='-XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled'
+        weirlog_memory_options -XX:+UseSerialGC -Xmx512m
+        ;;
     *) options=-XX:TieredStopAtLevel=1 && weirlog_memory_options -XX:+UseSerialGC -Xmx128m ;;
     esac
     # Without a locale, as in cron or a container, the JVM would read arguments as ASCII and change all other characters.

@@ -17,6 +17,7 @@ import io.weirlog.cli.group.GroupCommand;
 import io.weirlog.cli.inspect.LogCommand;
 import io.weirlog.cli.inspect.MetadataCommand;
 import io.weirlog.cli.migrate.MigrateCommand;
+import io.weirlog.cli.mirror.MirrorCommand;
 import io.weirlog.cli.node.DevCommand;
 import io.weirlog.cli.node.PodCommands;
 import io.weirlog.cli.node.ProbeCommand;
@@ -77,6 +78,7 @@ final class Subcommands {
                             new Entry("config", ConfigCommand::new),
                             new Entry("disk", DiskCommand::new),
                             new Entry("archive", ArchiveCommand::new),
+                            new Entry("mirror", MirrorCommand::new),
                             new Entry("migrate", MigrateCommand::new))),
             new Group(
                     "Security and limits",

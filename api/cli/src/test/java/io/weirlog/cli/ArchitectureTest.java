@@ -24,6 +24,7 @@ import io.weirlog.server.memory.MemoryPlan;
 import io.weirlog.server.request.RequestMemory;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -58,6 +59,7 @@ class ArchitectureTest {
                 "server",
                 "kafka",
                 "client",
+                "mirror",
                 "cli")) {
             assertTrue(
                     WEIRLOG.stream().anyMatch(one -> one.getPackageName().startsWith("io.weirlog." + name)),
@@ -115,25 +117,29 @@ class ArchitectureTest {
                 .definedBy("io.weirlog.kafka..")
                 .layer("client")
                 .definedBy("io.weirlog.client..")
+                .layer("mirror")
+                .definedBy("io.weirlog.mirror..")
                 .layer("cli")
                 .definedBy("io.weirlog.cli..")
                 .whereLayer("log files")
                 .mayOnlyBeAccessedByLayers("cli")
                 .whereLayer("log")
-                .mayOnlyBeAccessedByLayers("replication", "server", "kafka")
+                .mayOnlyBeAccessedByLayers("replication", "server", "kafka", "mirror")
                 .whereLayer("replication")
                 .mayOnlyBeAccessedByLayers("server", "kafka")
                 .whereLayer("metadata")
-                .mayOnlyBeAccessedByLayers("server", "metadata files", "kafka")
+                .mayOnlyBeAccessedByLayers("server", "metadata files", "kafka", "mirror")
                 .whereLayer("metadata files")
                 .mayOnlyBeAccessedByLayers("cli", "server")
                 .whereLayer("coordinator")
                 .mayOnlyBeAccessedByLayers("server", "kafka")
                 .whereLayer("server")
-                .mayOnlyBeAccessedByLayers("cli", "kafka")
+                .mayOnlyBeAccessedByLayers("cli", "kafka", "mirror")
                 .whereLayer("kafka")
                 .mayOnlyBeAccessedByLayers("cli")
                 .whereLayer("client")
+                .mayOnlyBeAccessedByLayers("cli", "mirror")
+                .whereLayer("mirror")
                 .mayOnlyBeAccessedByLayers("cli")
                 .whereLayer("cli")
                 .mayNotBeAccessedByAnyLayer()
@@ -153,6 +159,7 @@ class ArchitectureTest {
                         "io.weirlog.log.fault",
                         "io.weirlog.replication..",
                         "io.weirlog.metadata..",
+                        "io.weirlog.mirror..",
                         "io.weirlog.server..")
                 .should()
                 .dependOnClassesThat()
@@ -260,6 +267,40 @@ class ArchitectureTest {
                 .dependOnClassesThat(subtypesOf(Thread.class))
                 .orShould()
                 .callMethod(UUID.class, "randomUUID")
+                .orShould()
+                .callMethod(System.class, "currentTimeMillis")
+                .orShould()
+                .callMethod(System.class, "nanoTime")
+                .check(WEIRLOG);
+    }
+
+    /// A simulation replays the mirror's decisions only if they depend on nothing but its events.
+    @Test
+    void theMachineOfTheMirrorIsPure() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.weirlog.mirror.core..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(
+                        "java.io..",
+                        "java.nio.file..",
+                        "java.net..",
+                        "java.util.concurrent..",
+                        "java.util.random..",
+                        "org.slf4j..",
+                        "io.grpc..",
+                        "io.weirlog.client..")
+                .orShould()
+                .dependOnClassesThat(subtypesOf(InstantSource.class))
+                .orShould()
+                .dependOnClassesThat(subtypesOf(Random.class))
+                .orShould()
+                .dependOnClassesThat(subtypesOf(Thread.class))
+                .orShould()
+                .callMethod(UUID.class, "randomUUID")
+                .orShould()
+                .callMethod(Instant.class, "now")
                 .orShould()
                 .callMethod(System.class, "currentTimeMillis")
                 .orShould()
@@ -463,7 +504,11 @@ class ArchitectureTest {
                 + "|.*\\.(ReplicationClock|Time)\\.SYSTEM");
         var readers = WEIRLOG.stream()
                 .filter(not(resideInAnyPackage(
-                        "io.weirlog.client..", "io.weirlog.cli..", "io.weirlog.kafka.migrate", "io.weirlog.pool")))
+                        "io.weirlog.client..",
+                        "io.weirlog.cli..",
+                        "io.weirlog.mirror..",
+                        "io.weirlog.kafka.migrate",
+                        "io.weirlog.pool")))
                 .filter(one -> one.getAccessesFromSelf().stream()
                         .anyMatch(access -> reading.matcher(access.getTarget().getFullName())
                                 .matches()))

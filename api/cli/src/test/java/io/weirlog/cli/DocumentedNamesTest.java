@@ -143,6 +143,7 @@ class DocumentedNamesTest {
                 "api/services",
                 "api/operations",
                 "api/server",
+                "api/mirror",
                 "api/cli",
                 "metadata-raft",
                 "replication")) {

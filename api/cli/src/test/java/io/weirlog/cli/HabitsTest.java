@@ -133,6 +133,7 @@ class HabitsTest {
     @CsvSource({
         "-b host consume t, -Xmx512m",
         "--verbose topic -o=json produce t, -Xmx512m",
+        "mirror run --from a, -XX:+ExitOnOutOfMemoryError",
         "-b consume topic list, -Xmx128m"
     })
     void theLauncherFindsTheCommandBehindOptions(String line, String heap) throws Exception {

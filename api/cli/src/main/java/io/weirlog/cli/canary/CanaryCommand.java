@@ -7,12 +7,11 @@ import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.cli.support.Interruption;
+import io.weirlog.cli.support.MetricsPort;
 import io.weirlog.common.SafeText;
 import io.weirlog.server.config.Units;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -28,7 +27,6 @@ import picocli.CommandLine.Option;
         })
 public final class CanaryCommand extends ClientCommand {
     private static final int METRICS_PORT_DEFAULT = 7170;
-    private static final int PORT_MAX = 65_535;
     /// At this rate the checker still remembers each record at the next pass.
     private static final Duration INTERVAL_MIN = Duration.ofMillis(50);
 
@@ -86,7 +84,7 @@ public final class CanaryCommand extends ClientCommand {
             return run(registry);
         }
         try (var port = new MetricsPort(metricsHost, metricsPort.orElse(METRICS_PORT_DEFAULT), registry)) {
-            log("metrics are at " + port.url());
+            streams().log("metrics are at " + port.url());
             return run(registry);
         }
     }
@@ -111,9 +109,9 @@ public final class CanaryCommand extends ClientCommand {
             throw usageError("--max-outage must be at least " + INTERVALS_PER_OUTAGE_MIN
                     + " times --interval, and at most " + Units.showDuration(OUTAGE_MAX));
         }
-        if (metricsPort.filter(port -> port < 0 || port > PORT_MAX).isPresent()) {
-            throw usageError("--metrics-port must be from 0 to " + PORT_MAX + ", not " + metricsPort.orElseThrow());
-        }
+        metricsPort.flatMap(MetricsPort::mistake).ifPresent(mistake -> {
+            throw usageError(mistake);
+        });
     }
 
     private int run(MeterRegistry registry) throws CommandFailed {
@@ -137,7 +135,7 @@ public final class CanaryCommand extends ClientCommand {
         var options = new CanaryOptions(topic, interval, outageMax, replicas, clock);
         try (clock;
                 var client = bootstrap.client(options.requestTimeout());
-                var canary = new Canary(client, options, registry, this::log)) {
+                var canary = new Canary(client, options, registry, streams()::log)) {
             if (duration.isPresent()) {
                 canary.verify(elapsed -> elapsed.compareTo(duration.get()) >= 0, interruption::isRequested);
             } else {
@@ -148,9 +146,5 @@ public final class CanaryCommand extends ClientCommand {
             streams().out().flush();
             return report.failure();
         }
-    }
-
-    private void log(String line) {
-        streams().err().println(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + ErrorLines.oneLine(line));
     }
 }

@@ -1,12 +1,8 @@
 package io.weirlog.cli.support;
 
-import com.google.common.base.Throwables;
 import com.google.common.net.HostAndPort;
-import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.tls.TlsFiles;
-import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -16,7 +12,6 @@ import java.util.function.UnaryOperator;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /// The options that name the cluster and configure the connection to it.
@@ -115,17 +110,7 @@ public final class BootstrapOption {
 
     /// Returns the TLS files of the clients; empty if they use plain text.
     public Optional<TlsFiles> tlsFiles() {
-        var authorities = path(tlsAuthorities, "WEIRLOG_TLS_CA");
-        var certificate = path(tlsCertificate, "WEIRLOG_TLS_CERTIFICATE");
-        var key = path(tlsKey, "WEIRLOG_TLS_KEY");
-        if (certificate.isPresent() != key.isPresent()) {
-            throw new IllegalArgumentException("--tls-certificate and --tls-key must be used together");
-        }
-        if (authorities.isEmpty() && certificate.isPresent()) {
-            throw new IllegalArgumentException("--tls-certificate needs --tls-ca");
-        }
-        return authorities.map(trusted ->
-                new TlsFiles(certificate.map(own -> new TlsFiles.Own(own, key.orElseThrow())), trusted));
+        return given().tlsFiles(variables());
     }
 
     /// Changes the environment of a child process as if the connection file, if there is one, had been sourced.
@@ -149,19 +134,12 @@ public final class BootstrapOption {
     }
 
     private synchronized Map<String, String> variables() {
-        fileVariables = fileVariables.or(() -> file().map(this::read));
+        fileVariables = fileVariables.or(() -> file().map(given()::read));
         return fileVariables.orElseGet(System::getenv);
     }
 
-    private Map<String, String> read(Path file) {
-        try {
-            return ConnectionFile.read(file);
-        } catch (IOException | IllegalArgumentException unusable) {
-            throw wrong(ErrorLines.describe(unusable), unusable);
-        }
-    }
-
-    private String addresses() {
+    /// Returns the bootstrap addresses, as the user has given them.
+    public String addresses() {
         if (command.commandLine().getParseResult().hasMatchedOption("--bootstrap-server")) {
             return addresses;
         }
@@ -172,10 +150,6 @@ public final class BootstrapOption {
         return named == null ? addresses : named;
     }
 
-    private Optional<Path> path(Optional<Path> option, String variable) {
-        return option.or(() -> Optional.ofNullable(variables().get(variable)).map(Path::of));
-    }
-
     /// Like [#client()], with further settings. They also apply to later clients.
     public WeirlogClient client(UnaryOperator<WeirlogClient.Builder> adjusted) {
         try {
@@ -183,34 +157,18 @@ public final class BootstrapOption {
             configured = Optional.of(builder);
             return adjusted.apply(builder).build();
         } catch (IllegalArgumentException unusable) {
-            throw wrong(String.valueOf(unusable.getMessage()), unusable);
+            throw given().wrong(String.valueOf(unusable.getMessage()), unusable);
         }
     }
 
     private WeirlogClient.Builder builder(String brokers) {
-        var builder = WeirlogClient.builder().clientId("weirlog-cli").bootstrapOnly(bootstrapOnly);
-        try {
-            builder.bootstrap(brokers);
-        } catch (IllegalArgumentException malformed) {
-            throw wrong("--bootstrap-server: " + malformed.getMessage(), malformed);
-        }
-        tlsFiles().map(BootstrapOption::tls).ifPresent(builder::tls);
+        var builder =
+                given().builder("--bootstrap-server", brokers, variables()).bootstrapOnly(bootstrapOnly);
         login.addTo(builder, variables());
         return builder;
     }
 
-    private static TlsOptions tls(TlsFiles files) {
-        var options = TlsOptions.trusting(files.authorities());
-        return files.own()
-                .map(own -> options.withCertificate(own.certificate(), own.key()))
-                .orElse(options);
-    }
-
-    private ParameterException wrong(String message, Exception cause) {
-        var needsSudo = file().isPresent() && Throwables.getRootCause(cause) instanceof AccessDeniedException;
-        return new ParameterException(
-                command.commandLine(),
-                message + file().map(ConnectionAdvice::naming).orElse("") + (needsSudo ? ": use sudo" : ""),
-                cause);
+    private ConnectionValues given() {
+        return new ConnectionValues(command, "--", file(), tlsAuthorities, tlsCertificate, tlsKey);
     }
 }

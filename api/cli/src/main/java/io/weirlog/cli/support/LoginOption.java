@@ -1,9 +1,6 @@
 package io.weirlog.cli.support;
 
 import io.weirlog.client.WeirlogClient;
-import java.io.Console;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -49,70 +46,9 @@ public final class LoginOption {
     /// @param variables they apply where an option is not given
     /// @throws IllegalArgumentException if the credentials cannot be used
     public void addTo(WeirlogClient.Builder client, Map<String, String> variables) {
-        var login = credentials.orElseGet(() -> credentials(variables));
+        var login = credentials.orElseGet(
+                () -> new Login("--", user, passwordFile, tokenFile, token).credentials(variables));
         credentials = Optional.of(login);
         login.accept(client);
-    }
-
-    private Consumer<WeirlogClient.Builder> credentials(Map<String, String> variables) {
-        if (tokenFile.isPresent()) {
-            return byTokenFile(tokenFile.get());
-        }
-        if (token.isPresent()) {
-            return client -> client.token(token.orElseThrow());
-        }
-        var name = user.or(() -> variable(variables, "WEIRLOG_USER"));
-        if (name.isPresent()) {
-            var password = password(name.get(), variables);
-            return client -> client.login(name.get(), password.clone());
-        }
-        var text = variable(variables, "WEIRLOG_TOKEN");
-        if (text.isPresent()) {
-            // A secret that was made from a file ends with a line break.
-            return client -> client.token(text.get().strip());
-        }
-        return variable(variables, "WEIRLOG_TOKEN_FILE")
-                .map(file -> byTokenFile(Path.of(file)))
-                .orElse(_ -> {});
-    }
-
-    private static Consumer<WeirlogClient.Builder> byTokenFile(Path file) {
-        var first = read(file);
-        return client -> {
-            client.token(first);
-            if (Files.isRegularFile(file)) { // A pipe can be read only once.
-                client.token(() -> read(file)); // Read the file again, since the token may be renewed.
-            }
-        };
-    }
-
-    private static Optional<String> variable(Map<String, String> variables, String name) {
-        return Optional.ofNullable(variables.get(name)).filter(value -> !value.isEmpty());
-    }
-
-    private char[] password(String of, Map<String, String> variables) {
-        var file = passwordFile.or(
-                () -> variable(variables, "WEIRLOG_PASSWORD_FILE").map(Path::of));
-        if (file.isPresent()) {
-            return secret(file.get());
-        }
-        var terminal = Optional.ofNullable(System.console())
-                .filter(Console::isTerminal)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "there is no terminal for the password prompt: use --login-password-file FILE"));
-        var password = terminal.readPassword("Password of %s: ", ErrorLines.oneLine(of));
-        return password == null ? new char[0] : password;
-    }
-
-    private static String read(Path tokenFile) {
-        return String.valueOf(secret(tokenFile)).strip();
-    }
-
-    private static char[] secret(Path file) {
-        try {
-            return SecretLine.read(file, file.toString());
-        } catch (IOException e) {
-            throw new IllegalArgumentException(ErrorLines.describe(e), e);
-        }
     }
 }

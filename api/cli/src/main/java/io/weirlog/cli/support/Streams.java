@@ -7,6 +7,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 
 /// A process's standard streams. Output is UTF-8 regardless of the locale, as most records are.
 ///
@@ -31,6 +33,11 @@ public record Streams(
     /// Prints an error or a warning on one line.
     public void report(String text) {
         err.println("weirlog: " + ErrorLines.oneLine(text));
+    }
+
+    /// Prints a line with the time, for a command that runs long.
+    public void log(String text) {
+        err.println(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + ErrorLines.oneLine(text));
     }
 
     public static Streams ofProcess() {

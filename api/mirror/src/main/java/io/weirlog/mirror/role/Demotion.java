@@ -7,6 +7,7 @@ import static io.weirlog.server.explain.text.FindingTexts.names;
 import io.grpc.CallOptions;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.mirror.readers.StandbyReaders;
 import io.weirlog.mirror.schemas.StandbySubjects;
 import io.weirlog.mirror.site.Site;
@@ -41,7 +42,6 @@ import java.util.function.Consumer;
 /// The role says DEMOTED only when no topic can grow any more, because a promotion of the other site relies on that
 /// (Y6). Every earlier step looks at the cluster and does what is missing.
 public final class Demotion {
-    private static final int FEATURE_LEVEL = 6;
     private static final long ASK_MILLIS = 3_000;
 
     /// A client may reach only its bootstrap addresses. By this time, a broker has the metadata or has lost its
@@ -191,9 +191,10 @@ public final class Demotion {
 
     private static boolean hasWork(RoleChange change, MirrorState state) throws RoleChangeFailed {
         int level = describe(change).getFeatureLevel();
-        if (level < FEATURE_LEVEL) {
-            throw new RoleChangeFailed("a mirror needs feature level " + FEATURE_LEVEL + ", but the cluster has level "
-                    + level + ": upgrade all nodes, and then run `weirlog cluster upgrade`");
+        if (!Feature.MIRRORS.isIn(level)) {
+            throw new RoleChangeFailed(
+                    "a mirror needs feature level " + Feature.MIRRORS.since() + ", but the cluster has level " + level
+                            + ": upgrade all nodes, and then run `weirlog cluster upgrade`");
         }
         var topics = change.catalog.topics().values();
         boolean hasWork = switch (state.phase()) {

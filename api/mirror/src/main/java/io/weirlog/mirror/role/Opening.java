@@ -154,6 +154,8 @@ final class Opening {
     private Optional<MirrorEnds> fork(TopicView topic) {
         return standby.entry(topic)
                 .filter(entry -> entry.getState() == MirroredTopicState.MIRRORED_TOPIC_STATE_FOLLOWING)
+                // A former primary's topic has no checked offsets until `run` has found it within the last fork.
+                .filter(entry -> entry.getPartitionsCount() > 0)
                 .map(entry -> MirrorEnds.newBuilder()
                         .setTopicId(topic.id())
                         .setSourceTopicId(entry.getSourceTopicId())

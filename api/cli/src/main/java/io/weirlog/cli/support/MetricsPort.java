@@ -1,21 +1,29 @@
-package io.weirlog.cli.canary;
+package io.weirlog.cli.support;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.weirlog.cli.support.CommandFailed;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 
 /// Serves `/metrics` for Prometheus, without TLS or a login.
-final class MetricsPort implements AutoCloseable {
+public final class MetricsPort implements AutoCloseable {
     private static final int NO_BODY = -1;
+    private static final int PORT_MAX = 65_535;
 
     private final HttpServer server;
 
-    MetricsPort(String host, int port, PrometheusMeterRegistry registry) throws CommandFailed {
+    /// Returns the usage error for this value of `--metrics-port`.
+    public static Optional<String> mistake(int port) {
+        return port < 0 || port > PORT_MAX
+                ? Optional.of("--metrics-port must be from 0 to " + PORT_MAX + ", not " + port)
+                : Optional.empty();
+    }
+
+    public MetricsPort(String host, int port, PrometheusMeterRegistry registry) throws CommandFailed {
         // The JDK's server takes its bounds only from properties, and has none by default. The times are seconds.
         System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", "64");
         System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "30");
@@ -47,7 +55,7 @@ final class MetricsPort implements AutoCloseable {
         }
     }
 
-    String url() {
+    public String url() {
         var host = server.getAddress().getHostString();
         return "http://" + (host.contains(":") ? "[" + host + "]" : host) + ":"
                 + server.getAddress().getPort() + "/metrics";

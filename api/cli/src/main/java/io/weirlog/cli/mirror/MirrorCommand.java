@@ -1,0 +1,14 @@
+package io.weirlog.cli.mirror;
+
+import picocli.CommandLine.Command;
+
+@Command(
+        name = "mirror",
+        description = "Keep a standby cluster with equal offsets, and switch to it.",
+        subcommands = {
+            MirrorRunCommand.class,
+            MirrorStatusCommand.class,
+            MirrorDemoteCommand.class,
+            MirrorPromoteCommand.class
+        })
+public final class MirrorCommand {}

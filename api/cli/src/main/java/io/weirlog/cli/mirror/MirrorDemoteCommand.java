@@ -1,0 +1,36 @@
+package io.weirlog.cli.mirror;
+
+import io.weirlog.mirror.role.Demotion;
+import io.weirlog.mirror.role.RoleChangeFailed;
+import io.weirlog.mirror.site.Site;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+
+@Command(
+        name = "demote",
+        description = {
+            "Close a cluster to writers, so that it can become a standby. Shows its plan, and asks for confirmation.",
+            "The command pauses the queues, closes the topics and the schema registry, and waits for open transactions. If it fails or is killed, repeat it. 'weirlog mirror promote --force' undoes it."
+        })
+final class MirrorDemoteCommand extends RoleChangeCommand {
+    MirrorDemoteCommand() {
+        super("Demote", "demoted");
+    }
+
+    @Override
+    List<String> plan(Site site, Duration timeout) throws RoleChangeFailed {
+        return new Demotion(site, timeout).plan();
+    }
+
+    @Override
+    void run(Site site, Duration timeout, Consumer<String> notes) throws RoleChangeFailed {
+        new Demotion(site, timeout).run(notes);
+    }
+
+    @Override
+    String role() {
+        return "demoted";
+    }
+}

@@ -1,0 +1,56 @@
+package io.weirlog.cli.mirror;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.mirror.core.Progress;
+import java.time.InstantSource;
+import java.util.OptionalLong;
+import java.util.function.ToIntFunction;
+
+/// The metrics of `weirlog mirror run`. Thread-safe.
+final class MirrorMeters {
+    private final InstantSource clock;
+    private volatile Progress progress = Progress.waiting("", false, OptionalLong.empty());
+    private volatile OptionalLong copyingSinceMillis = OptionalLong.empty();
+
+    MirrorMeters(MeterRegistry registry, InstantSource clock) {
+        this.clock = clock;
+        Gauge.builder("weirlog.mirror.copying", () -> progress.isCopying() ? 1 : 0)
+                .register(registry);
+        Gauge.builder("weirlog.mirror.standby", () -> progress.isStandby() ? 1 : 0)
+                .register(registry);
+        Gauge.builder("weirlog.mirror.recovery.point.age", this::ageSeconds)
+                .baseUnit("seconds")
+                .register(registry);
+        Gauge.builder("weirlog.mirror.lag.offsets", () -> progress.offsets().lag())
+                .register(registry);
+        Gauge.builder("weirlog.mirror.missed.offsets", () -> progress.offsets().missed())
+                .register(registry);
+        Gauge.builder("weirlog.mirror.stopped.subjects", () -> progress.stoppedSubjects())
+                .register(registry);
+        Gauge.builder("weirlog.mirror.rights.differ", () -> progress.rightsDiffer() ? 1 : 0)
+                .register(registry);
+        topics(registry, "following", Progress.Topics::following);
+        topics(registry, "stopped", Progress.Topics::stopped);
+        topics(registry, "orphaned", Progress.Topics::orphaned);
+    }
+
+    private void topics(MeterRegistry registry, String state, ToIntFunction<Progress.Topics> count) {
+        Gauge.builder("weirlog.mirror.topics", () -> count.applyAsInt(progress.topics()))
+                .tag("state", state)
+                .register(registry);
+    }
+
+    synchronized void update(Progress now) {
+        copyingSinceMillis =
+                now.isCopying() ? OptionalLong.of(copyingSinceMillis.orElseGet(clock::millis)) : OptionalLong.empty();
+        progress = now;
+    }
+
+    /// A first copy that never ends must raise the same alert as a recovery point that stands still.
+    private double ageSeconds() {
+        long nowMillis = clock.millis();
+        return Math.max(0, nowMillis - progress.recoveryMillis().orElse(copyingSinceMillis.orElse(nowMillis)))
+                / 1_000.0;
+    }
+}
