@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Authorizes operations as Kafka's ACLs do: access is denied unless a rule allows it, and a deny rule overrides all
@@ -70,15 +71,35 @@ public final class AccessDecisions {
             Operation operation,
             ResourceType type,
             String name) {
+        return explain(principal, claimedRoles, host, operation, ResourcePattern.literal(type, name), _ -> true);
+    }
+
+    /// As [#explain], for a resource that no wildcard and no prefix can open. All deny rules count.
+    public AccessExplanation explainLiteral(
+            String principal,
+            Set<String> claimedRoles,
+            Optional<InetAddress> host,
+            Operation operation,
+            ResourcePattern resource) {
+        return explain(principal, claimedRoles, host, operation, resource, resource::equals);
+    }
+
+    private AccessExplanation explain(
+            String principal,
+            Set<String> claimedRoles,
+            Optional<InetAddress> host,
+            Operation operation,
+            ResourcePattern resource,
+            Predicate<ResourcePattern> mayAllow) {
         var concerned = new ArrayList<AccessRule>();
         visit(
                 principal,
                 new TreeSet<>(claimedRoles), // Sorted, so that the explanation always names the same rule.
-                type,
-                name,
+                resource.type(),
+                resource.name(),
                 rules -> rules.stream()
                         .filter(rule -> rule.allow()
-                                ? rule.operation().allows(operation)
+                                ? rule.operation().allows(operation) && mayAllow.test(rule.resource())
                                 : rule.operation().denies(operation))
                         .forEach(concerned::add));
         var here = concerned.stream()
@@ -90,7 +111,7 @@ public final class AccessDecisions {
         var decision = denials.isEmpty() && allowance.isPresent()
                 ? new AccessDecision.Allowed(allowance.get())
                 : new AccessDecision.Denied(denials.stream().findFirst());
-        var missing = new AccessRule(ResourcePattern.literal(type, name), principal, HostPattern.ANY, operation, true);
+        var missing = new AccessRule(resource, principal, HostPattern.ANY, operation, true);
         concerned.removeAll(here);
         return new AccessExplanation(
                 decision,

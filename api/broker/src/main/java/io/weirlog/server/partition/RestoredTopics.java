@@ -114,6 +114,13 @@ public final class RestoredTopics {
                 .map(MirrorMark::state);
     }
 
+    /// Returns the generation of the topic's delayed records. Those of an earlier one are void.
+    public static int generation(TopicImage topic) {
+        return TopicConfigs.mirrorMark(topic.configs())
+                .map(MirrorMark::generation)
+                .orElse(0);
+    }
+
     /// Returns whether uploads wait for the end of an import. Only a restore may change the heads of its topics, but a
     /// tiered copy from Kafka is uploaded at once, so that it need not fit on the disks.
     public static boolean defersUploads(TopicImage topic) {

@@ -7,6 +7,7 @@ import io.weirlog.metadata.access.AccessDecisions;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.AccessRule;
 import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.request.ClientIdentity;
@@ -249,8 +250,18 @@ public final class AclAuthorizer implements Authorizer {
         };
     }
 
-    private static AccessDecision decision(
+    private AccessDecision decision(
             AccessImage image, ClientIdentity client, Operation operation, ResourceType type, String name) {
+        if (FixedRights.needsLiteralRule(fixed.metadata().get(), operation, type, name)) {
+            return image.decisions()
+                    .explainLiteral(
+                            client.principalName(),
+                            client.claimedRoles(),
+                            Optional.of(host(client)),
+                            operation,
+                            ResourcePattern.literal(type, name))
+                    .decision();
+        }
         return image.decisions()
                 .check(client.principalName(), client.claimedRoles(), host(client), operation, type, name);
     }

@@ -3,6 +3,7 @@ package io.weirlog.server.security;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.request.ClientIdentity;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /// The permissions that rules cannot change: super users may do everything, and only they may read internal topics.
+/// The exception is `__delayed`, which a mirror must read ([#needsLiteralRule]).
 ///
 /// @param superUsers the super users of this broker's configuration
 /// @param hasAdminToken whether `auth.admin.token.file` is set
@@ -73,8 +75,17 @@ public record FixedRights(Set<String> superUsers, boolean hasAdminToken, Supplie
                         && operation == Operation.READ
                         && InternalTopics.isReserved(name)
                         && !isOfClient(name)
+                        && !needsLiteralRule(metadata.get(), operation, type, name)
                 ? Result.DENIED
                 : Result.OPEN;
+    }
+
+    /// Returns whether rules decide, but only one that names the resource literally can allow the operation.
+    public static boolean needsLiteralRule(MetadataImage image, Operation operation, ResourceType type, String name) {
+        return type == ResourceType.TOPIC
+                && operation == Operation.READ
+                && name.equals(InternalTopics.DELAYED)
+                && Feature.MIRRORS.isIn(image.featureLevel());
     }
 
     /// A topic that a client created before its name was reserved keeps its readers.

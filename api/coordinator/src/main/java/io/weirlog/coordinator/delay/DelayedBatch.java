@@ -12,7 +12,12 @@ import java.util.OptionalLong;
 public record DelayedBatch(Address address, long dueMillis, int postponements, Content content) {
     /// @param topic the name, which quotas need even after the topic is deleted
     /// @param metadataIndex an index at which the topic existed. Only later metadata can show that it is deleted.
-    public record Address(TopicPartition partition, String topic, long metadataIndex) {}
+    /// @param generation that of the topic's config `mirror` at the put. A later one makes the parcel void
+    public record Address(TopicPartition partition, String topic, long metadataIndex, int generation) {
+        public Address(TopicPartition partition, String topic, long metadataIndex) {
+            this(partition, topic, metadataIndex, 0);
+        }
+    }
 
     /// @param batchBytes an upper bound of the records' size in a batch, without its header
     /// @param keyless whether any record lacks a key

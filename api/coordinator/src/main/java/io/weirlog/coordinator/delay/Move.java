@@ -39,7 +39,9 @@ public final class Move {
         if (!taken.isEmpty() && (bytes + size > BYTES_MAX || delivered.size() == PARTITIONS_MAX)) {
             return false;
         }
-        if (target instanceof Target.Deleted(var countsByTopic)) {
+        if (target instanceof Target.Superseded) {
+            // The parcel only leaves the step.
+        } else if (target instanceof Target.Deleted(var countsByTopic)) {
             droppedRecords += parcel.content().count();
             if (countsByTopic) {
                 countDrop(parcel.address().topic(), parcel.content().count());

@@ -1,8 +1,12 @@
 package io.weirlog.coordinator.delay;
 
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Function;
 
 /// Decides the moves of one step during one leader epoch. One move is in flight at a time.
@@ -49,6 +53,9 @@ public final class StepMover {
     /// The latest time at which a counted parcel from `misfiledOffset` on leaves.
     private long latestLeaveMillis = Long.MIN_VALUE;
 
+    /// The closed topics that have overdue parcels here.
+    private Set<TopicId> closed = Set.of();
+
     public sealed interface Action {
         /// Call [StepMover#committed] if the transaction commits. Otherwise ask again, but only after the
         /// attempt has ended: it must not request its commit later.
@@ -72,6 +79,7 @@ public final class StepMover {
         }
         count(stable);
         backlogCounted |= countedOffset >= stable;
+        noteOpenings();
         if (nowMillis >= nextLookMillis || nextLookMillis - nowMillis > WAIT_MILLIS_MAX) {
             var move = plan(stable, nowMillis);
             if (!move.taken().isEmpty()
@@ -200,6 +208,25 @@ public final class StepMover {
         latestLeaveMillis = Math.max(latestLeaveMillis, leaveMillis);
     }
 
+    /// Files all parcels anew when a closed topic opens, because its overdue ones would wait for minutes more.
+    private void noteOpenings() {
+        var still = new HashSet<TopicId>();
+        for (var count : tally.counts()) {
+            if (count.overdueRecords() == 0) {
+                continue;
+            }
+            var any = new DelayedBatch.Address(
+                    new TopicPartition(count.topicId(), 0), count.topic(), 0, count.generation());
+            if (targets.apply(any) instanceof Target.Closed) {
+                still.add(count.topicId());
+            } else if (closed.contains(count.topicId())) {
+                misfiledOffset = countedOffset;
+                nextLookMillis = Long.MIN_VALUE;
+            }
+        }
+        closed = still;
+    }
+
     /// Takes parcels until one is not ready or the move is full, and sets the time of the next check.
     private Move plan(long stable, long nowMillis) {
         var move = new Move(cursor, stored);
@@ -221,7 +248,10 @@ public final class StepMover {
         var target = targets.apply(held.parcel().address());
         long waitMillis =
                 held.offset() < misfiledOffset ? 0 : DelaySteps.leaveMillis(step, held, nowMillis) - nowMillis;
-        if (waitMillis > 0 && !(target instanceof Target.Deleted || target instanceof Target.Restored)) {
+        if (waitMillis > 0
+                && !(target instanceof Target.Deleted
+                        || target instanceof Target.Restored
+                        || target instanceof Target.Superseded)) {
             nextLookMillis =
                     nowMillis + Math.clamp(waitMillis, move.taken().isEmpty() ? 1 : PAUSE_MILLIS, WAIT_MILLIS_MAX);
             return false;

@@ -12,6 +12,12 @@ public sealed interface Target {
 
     record Unavailable() implements Target {}
 
+    /// A mirror has closed the topic, perhaps for months.
+    record Closed() implements Target {}
+
+    /// A promotion has replaced the parcel with the other cluster's, so dropping it loses nothing.
+    record Superseded() implements Target {}
+
     /// @param countsByTopic whether the feature level lets checkpoints store the dropped records of each topic
     record Deleted(boolean countsByTopic) implements Target {}
 

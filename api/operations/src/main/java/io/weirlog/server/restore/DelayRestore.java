@@ -15,6 +15,7 @@ import io.weirlog.server.backup.DelayScan;
 import io.weirlog.server.backup.PartitionEnds;
 import io.weirlog.server.delay.DelayCodec;
 import io.weirlog.server.delay.DelayedTopic;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.status.ArchiveReporter;
 import io.weirlog.storage.v1.CheckpointDelays;
@@ -201,11 +202,12 @@ final class DelayRestore {
         int partition =
                 one.getParcel().getPartition() % plan.source().partitions().size();
         var head = plan.heads().get(partition);
-        return need.test(
-                step,
-                one.getOffset(),
-                new TopicPartition(plan.source().id(), partition),
-                head == null ? 0 : head.end().value());
+        return one.getParcel().getGeneration() >= RestoredTopics.generation(plan.source())
+                && need.test(
+                        step,
+                        one.getOffset(),
+                        new TopicPartition(plan.source().id(), partition),
+                        head == null ? 0 : head.end().value());
     }
 
     private void put(Target target, List<DelayParcel> parcels) {
@@ -222,7 +224,8 @@ final class DelayRestore {
                                         topic.id(),
                                         parcel.getPartition() % topic.plan().partitions()),
                                 topic.name(),
-                                index),
+                                index,
+                                parcel.getGeneration()),
                         parcel.getDueMillis(),
                         0,
                         DelayCodec.content(parcel)))

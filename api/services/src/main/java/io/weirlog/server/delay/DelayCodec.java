@@ -30,6 +30,7 @@ public final class DelayCodec {
                 .setPartition(address.partition().partition())
                 .setTopic(address.topic())
                 .setMetadataIndex(address.metadataIndex())
+                .setGeneration(address.generation())
                 .setDueMillis(parcel.dueMillis())
                 .setPostponements(parcel.postponements())
                 .setRecords(content.records())
@@ -75,7 +76,8 @@ public final class DelayCodec {
         var partition = Uuids.partition(stored.getTopicId(), stored.getPartition())
                 .orElseThrow(() -> new IOException("a parcel names no partition"));
         return new DelayedBatch(
-                new DelayedBatch.Address(partition, stored.getTopic(), stored.getMetadataIndex()),
+                new DelayedBatch.Address(
+                        partition, stored.getTopic(), stored.getMetadataIndex(), stored.getGeneration()),
                 stored.getDueMillis(),
                 stored.getPostponements(),
                 content(stored));

@@ -81,7 +81,7 @@ public final class DelayedCounts {
         return steps.entrySet().stream()
                 .map(one -> new Backlog(
                         one.getKey().partition(),
-                        one.getValue().counts(),
+                        valid(one.getValue()).toList(),
                         one.getValue().complete(),
                         one.getValue().arrivals()))
                 .toList();
@@ -97,7 +97,7 @@ public final class DelayedCounts {
                 step -> step.checkpoint().drops().forEach(drop -> gone.merge(drop.topic(), drop.records(), Long::sum)));
         response.putAllDelayedJobsDropped(gone);
         for (var step : reports) {
-            for (var count : step.counts()) {
+            for (var count : valid(step).toList()) {
                 image.topic(count.topicId())
                         .or(() -> RestoredTopics.successor(image, count.topicId(), count.topic()))
                         .ifPresentOrElse(
@@ -119,7 +119,17 @@ public final class DelayedCounts {
     }
 
     private Stream<Tally.Count> counts() {
-        return steps.values().stream().flatMap(step -> step.counts().stream());
+        return steps.values().stream().flatMap(this::valid);
+    }
+
+    /// Leaves out the void records, which stay until their mover reaches them.
+    private Stream<Tally.Count> valid(Step step) {
+        var image = images.get();
+        return step.counts().stream()
+                .filter(count -> count.generation()
+                        >= image.topic(count.topicId())
+                                .map(RestoredTopics::generation)
+                                .orElse(0));
     }
 
     /// Returns whether the trash has no room for the records of a deleted topic.
@@ -135,10 +145,12 @@ public final class DelayedCounts {
                 .collect(Collectors.groupingBy(key, Collectors.summingLong(figure)));
     }
 
-    /// Counts the overdue records, except those of deleted topics: they wait for a restore that may never happen.
+    /// Counts the overdue records, except those that wait for a restore or a promotion, which may never happen.
     long overdueRecords() {
         var image = images.get();
-        return counts().filter(count -> image.topic(count.topicId()).isPresent())
+        return counts().filter(count -> image.topic(count.topicId())
+                        .filter(topic -> RestoredTopics.closedByMirror(topic).isEmpty())
+                        .isPresent())
                 .mapToLong(Tally.Count::overdueRecords)
                 .sum();
     }

@@ -12,6 +12,7 @@ import io.weirlog.coordinator.delay.DelayedBatch;
 import io.weirlog.coordinator.transaction.WriteKey;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.server.InternalTopics;
+import io.weirlog.server.MirrorProblems;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
@@ -19,6 +20,7 @@ import io.weirlog.server.coordinator.TopicCreation;
 import io.weirlog.server.delay.DelayCodec;
 import io.weirlog.server.delay.DelayedTopic;
 import io.weirlog.server.partition.AppendProblems;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.partition.SchemaGate;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
@@ -36,6 +38,7 @@ import io.weirlog.v1.PutResponse;
 import io.weirlog.v1.TopicRecords;
 import io.weirlog.v1.WriteResponse;
 import io.weirlog.v1.WrittenRecords;
+import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -216,8 +219,12 @@ public final class Puts {
 
         private Stream<DelayedBatch> parcels(WritePlan.Part part) {
             var topic = topics.require(part.topic(), Uuids.bytes(part.id().topicId()), OptionalInt.empty());
+            // A promotion raises the generation only while the topic is closed.
+            RestoredTopics.closedByMirror(topic).ifPresent(state -> {
+                throw new ProblemException(MirrorProblems.closed(topic.name(), state));
+            });
             var address = new DelayedBatch.Address(
-                    part.id(), part.topic(), topics.image().index());
+                    part.id(), part.topic(), topics.image().index(), RestoredTopics.generation(topic));
             return DelayedBatches.pack(part.records().getRecordsList(), targets.limits(topic)).stream()
                     .map(content -> new DelayedBatch(address, dueMillis.orElseThrow(), 0, content));
         }
@@ -230,7 +237,20 @@ public final class Puts {
                     new TopicPartition(steps, step), parcels.stream().map(DelayCodec::encode));
             // The append is charged to no client, so the request's memory stays reserved during the write.
             var logs = broker.brokerLogs().withAppends(append -> appendOrRefuse(append, ofSchemas));
-            return write(List.of(part), logs, () -> {});
+            // The last checkpoint of a demotion may lack a write that ends after the topic was closed.
+            return write(List.of(part), logs, () -> {})
+                    .thenCompose(response -> closure()
+                            .map(problem -> ProblemException.<PutResponse>failed(problem.toBuilder()
+                                    .putMetadata(Problems.OUTCOME_KEY, "UNKNOWN")
+                                    .build()))
+                            .orElseGet(() -> CompletableFuture.completedFuture(response)));
+        }
+
+        private Optional<Problem> closure() {
+            return topics.image()
+                    .topic(request.getTopic())
+                    .flatMap(RestoredTopics::closedByMirror)
+                    .map(state -> MirrorProblems.closed(request.getTopic(), state));
         }
 
         /// Refuses only at the append, so that a retry of a completed request still gets its answer.

@@ -51,7 +51,7 @@ final class Targets {
     private final Cache<Lookup, Target> deleted =
             CacheBuilder.newBuilder().maximumSize(1_000).build();
 
-    private record Lookup(long metadataIndex, TopicPartition partition, boolean isEvicted) {}
+    private record Lookup(long metadataIndex, TopicPartition partition, int generation, boolean isEvicted) {}
 
     private record Failure(LeaderEpoch epoch, long firstNanos, long untilNanos) {}
 
@@ -77,8 +77,14 @@ final class Targets {
                     ? new Target.Unavailable()
                     : deleted.asMap()
                             .computeIfAbsent(
-                                    new Lookup(image.index(), id, evicted.test(id.topicId())),
+                                    new Lookup(image.index(), id, address.generation(), evicted.test(id.topicId())),
                                     lookup -> ofDeleted(image, address, lookup.isEvicted()));
+        }
+        if (address.generation() < RestoredTopics.generation(topic.get())) {
+            return new Target.Superseded();
+        }
+        if (settings.of(topic.get()).logConfig().mirror().isPresent()) {
+            return new Target.Closed();
         }
         return isAvailable(topic.get(), address.partition().partition())
                 ? limits(topic.get())
@@ -93,14 +99,15 @@ final class Targets {
         if (successor.isEmpty() && (isEvicted || !RestoredTopics.isRestorable(image, id.topicId(), address.topic()))) {
             return new Target.Deleted(Feature.QUEUE_CONTROLS.isIn(image.featureLevel()));
         }
-        if (successor.isEmpty() || RestoredTopics.isClosed(successor.get())) {
+        if (successor.isEmpty() || RestoredTopics.isImporting(successor.get())) {
             return new Target.Unavailable();
         }
         var topic = successor.get();
         // A restore from an earlier checkpoint may have fewer partitions.
         var partition = new TopicPartition(
                 topic.id(), id.partition() % topic.partitions().size());
-        return new Target.Restored(new DelayedBatch.Address(partition, topic.name(), image.index()));
+        return new Target.Restored(
+                new DelayedBatch.Address(partition, topic.name(), image.index(), address.generation()));
     }
 
     Target.Open limits(TopicImage topic) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 class TrashedJobsTest {
     private static final List<Tally.Count> COUNTS = IntStream.range(0, 3)
-            .mapToObj(number -> new Tally.Count(id(number), "t" + number, 1, 0, BYTES_MIN))
+            .mapToObj(number -> new Tally.Count(id(number), "t" + number, 0, 1, 0, BYTES_MIN))
             .toList();
 
     private static TopicId id(int number) {

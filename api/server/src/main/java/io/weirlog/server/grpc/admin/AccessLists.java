@@ -169,15 +169,12 @@ final class AccessLists {
         if (operation == Operation.ALL) {
             throw new IllegalArgumentException("`operation` must be a single operation");
         }
-        var explained = image.access()
-                .decisions()
-                .explain(
-                        request.getPrincipal(),
-                        Set.copyOf(claimed),
-                        AccessTranslation.address(request.getHost()),
-                        operation,
-                        resource.type(),
-                        resource.name());
+        var decisions = image.access().decisions();
+        var roles = Set.copyOf(claimed);
+        var host = AccessTranslation.address(request.getHost());
+        var explained = FixedRights.needsLiteralRule(image, operation, resource.type(), resource.name())
+                ? decisions.explainLiteral(request.getPrincipal(), roles, host, operation, resource)
+                : decisions.explain(request.getPrincipal(), roles, host, operation, resource.type(), resource.name());
         // Without a user, the missing rule is one for the first role.
         return new AccessExplanation(
                 explained.decision(), explained.denials(), explained.missing().map(_ -> asked), explained.elsewhere());
