@@ -1,6 +1,8 @@
 package io.weirlog.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
@@ -11,6 +13,7 @@ import io.weirlog.server.transaction.TransactionsTopic;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,8 +44,11 @@ class InternalTopicsTest {
             assertEquals(FixedRights.Result.DENIED, read.get());
             broker.create(InternalTopics.DELAYED, 1);
             assertEquals(FixedRights.Result.OPEN, read.get());
+            BooleanSupplier needsLiteralRule = () -> FixedRights.needsLiteralRule(
+                    broker.topics().image(), Operation.READ, ResourceType.TOPIC, InternalTopics.DELAYED);
+            assertFalse(needsLiteralRule.getAsBoolean());
             broker.raiseFeatureLevel();
-            assertEquals(FixedRights.Result.DENIED, read.get());
+            assertTrue(needsLiteralRule.getAsBoolean());
         }
     }
 }

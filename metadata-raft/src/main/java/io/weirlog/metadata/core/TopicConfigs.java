@@ -124,7 +124,7 @@ public final class TopicConfigs {
                     new Flag(),
                     "false",
                     "Whether records are being copied here from another cluster. Meanwhile nobody else can write,"
-                            + " and nothing expires or is compacted.",
+                            + " and nothing expires. Only a mirror's copy is compacted.",
                     IMPORTS_SINCE),
             new TopicConfigKey(
                     INDEX_INTERVAL_BYTES,

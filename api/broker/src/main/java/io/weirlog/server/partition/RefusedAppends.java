@@ -49,11 +49,14 @@ public final class RefusedAppends {
     }
 
     /// "Not leader" and "unknown partition" do not count, because the client simply redirects or gives up.
+    /// Nor does "sealed", which is the answer that a mirror waits for.
     private static boolean isRefusal(AppendResult outcome) {
         return switch (outcome) {
             case AppendResult.InLog _ -> false;
             case AppendResult.NotAppended(var refusal) ->
-                !(refusal instanceof AppendRefusal.NotLeader || refusal instanceof AppendRefusal.UnknownPartition);
+                !(refusal instanceof AppendRefusal.NotLeader
+                        || refusal instanceof AppendRefusal.UnknownPartition
+                        || refusal instanceof AppendRefusal.Sealed);
             case AppendResult.Unknown _ -> true;
         };
     }

@@ -12,6 +12,7 @@ import io.weirlog.metadata.image.TrashEntry;
 import io.weirlog.server.Uuids;
 import io.weirlog.wire.MirrorMark;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -112,6 +113,15 @@ public final class RestoredTopics {
         return TopicConfigs.mirrorMark(topic.configs())
                 .filter(_ -> isClosed(topic))
                 .map(MirrorMark::state);
+    }
+
+    /// Returns whether there are such topics, and a mirror has closed them all. Their readers work in another cluster.
+    public static boolean areClosedByMirror(MetadataImage image, Collection<String> topics) {
+        return !topics.isEmpty()
+                && topics.stream()
+                        .allMatch(name -> image.topic(name)
+                                .flatMap(RestoredTopics::closedByMirror)
+                                .isPresent());
     }
 
     /// Returns the generation of the topic's delayed records. Those of an earlier one are void.

@@ -13,6 +13,7 @@ import io.weirlog.client.WeirlogException;
 import io.weirlog.kafka.migrate.ConfigNames;
 import io.weirlog.kafka.migrate.SourceTopic;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.wire.MirrorMark;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -53,6 +54,11 @@ final class Copies {
         if (copy.configs().isEmpty()) {
             return new TopicPlan.Copy.Unknown(
                     "the configs of the copy are hidden: they need the right describe-configs");
+        }
+        if (isImporting(copy)
+                && copy.configs().stream().anyMatch(config -> config.key().equals(MirrorMark.CONFIG))) {
+            return new TopicPlan.Copy.Unknown(
+                    "this cluster is a standby or demoted: migrate to the primary, or run weirlog mirror promote");
         }
         var proof = Proof.of(copy);
         if (!isImporting(copy)) {

@@ -144,7 +144,8 @@ final class QueueSetup {
                 surplus.remove(topic.getTopic());
                 change.addSetTopics(topic);
             } else if (isFirst) {
-                notes.add("queue '%s' does not read topic %s, which the promotion does not open now".formatted(name, topic.getTopic()));
+                notes.add("queue '%s' does not read topic %s, which the promotion does not open now"
+                        .formatted(name, topic.getTopic()));
             }
         }
         return isFirst ? change.addAllRemoveTopics(surplus) : change;

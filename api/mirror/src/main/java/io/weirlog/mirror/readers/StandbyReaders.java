@@ -71,7 +71,8 @@ public final class StandbyReaders {
         boolean isFirst = !state.role().getPrepared();
         var names = topics.stream().map(TopicView::name).collect(Collectors.toSet());
         var stored = state.all(Kind.QUEUE);
-        stored.values().removeIf(queue -> !isFirst && QueueSetup.allTopics(queue).noneMatch(names::contains));
+        stored.values()
+                .removeIf(queue -> !isFirst && QueueSetup.allTopics(queue).noneMatch(names::contains));
         var marks = new Changes();
         stored.forEach((name, queue) -> {
             if (queue.getQueueSettings().getPaused()) {
@@ -83,7 +84,8 @@ public final class StandbyReaders {
         log.write(marks);
         var notes = new ArrayList<String>(isFirst ? deleteSurplus(state) : List.of());
         var incomplete = new Changes();
-        for (var outcome : Site.concurrently(stored.values(), queue -> new QueueSetup(site, queue, byId, isFirst).run())) {
+        for (var outcome :
+                Site.concurrently(stored.values(), queue -> new QueueSetup(site, queue, byId, isFirst).run())) {
             notes.addAll(outcome.notes());
             if (!outcome.mayRun()) {
                 incomplete.remove(Kind.PAUSE, outcome.queue());

@@ -4,6 +4,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.MirrorProblems;
 import io.weirlog.server.explain.finding.Finding;
 import io.weirlog.server.explain.finding.PartitionFinding;
 import io.weirlog.server.explain.finding.PartitionFinding.ReplicaTrouble;
@@ -11,6 +12,7 @@ import io.weirlog.server.explain.finding.PartitionName;
 import io.weirlog.server.explain.text.FindingTexts;
 import io.weirlog.server.explain.text.GroupTexts;
 import io.weirlog.server.explain.text.TransactionTexts;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.status.BrokerReport;
 import io.weirlog.v1.DescribeGroupResponse;
 import io.weirlog.v1.DescribeTransactionResponse;
@@ -140,10 +142,17 @@ public final class Explanations {
                 "Topic " + topic.name() + " has "
                         + FindingTexts.count(topic.partitions().size(), "partition") + ": " + led + " with a leader, "
                         + whole
-                        + " with all replicas in sync.",
+                        + " with all replicas in sync." + closure(topic),
                 snapshot.image(),
                 findings,
                 more);
+    }
+
+    /// A topic that a mirror has closed is as it should be, so this is a part of the summary and no finding.
+    private static String closure(TopicImage topic) {
+        return RestoredTopics.closedByMirror(topic)
+                .map(state -> " It is closed to writers, because " + MirrorProblems.whyClosed(state) + ".")
+                .orElse("");
     }
 
     /// Returns whether the finding is about a recently active transaction, which a topic's explanation omits. The
@@ -164,7 +173,9 @@ public final class Explanations {
     }
 
     public static Explanation append(Snapshot snapshot, TopicPartition id) {
-        return Explanation.of(state(snapshot, id), AppendCauses.of(snapshot, id), 0);
+        var closure =
+                snapshot.image().topic(id.topicId()).map(Explanations::closure).orElse("");
+        return Explanation.of(state(snapshot, id) + closure, AppendCauses.of(snapshot, id), 0);
     }
 
     private static String state(Snapshot snapshot, TopicPartition id) {

@@ -9,6 +9,7 @@ import io.weirlog.server.explain.finding.QueueFinding;
 import io.weirlog.server.explain.finding.Since;
 import io.weirlog.server.explain.text.QueueTexts;
 import io.weirlog.server.queue.QueueRetention;
+import io.weirlog.server.queue.routing.QueueNotices;
 import io.weirlog.v1.DescribeQueueResponse;
 import io.weirlog.v1.QueueWorker;
 import java.time.Duration;
@@ -29,6 +30,10 @@ public final class QueueCauses {
     public static Explanation explain(
             DescribeQueueResponse queue, List<? extends PartitionFinding> blocking, MetadataImage image, Instant now) {
         var findings = new ArrayList<Finding>(blocking);
+        if (QueueNotices.isOfStandby(queue.getSummary(), image)) {
+            var summary = QueueTexts.summary(queue.getSummary());
+            return Explanation.of(summary + " Its topics are closed until weirlog mirror promote.", findings, 0);
+        }
         addObstacles(queue, findings);
         addForbidden(queue, findings);
         addHeldRetention(queue, image, findings);

@@ -144,7 +144,11 @@ final class StatusServices implements BrokerPart {
             broker.resources.opened(coordinators.groups.meters(
                     broker.registry, broker.history, logs.groupLag(), logs.groupLagInterval()));
             broker.resources.opened(new QueueMeters(
-                    coordinators.queues.coordinators(), broker.registry, broker.history, logs.groupLagInterval()));
+                    coordinators.queues.coordinators(),
+                    broker.topics::image,
+                    broker.registry,
+                    broker.history,
+                    logs.groupLagInterval()));
         }
         var links = broker.resources.opened(new MeterSet(broker.registry));
         links.gauge(

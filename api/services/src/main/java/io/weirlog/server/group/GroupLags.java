@@ -2,9 +2,11 @@ package io.weirlog.server.group;
 
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.Positions;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.partition.RecordCodec;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.v1.DescribeGroupResponse;
 import io.weirlog.v1.GroupLag;
 import io.weirlog.v1.GroupOffset;
@@ -111,5 +113,15 @@ public final class GroupLags {
 
     long nowMillis() {
         return clock.millis();
+    }
+
+    /// Leaves out the offsets in topics that a mirror has closed, where a lag is no problem.
+    public static DescribeGroupResponse withoutClosedTopics(DescribeGroupResponse group, MetadataImage image) {
+        return group.toBuilder()
+                .clearOffsets()
+                .addAllOffsets(group.getOffsetsList().stream()
+                        .filter(offset -> !RestoredTopics.areClosedByMirror(image, List.of(offset.getTopic())))
+                        .toList())
+                .build();
     }
 }

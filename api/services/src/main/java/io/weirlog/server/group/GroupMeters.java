@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.Tags;
 import io.weirlog.coordinator.group.GroupConfig;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.config.LagDetail;
 import io.weirlog.server.coordinator.CoordinatorCalls;
@@ -32,6 +33,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -50,6 +52,7 @@ public final class GroupMeters implements AutoCloseable {
     private final GroupListing listing;
     private final GroupLags lags;
     private final Listener listener;
+    private final Supplier<MetadataImage> images;
     private final LagDetail detail;
     private final RecentMetrics history;
     private final DynamicGauge records;
@@ -131,7 +134,8 @@ public final class GroupMeters implements AutoCloseable {
             CoordinatorCalls<GroupRequest, GroupReply> calls,
             GroupListing listing,
             GroupLags lags,
-            Listener listener) {}
+            Listener listener,
+            Supplier<MetadataImage> images) {}
 
     /// @param executor runs the measurement rounds, which block
     public GroupMeters(
@@ -146,6 +150,7 @@ public final class GroupMeters implements AutoCloseable {
         this.listing = sources.listing();
         this.lags = sources.lags();
         this.listener = sources.listener();
+        this.images = sources.images();
         this.detail = detail;
         this.history = history;
         this.records =
@@ -226,7 +231,7 @@ public final class GroupMeters implements AutoCloseable {
                 .setRouting(Routing.ROUTING_LEADER_ONLY)
                 .build();
         return calls.callHere(GroupRpcs.DESCRIBE_GROUP, request)
-                .thenCompose(lags::added)
+                .thenCompose(described -> lags.added(GroupLags.withoutClosedTopics(described, images.get())))
                 .get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
     }
 

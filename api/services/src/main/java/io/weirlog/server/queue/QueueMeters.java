@@ -6,12 +6,14 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.message.QueueDescription;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.history.RecentMetrics;
 import io.weirlog.server.metrics.DynamicGauge;
+import io.weirlog.server.partition.RestoredTopics;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -26,6 +28,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +47,7 @@ public final class QueueMeters implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QueueMeters.class);
 
     private final Coordinators<QueueRequest, QueueReply> coordinators;
+    private final Supplier<MetadataImage> images;
     private final RecentMetrics history;
     private final DynamicGauge jobs;
     private final DynamicGauge outcomes;
@@ -54,10 +58,12 @@ public final class QueueMeters implements AutoCloseable {
 
     public QueueMeters(
             Coordinators<QueueRequest, QueueReply> coordinators,
+            Supplier<MetadataImage> images,
             MeterRegistry registry,
             RecentMetrics history,
             Duration interval) {
         this.coordinators = coordinators;
+        this.images = images;
         this.history = history;
         this.jobs = new DynamicGauge("weirlog.queue.jobs", "Jobs in each state", registry);
         this.outcomes = new DynamicGauge(
@@ -99,7 +105,11 @@ public final class QueueMeters implements AutoCloseable {
                         && replied.reply() instanceof QueueReply.Listed page)) {
                     return;
                 }
-                queues.addAll(page.queues());
+                // The jobs of a standby's queue grow old and are deleted, while the primary works them.
+                page.queues().stream()
+                        .filter(queue -> !RestoredTopics.areClosedByMirror(
+                                images.get(), queue.settings().topics().keySet()))
+                        .forEach(queues::add);
                 while (queues.size() > QUEUES_MAX) {
                     queues.removeLast();
                 }

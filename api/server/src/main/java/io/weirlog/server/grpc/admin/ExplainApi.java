@@ -19,6 +19,7 @@ import io.weirlog.server.explain.finding.GroupFinding;
 import io.weirlog.server.explain.finding.PartitionFinding;
 import io.weirlog.server.explain.finding.QueueFinding;
 import io.weirlog.server.explain.finding.TransactionFinding;
+import io.weirlog.server.group.GroupLags;
 import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.server.grpc.group.GroupsApi;
 import io.weirlog.server.grpc.queue.QueueApi;
@@ -188,7 +189,7 @@ public final class ExplainApi {
         var home = OffsetsTopic.in(topics.image()).map(topic -> OffsetsTopic.partitionOf(new GroupId(id), topic));
         return coordinated(
                         coordinators.group(id),
-                        this::described,
+                        group -> described(GroupLags.withoutClosedTopics(group, topics.image())),
                         problem -> silent(new GroupFinding.NoCoordinator(id, problem.getMessage()), home))
                 .thenApply(forCaller());
     }

@@ -60,6 +60,7 @@ import java.util.function.Supplier;
 public final class GroupServices implements AutoCloseable {
     private final ScheduledExecutorService timers = Timers.named("weirlog-groups-timer");
     private final Executor executor;
+    private final TopicLookup topics;
     private final Coordinators<GroupRequest, GroupReply> coordinators;
     private final TransactionConfirmations confirmations;
     private final LocalGroups local;
@@ -83,6 +84,7 @@ public final class GroupServices implements AutoCloseable {
             Executor executor,
             OpenTransactions transactions) {
         this.executor = executor;
+        this.topics = topics;
         this.coordinators = new Coordinators<>(
                 topics.self(),
                 new GroupKind(config),
@@ -205,7 +207,7 @@ public final class GroupServices implements AutoCloseable {
     /// Starts the lag metrics of the groups that this broker coordinates.
     public GroupMeters meters(MeterRegistry registry, RecentMetrics history, LagDetail detail, Duration interval) {
         return new GroupMeters(
-                new GroupMeters.Sources(calls, listing, lags, lagging),
+                new GroupMeters.Sources(calls, listing, lags, lagging, topics::image),
                 registry,
                 history,
                 detail,

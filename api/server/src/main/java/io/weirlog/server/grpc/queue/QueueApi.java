@@ -189,7 +189,7 @@ public final class QueueApi {
         var retention = RetentionNotices.ofHealth(topics.image(), queues, CallRights.current());
         return QueuesTopic.in(topics.image()).isEmpty()
                 ? retention
-                : QueueNotices.ofHealth(this::listQueues)
+                : QueueNotices.ofHealth(topics.image(), this::listQueues)
                         .thenCombine(
                                 retention,
                                 (some, more) -> Stream.concat(some.stream(), more.stream())

@@ -1,8 +1,11 @@
 package io.weirlog.server.queue.routing;
 
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.v1.ListQueuesRequest;
 import io.weirlog.v1.ListQueuesResponse;
 import io.weirlog.v1.QueueSummary;
+import io.weirlog.v1.QueueTopic;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -29,18 +32,24 @@ public final class QueueNotices {
     }
 
     public static CompletableFuture<List<String>> ofHealth(
-            Function<ListQueuesRequest, CompletableFuture<ListQueuesResponse>> listing) {
+            MetadataImage image, Function<ListQueuesRequest, CompletableFuture<ListQueuesResponse>> listing) {
         return listing.apply(
                         ListQueuesRequest.newBuilder().setPageSize(QUEUES_MAX).build())
                 .thenApply(page -> Stream.concat(
                                 names(page, QueueSummary::getDropsDeadJobs)
                                         .map(names -> "queues without a dead topic drop their dead jobs: " + names
                                                 + ". " + REMEDY),
-                                names(page, QueueSummary::getPaused)
+                                names(page, queue -> queue.getPaused() && !isOfStandby(queue, image))
                                         .map(names -> "paused queues hand out no jobs: " + names))
                         .toList())
                 .exceptionally(_ -> List.of())
                 .completeOnTimeout(List.of(), LISTING_SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    /// Returns whether a mirror has closed all of the queue's topics.
+    public static boolean isOfStandby(QueueSummary queue, MetadataImage image) {
+        return RestoredTopics.areClosedByMirror(
+                image, queue.getTopicsList().stream().map(QueueTopic::getTopic).toList());
     }
 
     /// Returns one text, or none if no queue meets the condition.

@@ -179,13 +179,14 @@ public final class QueuePositions {
         });
     }
 
-    /// Marks a seek that a restore makes. It skips only finished jobs, and restores the queue's first offsets.
+    /// Marks the seek of a restore or a promotion. It skips only finished jobs, and restores the first offsets.
     void markRestore(List<QueueSeek> seeks, ChangeQueueRequest.Builder change) {
         var image = topics.image();
         if (Feature.QUEUE_CONTROLS.isIn(image.featureLevel())
                 && seeks.stream()
                         .allMatch(seek -> image.topic(seek.getTopic())
-                                .filter(topic -> RestoredTopics.awaitsReaders(image, topic))
+                                .filter(topic -> RestoredTopics.awaitsReaders(image, topic)
+                                        || RestoredTopics.closedByMirror(topic).isPresent())
                                 .isPresent())) {
             change.setRestores(true);
             seeks.stream()
