@@ -6,6 +6,7 @@ import io.weirlog.cli.schema.SchemaTexts;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.client.Schemas;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.mirror.schemas.IdGap;
 import io.weirlog.v1.CompatibilityLevel;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.SchemaMode;
@@ -31,10 +32,6 @@ import java.util.stream.Collectors;
 /// | closed | adds versions, deletions and the level; `--finish` gives it the source's mode if it is equal |
 /// | open | only adds versions, because programs may have changed the rest |
 final class SchemaMigration {
-    /// The least distance between the source's ids and new ones. The source may stay in use, and its records may name
-    /// ids that it has permanently deleted.
-    private static final int ID_GAP = 1_000_000;
-
     private final SourceRegistry source;
     private final Schemas target;
     private final Options options;
@@ -74,16 +71,10 @@ final class SchemaMigration {
         source.subjects().forEach(subject -> subjects.put(subject.name(), new SubjectMove(subject)));
     }
 
-    /// The result is a round number, so that most later runs leave it as it is.
-    static int nextIdMin(int highestId) {
-        long round = (highestId / ID_GAP + 2L) * ID_GAP;
-        return (int) Math.min(round, (highestId + 1L + Integer.MAX_VALUE) / 2);
-    }
-
     /// @param progress receives the number of versions done
     Result run(LongConsumer progress) {
         int nextIdMin =
-                nextIdMin(source.versions().stream().mapToInt(Version::id).reduce(0, Math::max));
+                IdGap.nextIdMin(source.versions().stream().mapToInt(Version::id).reduce(0, Math::max));
         if (!options.dryRun()) {
             target.reserveIdsBelow(nextIdMin);
         }

@@ -11,6 +11,7 @@ import com.sun.net.httpserver.HttpsParameters;
 import io.weirlog.cli.Console;
 import io.weirlog.client.Schemas;
 import io.weirlog.kafka.KafkaPort;
+import io.weirlog.mirror.schemas.IdGap;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestAuthority;
@@ -237,7 +238,7 @@ class MigrateSchemasTest {
         assertEquals(SchemaMode.SCHEMA_MODE_UNSPECIFIED, mode("c-good"));
         assertEquals(SchemaMode.SCHEMA_MODE_IMPORT, mode("c-rules"));
         assertEquals(9_000_000, register("own", MONEY.formatted(99)));
-        assertEquals(Integer.MAX_VALUE - 4, SchemaMigration.nextIdMin(Integer.MAX_VALUE - 9));
+        assertEquals(Integer.MAX_VALUE - 4, IdGap.nextIdMin(Integer.MAX_VALUE - 9));
     }
 
     @Test

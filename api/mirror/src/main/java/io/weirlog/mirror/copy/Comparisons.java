@@ -9,11 +9,10 @@ import io.weirlog.server.ServerProblems;
 import io.weirlog.server.backup.RestoreProblems;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.MirroredPartition;
-import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.DescribeRecoveryRequest;
+import io.weirlog.v1.DescribeRecoveryResponse;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Isolation;
-import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.RecoveryServiceGrpc;
 import java.io.IOException;
 import java.time.Duration;
@@ -147,18 +146,12 @@ public final class Comparisons {
     }
 
     private static void requireNoRecovery(Site site, Lane lane) {
-        var listing = ListTopicsRequest.newBuilder().setPageSize(1).setNewest(true);
-        long index = site.call(AdminServiceGrpc.getListTopicsMethod(), listing.build())
-                .getMetadataIndex();
-        boolean isOpen = site.retry(() -> {
-            var recovery = site.call(
-                    RecoveryServiceGrpc.getDescribeRecoveryMethod(), DescribeRecoveryRequest.getDefaultInstance());
-            if (recovery.getMetadataIndex() < index) {
-                throw doubt(lane, "a broker's metadata lag behind");
-            }
-            return recovery.getOpen();
-        });
-        if (isOpen) {
+        var recovery = site.callFrom(
+                site.newestIndex(),
+                RecoveryServiceGrpc.getDescribeRecoveryMethod(),
+                DescribeRecoveryRequest.getDefaultInstance(),
+                DescribeRecoveryResponse::getMetadataIndex);
+        if (recovery.getOpen()) {
             throw doubt(lane, "a cluster recovery is open");
         }
     }

@@ -1,21 +1,163 @@
 package io.weirlog.mirror.schemas;
 
 import io.weirlog.mirror.site.Site;
+import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
+import io.weirlog.mirror.state.StateLog;
+import io.weirlog.server.backup.RestoreProblems;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.MirrorSchemas;
+import io.weirlog.v1.AlterSchemaSettingsRequest;
+import io.weirlog.v1.SchemaMode;
+import io.weirlog.v1.SchemaSettings;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 
 /// Copies the changes of the source's registry. Its methods block. Thread-safe.
+///
+/// Records wait for [#copy], so it copies only versions. The settings cost a call for each subject, and follow at a
+/// checkpoint. No method sets a mode, so a late process can register nothing after a promotion (Y5).
 public final class SchemaMirror {
-    public SchemaMirror(Site source, Site target) {}
+    private static final int STOPPED_SUBJECTS_MAX = 100;
+
+    private final Site source;
+    private final Site target;
+    private final RegistryLog sourceLog;
+    private final RegistryLog targetLog;
+    private final Semaphore versionsTurn = new Semaphore(1, true);
+    private final Semaphore settingsTurn = new Semaphore(1, true);
+
+    private volatile Versions versions = new Versions(RegistryLog.End.ABSENT, VersionCopy.Result.NOTHING, true);
+    private Settings settings = new Settings(List.of(), Map.of(), Map.of());
+
+    /// @param end the source's, before its versions were listed
+    /// @param isSettled false if another pass may do more although no registry has changed
+    private record Versions(RegistryLog.End end, VersionCopy.Result result, boolean isSettled) {}
+
+    /// @param ends those of both registries, before their settings were read
+    private record Settings(List<RegistryLog.End> ends, Map<String, SchemaMode> modes, Map<String, String> stopped) {}
+
+    public SchemaMirror(Site source, Site target) {
+        this.source = source;
+        this.target = target;
+        this.sourceLog = new RegistryLog(source);
+        this.targetLog = new RegistryLog(target);
+    }
 
     /// Returns when the target has each schema that the source had at the call, except in stopped subjects. Without a
     /// change it costs one call.
-    public void copy() {}
+    public void copy() {
+        var end = sourceLog.end();
+        if (!versions.end().includes(end)) {
+            var _ = inTurn(versionsTurn, () -> versions.end().includes(end) ? versions : copyVersions(end));
+        }
+    }
 
-    /// Works like [#copy], and returns the entry for a checkpoint.
+    /// Works like [#copy], and returns the entry for a checkpoint. It also repairs what the target has lost.
     ///
     /// @param sourceState has the modes that a demoted source had before
     public MirrorSchemas checkpoint(MirrorState sourceState) {
-        return MirrorSchemas.getDefaultInstance();
+        return inTurn(settingsTurn, () -> {
+            var end = sourceLog.end();
+            if (end.equals(RegistryLog.End.ABSENT)) {
+                return MirrorSchemas.getDefaultInstance();
+            }
+            var ends = List.of(end, targetLog.end());
+            boolean hasChanged = !ends.equals(settings.ends());
+            var copied = hasChanged || !versions.isSettled() ? inTurn(versionsTurn, () -> copyVersions(end)) : versions;
+            if (hasChanged || settings.modes().isEmpty() || !settings.stopped().isEmpty()) {
+                settings = copySettings(ends);
+            }
+            var stopped = new TreeMap<>(settings.stopped());
+            stopped.putAll(copied.result().stopped());
+            var entry = MirrorSchemas.newBuilder()
+                    .setHighestId(copied.result().highestId())
+                    .putAllModes(primaryModes(sourceState));
+            stopped.entrySet().stream()
+                    .limit(STOPPED_SUBJECTS_MAX)
+                    .forEach(one -> entry.putStoppedSubjects(one.getKey(), one.getValue()));
+            return entry.build();
+        });
+    }
+
+    private Versions copyVersions(RegistryLog.End end) {
+        var original = end.equals(RegistryLog.End.ABSENT) ? Optional.<Registry>empty() : Registry.of(source);
+        var result = original.flatMap(from -> targetFor(from).map(to -> new VersionCopy(from, to).run()));
+        versions = new Versions(
+                end,
+                result.orElse(VersionCopy.Result.NOTHING),
+                result.filter(done -> done.stopped().isEmpty()).isPresent());
+        return versions;
+    }
+
+    /// Returns empty if the target has no registry, and needs none.
+    private Optional<Registry> targetFor(Registry original) {
+        var registry = Registry.of(target);
+        if (registry.isEmpty() && !original.versions().isEmpty()) {
+            throw RestoreProblems.refused("the source has schemas, but the target has no schema registry: set"
+                    + " schemas.port on its brokers, and then run weirlog schema mode import --force there");
+        }
+        return registry;
+    }
+
+    private Settings copySettings(List<RegistryLog.End> ends) {
+        var wanted = Registry.of(source).map(Registry::settings).orElseGet(TreeMap::new);
+        var stopped = new TreeMap<String, String>();
+        var registry = wanted.isEmpty() ? Optional.<Registry>empty() : Registry.of(target);
+        if (registry.isPresent()) {
+            var present = registry.get().settings();
+            VersionCopy.requireClosed(registry.get());
+            present.forEach((subject, own) -> {
+                try {
+                    follow(
+                            registry.get(),
+                            subject,
+                            wanted.getOrDefault(subject, SchemaSettings.getDefaultInstance()),
+                            own);
+                } catch (ProblemException e) {
+                    stopped.put(subject, "its settings are refused: " + VersionCopy.refusal(e));
+                }
+            });
+        }
+        return new Settings(ends, Registry.modes(wanted), stopped);
+    }
+
+    private static void follow(Registry registry, String subject, SchemaSettings wanted, SchemaSettings present) {
+        if (!wanted.toBuilder()
+                .clearMode()
+                .build()
+                .equals(present.toBuilder().clearMode().build())) {
+            var request =
+                    AlterSchemaSettingsRequest.newBuilder().setSubject(subject).setLevel(wanted.getLevel());
+            registry.alter(
+                    wanted.hasNormalize()
+                            ? request.setNormalize(wanted.getNormalize())
+                            : request.setInheritNormalize(true));
+        }
+    }
+
+    /// A demotion records the modes before it changes one, but it may have begun after `sourceState` was read.
+    private Map<String, SchemaMode> primaryModes(MirrorState sourceState) {
+        if (settings.modes().get(Registry.WHOLE) != SchemaMode.SCHEMA_MODE_IMPORT) {
+            return settings.modes();
+        }
+        return sourceState
+                .get(Kind.OWN_SCHEMAS)
+                .or(() -> new StateLog(source, sourceState).read().get(Kind.OWN_SCHEMAS))
+                .map(MirrorSchemas::getModesMap)
+                .orElse(settings.modes());
+    }
+
+    private static <T> T inTurn(Semaphore turn, Supplier<T> work) {
+        turn.acquireUninterruptibly();
+        try {
+            return work.get();
+        } finally {
+            turn.release();
+        }
     }
 }

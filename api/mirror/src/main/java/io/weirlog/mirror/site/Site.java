@@ -1,10 +1,17 @@
 package io.weirlog.mirror.site;
 
 import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.backup.ServiceCalls;
+import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.ListTopicsRequest;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /// The calls to one of the two clusters. Thread-safe.
 public final class Site extends ServiceCalls {
@@ -26,6 +33,23 @@ public final class Site extends ServiceCalls {
 
     public WeirlogClient client() {
         return client;
+    }
+
+    /// Returns a metadata index that includes every change that was acknowledged before the call.
+    public long newestIndex() {
+        var request = ListTopicsRequest.newBuilder().setPageSize(1).setNewest(true);
+        return call(AdminServiceGrpc.getListTopicsMethod(), request.build()).getMetadataIndex();
+    }
+
+    /// Repeats a call until the answering broker has the metadata up to `indexMin`.
+    public <Q, R> R callFrom(long indexMin, MethodDescriptor<Q, R> method, Q request, ToLongFunction<R> index) {
+        return call(
+                method,
+                request,
+                response -> index.applyAsLong(response) >= indexMin
+                        ? Stream.empty()
+                        : Stream.of(ServerProblems.unavailable(
+                                ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE, "a broker's metadata lag behind")));
     }
 
     /// Returns a channel to this broker, or to another one while this one cannot be reached.

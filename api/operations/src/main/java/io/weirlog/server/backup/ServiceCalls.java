@@ -1,5 +1,6 @@
 package io.weirlog.server.backup;
 
+import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -70,6 +71,11 @@ public class ServiceCalls {
         return services;
     }
 
+    /// Returns the same calls on another channel.
+    public ServiceCalls through(Channel channel) {
+        return new ServiceCalls(channel, attemptMax, patience, cancelled);
+    }
+
     public void checkCancelled() {
         if (cancelled.getAsBoolean() || Thread.currentThread().isInterrupted()) {
             throw new ProblemException(Problems.problem(
@@ -130,6 +136,22 @@ public class ServiceCalls {
             }
             throw e;
         }
+    }
+
+    /// Returns the pages of a list. Each is requested when the stream reaches it.
+    @SuppressWarnings("unchecked") // A builder builds its own type.
+    public <Q extends Message, R extends Message> Stream<R> pages(MethodDescriptor<Q, R> method, Q first) {
+        var tokenField = first.getDescriptorForType().findFieldByName("page_token");
+        return Stream.iterate(
+                        Optional.of(call(method, first)),
+                        Optional::isPresent,
+                        last -> last.map(page -> page.getField(
+                                        page.getDescriptorForType().findFieldByName("next_page_token")))
+                                .filter(token -> !token.equals(""))
+                                .map(token -> call(method, (Q) first.toBuilder()
+                                        .setField(tokenField, token)
+                                        .build())))
+                .map(Optional::orElseThrow);
     }
 
     /// Looks up the offset of the request's only partition.

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Builds shell commands, quoting any names in them safely.
-final class Commands {
+public final class Commands {
     /// Words that need no quotes. A leading `=` needs them, because zsh expands it to a program's path.
     private static final Pattern PLAIN = Pattern.compile("[\\w@%+:,./-][\\w@%+=:,./-]*");
 
@@ -26,7 +26,7 @@ final class Commands {
 
     /// @param names the positional arguments, quoted where needed
     /// @param options the options, already quoted for a shell
-    static String line(String command, List<?> names, String options) {
+    public static String line(String command, List<?> names, String options) {
         var texts = names.stream().map(Object::toString).toList();
         var words = texts.stream().map(Commands::word).collect(Collectors.joining(" "));
         // A name that starts with a dash goes after `--`, so that it is not parsed as an option.
@@ -54,7 +54,7 @@ final class Commands {
 
     /// Returns the command that adds or removes a rule. The list is empty for a literal name that ends with `*`, which
     /// the command would read as a prefix.
-    static List<String> acl(String verb, AccessRule rule) {
+    public static List<String> acl(String verb, AccessRule rule) {
         var resource = rule.resource();
         if (!resource.prefix() && !resource.isEveryName() && resource.name().endsWith("*")) {
             return List.of();

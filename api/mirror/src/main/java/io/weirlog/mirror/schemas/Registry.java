@@ -1,0 +1,160 @@
+package io.weirlog.mirror.schemas;
+
+import io.grpc.Channel;
+import io.weirlog.coordinator.schemas.VersionKey;
+import io.weirlog.mirror.site.Site;
+import io.weirlog.server.Uuids;
+import io.weirlog.server.backup.ServiceCalls;
+import io.weirlog.v1.AlterSchemaSettingsRequest;
+import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.DeleteSchemasRequest;
+import io.weirlog.v1.DescribeClusterRequest;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.GetSchemaSettingsRequest;
+import io.weirlog.v1.GetSchemaVersionRequest;
+import io.weirlog.v1.GetSchemaVersionResponse;
+import io.weirlog.v1.ListSchemaVersionsRequest;
+import io.weirlog.v1.ListSubjectsRequest;
+import io.weirlog.v1.RegisterSchemaRequest;
+import io.weirlog.v1.SchemaMode;
+import io.weirlog.v1.SchemaServiceGrpc;
+import io.weirlog.v1.SchemaSettings;
+import io.weirlog.v1.SchemaVersion;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Gatherers;
+
+/// The calls to a cluster's schema registry. They block, and its coordinator answers each with the newest state.
+final class Registry {
+    /// The name that stands for the whole registry in its settings.
+    static final String WHOLE = "";
+
+    private final ServiceCalls calls;
+
+    private Registry(ServiceCalls calls) {
+        this.calls = calls;
+    }
+
+    /// Returns empty if no broker has `schemas.port`. Otherwise the cluster now has the topic `__schemas`.
+    static Optional<Registry> of(Site site) {
+        return at(site, site.services())
+                .or(() -> site
+                        .call(
+                                ClusterServiceGrpc.getDescribeClusterMethod(),
+                                DescribeClusterRequest.getDefaultInstance())
+                        .getBrokersList()
+                        .stream()
+                        .filter(broker -> !broker.getFenced())
+                        .flatMap(broker -> at(site, site.at(broker.getAddress())).stream())
+                        .findFirst());
+    }
+
+    private static Optional<Registry> at(Site site, Channel channel) {
+        var calls = site.through(channel);
+        return calls.find(
+                        SchemaServiceGrpc.getGetSchemaSettingsMethod(),
+                        GetSchemaSettingsRequest.getDefaultInstance(),
+                        Set.of(ErrorReason.ERROR_REASON_UNSUPPORTED))
+                .map(_ -> new Registry(calls));
+    }
+
+    /// Returns all versions without their texts, also the soft-deleted ones.
+    SortedMap<VersionKey, SchemaVersion> versions() {
+        var versions = new TreeMap<VersionKey, SchemaVersion>();
+        var request = ListSchemaVersionsRequest.newBuilder().setIncludeDeleted(true);
+        calls.pages(SchemaServiceGrpc.getListSchemaVersionsMethod(), request.build())
+                .flatMap(page -> page.getVersionsList().stream())
+                .forEach(version -> versions.put(new VersionKey(version.getSubject(), version.getVersion()), version));
+        return versions;
+    }
+
+    int highestId() {
+        return versions().values().stream().mapToInt(SchemaVersion::getId).reduce(0, Math::max);
+    }
+
+    /// Returns a version with its text and dependencies; empty if it is permanently deleted.
+    Optional<GetSchemaVersionResponse> version(VersionKey key) {
+        var request = GetSchemaVersionRequest.newBuilder()
+                .setSubject(key.subject())
+                .setVersion(key.version())
+                .setIncludeDeleted(true)
+                .setIncludeDependencies(true);
+        return calls.find(
+                SchemaServiceGrpc.getGetSchemaVersionMethod(),
+                request.build(),
+                Set.of(ErrorReason.ERROR_REASON_UNKNOWN_SCHEMA));
+    }
+
+    /// Imports a version, unless the registry has the same one.
+    SchemaVersion add(SchemaVersion version) {
+        var request = RegisterSchemaRequest.newBuilder()
+                .setSubject(version.getSubject())
+                .setVersion(version.getVersion())
+                .setId(version.getId())
+                .setSchema(version.getSchema());
+        return calls.call(SchemaServiceGrpc.getRegisterSchemaMethod(), request.build())
+                .getVersion();
+    }
+
+    void softDelete(VersionKey key) {
+        var request = DeleteSchemasRequest.newBuilder()
+                .setSubject(key.subject())
+                .setVersion(key.version())
+                .setRequestId(Uuids.bytes(UUID.randomUUID()));
+        var _ = calls.find(
+                SchemaServiceGrpc.getDeleteSchemasMethod(),
+                request.build(),
+                Set.of(ErrorReason.ERROR_REASON_UNKNOWN_SCHEMA));
+    }
+
+    /// Returns the own settings of all subjects with versions, and of [#WHOLE], which it reads last.
+    SortedMap<String, SchemaSettings> settings() {
+        var settings = new TreeMap<String, SchemaSettings>();
+        calls.pages(
+                        SchemaServiceGrpc.getListSubjectsMethod(),
+                        ListSubjectsRequest.newBuilder().setIncludeDeleted(true).build())
+                .flatMap(page -> page.getSubjectsList().stream())
+                .gather(Gatherers.mapConcurrent(
+                        Site.DISTANT_CONCURRENCY, subject -> Map.entry(subject, settings(subject))))
+                .forEach(own -> settings.put(own.getKey(), own.getValue()));
+        settings.put(WHOLE, settings(WHOLE));
+        return settings;
+    }
+
+    private SchemaSettings settings(String subject) {
+        var request = GetSchemaSettingsRequest.newBuilder().setSubject(subject);
+        return calls.call(SchemaServiceGrpc.getGetSchemaSettingsMethod(), request.build())
+                .getOwn();
+    }
+
+    boolean isClosed() {
+        return settings(WHOLE).getMode() == SchemaMode.SCHEMA_MODE_IMPORT;
+    }
+
+    /// Returns the modes that are set. [#WHOLE] always has an entry.
+    static SortedMap<String, SchemaMode> modes(Map<String, SchemaSettings> settings) {
+        var modes = new TreeMap<String, SchemaMode>();
+        settings.forEach((subject, own) -> {
+            if (subject.equals(WHOLE) || own.getMode() != SchemaMode.SCHEMA_MODE_UNSPECIFIED) {
+                modes.put(subject, own.getMode());
+            }
+        });
+        return modes;
+    }
+
+    void setMode(String subject, SchemaMode mode) {
+        alter(AlterSchemaSettingsRequest.newBuilder()
+                .setSubject(subject)
+                .setMode(mode)
+                .setForce(true));
+    }
+
+    void alter(AlterSchemaSettingsRequest.Builder request) {
+        request.setRequestId(Uuids.bytes(UUID.randomUUID()));
+        var _ = calls.call(SchemaServiceGrpc.getAlterSchemaSettingsMethod(), request.build());
+    }
+}
