@@ -1,20 +1,99 @@
 package io.weirlog.mirror.rights;
 
+import static io.weirlog.v1.AclOperation.ACL_OPERATION_ALTER;
+import static io.weirlog.v1.AclOperation.ACL_OPERATION_ALTER_CONFIGS;
+import static io.weirlog.v1.AclOperation.ACL_OPERATION_CREATE;
+import static io.weirlog.v1.AclOperation.ACL_OPERATION_DELETE;
+import static io.weirlog.v1.AclOperation.ACL_OPERATION_DESCRIBE;
+import static io.weirlog.v1.AclOperation.ACL_OPERATION_DESCRIBE_CONFIGS;
+import static io.weirlog.v1.AclOperation.ACL_OPERATION_READ;
+import static io.weirlog.v1.AclOperation.ACL_OPERATION_WRITE;
+import static io.weirlog.v1.AclResourceType.ACL_RESOURCE_TYPE_GROUP;
+import static io.weirlog.v1.AclResourceType.ACL_RESOURCE_TYPE_TOPIC;
+
+import com.google.common.collect.Sets;
+import io.weirlog.common.SafeText;
 import io.weirlog.mirror.site.Site;
+import io.weirlog.server.InternalTopics;
+import io.weirlog.server.ListenerNames;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.v1.AccessServiceGrpc;
+import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.DescribeClusterRequest;
+import io.weirlog.v1.WhoAmIRequest;
+import io.weirlog.wire.MirrorMark;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Checks the rights of the mirror's logins, and compares the users, roles, rules and quotas. Its methods block.
 public final class Rights {
+    private static final int SENTENCES_MAX = 20;
+
     private Rights() {}
 
     /// Returns a sentence for each right that `run` lacks in either cluster. It changes nothing.
+    ///
+    /// @param topics the topics to copy
     public static List<String> missing(Site source, Site target, Collection<String> topics) {
-        return List.of();
+        var reader = new Login(source, "source");
+        var writer = new Login(target, "target");
+        var all = Stream.concat(Stream.of(Login.EVERY_NAME, MirrorMark.STATE_TOPIC), topics.stream())
+                .toList();
+        var every = List.of(Login.EVERY_NAME);
+        reader.needs(ACL_RESOURCE_TYPE_TOPIC, all, ACL_OPERATION_READ);
+        reader.needs(ACL_RESOURCE_TYPE_TOPIC, List.of(InternalTopics.DELAYED), ACL_OPERATION_READ);
+        writer.needs(
+                ACL_RESOURCE_TYPE_TOPIC,
+                all,
+                ACL_OPERATION_CREATE,
+                ACL_OPERATION_ALTER,
+                ACL_OPERATION_ALTER_CONFIGS,
+                ACL_OPERATION_WRITE,
+                ACL_OPERATION_READ,
+                ACL_OPERATION_DELETE);
+        writer.needs(ACL_RESOURCE_TYPE_GROUP, every, ACL_OPERATION_READ, ACL_OPERATION_DELETE);
+        if (hasRegistry(source)) {
+            writer.needsOnCluster(ACL_OPERATION_ALTER, ACL_OPERATION_ALTER_CONFIGS);
+        }
+        for (var login : List.of(reader, writer)) {
+            login.needsOnCluster(ACL_OPERATION_DESCRIBE, ACL_OPERATION_DESCRIBE_CONFIGS);
+            login.needsToSeeAll();
+        }
+        return Stream.concat(reader.missing().stream(), writer.missing().stream())
+                .toList();
     }
 
-    /// Returns a sentence for each of the first differences.
+    private static boolean hasRegistry(Site site) {
+        var request = DescribeClusterRequest.newBuilder().setWithVersions(true);
+        return site.call(ClusterServiceGrpc.getDescribeClusterMethod(), request.build()).getBrokersList().stream()
+                .flatMap(broker -> broker.getListenersList().stream())
+                .anyMatch(listener -> listener.getName().equals(ListenerNames.SCHEMAS));
+    }
+
+    /// Returns a sentence for each of the first differences. The mirror's own logins do not count, because each of
+    /// them is needed in only one cluster.
     public static List<String> differences(Site source, Site target) {
-        return List.of();
+        var ownUsers = new HashSet<String>();
+        for (var site : List.of(source, target)) {
+            var self = site.call(AccessServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance());
+            if (!self.getSuperUser() && !self.getUser().equals(ClientIdentity.ANONYMOUS)) {
+                ownUsers.add(self.getUser());
+            }
+        }
+        var theirs = AccessFacts.of(source, ownUsers);
+        var ours = AccessFacts.of(target, ownUsers);
+        var sentences = Stream.concat(
+                        Sets.difference(theirs, ours).stream().map(fact -> "only the source has " + fact),
+                        Sets.difference(ours, theirs).stream().map(fact -> "only the standby has " + fact))
+                .map(SafeText::of)
+                .toList();
+        if (sentences.size() <= SENTENCES_MAX) {
+            return sentences;
+        }
+        var rest = "there are " + (sentences.size() - SENTENCES_MAX + 1) + " more differences";
+        return Stream.concat(sentences.stream().limit(SENTENCES_MAX - 1), Stream.of(rest))
+                .toList();
     }
 }
