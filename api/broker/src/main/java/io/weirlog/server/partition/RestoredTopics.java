@@ -174,9 +174,11 @@ public final class RestoredTopics {
                 && isImporting(topic);
     }
 
-    /// Returns whether a restore from the archive or the trash has yet to set the positions of the topic's readers.
+    /// Returns whether a restore or a mirror's promotion has yet to set the positions of the topic's readers.
     public static boolean awaitsReaders(MetadataImage image, TopicImage topic) {
-        return isRestoring(topic) || isLeavingTrash(image, topic.id());
+        return isRestoring(topic)
+                || isLeavingTrash(image, topic.id())
+                || closedByMirror(topic).equals(Optional.of(MirrorMark.State.PROMOTED));
     }
 
     /// Returns the topic that continues a deleted one: its restore under the same name, or else the topic that has
