@@ -1,0 +1,303 @@
+package io.weirlog.simulation.mirror;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.client.TrashRestore;
+import io.weirlog.mirror.readers.DelayedJobs;
+import io.weirlog.mirror.site.Catalog;
+import io.weirlog.mirror.site.Site;
+import io.weirlog.mirror.state.Changes;
+import io.weirlog.mirror.state.Kind;
+import io.weirlog.mirror.state.StateLog;
+import io.weirlog.server.InternalTopics;
+import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.fixture.SomeRequests;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
+import io.weirlog.storage.v1.MirrorParcels;
+import io.weirlog.storage.v1.MirroredTopic;
+import io.weirlog.v1.QueueServiceGrpc;
+import io.weirlog.v1.RecordList;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Delayed jobs in a standby's state, and after its promotion.
+@VirtualTime
+@Tag("slow")
+@SuppressWarnings("NullAway.Init") // The clusters exist only in virtual time.
+class MirroredDelaysTest {
+    private TwoSites sites;
+    private VirtualNode a;
+    private VirtualNode b;
+
+    @BeforeEach
+    void start() {
+        sites = new TwoSites();
+        a = sites.a.node(1);
+        b = sites.b.node(1);
+        a.create("mail", 1);
+    }
+
+    @AfterEach
+    void stop() {
+        sites.close();
+    }
+
+    @Test
+    void aPlannedSwitchAndTheWayBackDeliverEachJobOnce() throws Exception {
+        var mirror = sites.follow();
+        var back = sites.run(sites.b, sites.a);
+        put(a, 2, "before");
+        put(a, 45, "between");
+        put(a, 150, "after");
+        await(() -> delivered(a).contains("before"));
+        sites.awaitCheckpoint(mirror);
+
+        sites.demote(sites.a);
+        sites.promote(sites.b, false);
+        sites.b.runFor(Duration.ofSeconds(50));
+        put(b, 110, "new");
+        sites.awaitCheckpoint(back);
+        assertEquals(List.of("before", "between"), delivered(b));
+        assertEquals(List.of("before", "between"), delivered(a));
+
+        sites.demote(sites.b);
+        sites.promote(sites.a, false);
+        sites.a.runFor(Duration.ofSeconds(130));
+        sites.awaitCheckpoint(mirror);
+
+        assertEquals(List.of("before", "between", "after", "new"), delivered(a));
+        assertEquals(delivered(a), delivered(b));
+        assertEquals(Map.of(), log().state().all(Kind.PARCELS));
+    }
+
+    @Test
+    void aFailoverDeliversOverdueJobsInOrderAndNoneEarly() throws Exception {
+        var mirror = sites.follow();
+        put(a, 1, "copied");
+        put(a, 40, "third");
+        put(a, 12, "first");
+        put(a, 20, "second");
+        put(a, 100, "later");
+        await(() -> delivered(a).contains("copied"));
+        sites.awaitCheckpoint(mirror);
+        sites.awaitCheckpoint(mirror);
+        assertEquals(4, DelayedJobs.count(log().state()));
+        sites.a.kill(1);
+        sites.b.runFor(Duration.ofSeconds(50));
+
+        sites.promote(sites.b, true);
+
+        assertEquals(List.of("copied", "first", "second", "third"), delivered(b));
+        sites.b.runFor(Duration.ofMinutes(1));
+        assertEquals(List.of("copied", "first", "second", "third", "later"), delivered(b));
+    }
+
+    @Test
+    void jobsFollowTheirTopicFromTheTrashButNotToANewOne() throws Exception {
+        a.create("other", 1);
+        put(a, 60, "restored");
+        put(a, "other", Instant.now().plusSeconds(60), "gone");
+        a.deleteTopic("mail");
+        a.deleteTopic("other");
+        a.client().trash().restore(TrashRestore.of("mail"), Duration.ofMinutes(1), _ -> {});
+        a.create("other", 1);
+        sites.awaitCheckpoint(sites.follow());
+
+        sites.promote(sites.b, true);
+        sites.b.runFor(Duration.ofSeconds(70));
+
+        assertEquals(List.of("restored"), delivered(b));
+        assertEquals(List.of(), b.committedValues("other", 0));
+    }
+
+    @Test
+    void aScanGoesOnAfterARestartAndCatchesUpWithASkippedTopic() {
+        a.create("skipped", 1);
+        put(a, "skipped", Instant.now().plusSeconds(1_000), "skipped");
+        log().create();
+        var source = sites.site(sites.a);
+        for (int number = 0; number < 5; number++) {
+            put(a, 1_000, "job " + number);
+            DelayedJobs.copyNew(source, log(), "mail"::equals);
+        }
+        var log = log();
+        long end = log.state().end();
+        DelayedJobs.copyNew(source, log, "mail"::equals);
+
+        assertEquals(end, log.state().end(), "an idle scan writes nothing");
+        assertEquals(1, log.state().all(Kind.PARCELS).size());
+        assertEquals(List.of("job 0", "job 1", "job 2", "job 3", "job 4"), stored());
+
+        DelayedJobs.copyNew(source, log, _ -> true);
+        assertTrue(stored().contains("skipped"));
+    }
+
+    @Test
+    void neitherATruncationNorANewTopicOfStepsLosesAJob() {
+        log().create();
+        b.create("mail", 1);
+        put(a, 3_000, "lost 1");
+        put(a, 3_000, "lost 2");
+        checkpoint(sites.a);
+
+        // The other cluster's shorter log stands for a truncated one.
+        put(b, 3_000, "kept");
+        var log = log();
+        var progress = log.state().get(Kind.DELAYS).orElseThrow().toBuilder();
+        log.write(new Changes()
+                .put(
+                        Kind.DELAYS,
+                        progress.setTopicId(b.describe(InternalTopics.DELAYED).getTopicId())
+                                .build()));
+        checkpoint(sites.b);
+        assertEquals(List.of("kept", "lost 1", "lost 2"), stored());
+
+        put(a, 3_000, "new");
+        checkpoint(sites.a);
+        assertEquals(
+                List.of("kept", "lost 1", "lost 2", "new"),
+                stored().stream().distinct().toList());
+    }
+
+    @Test
+    void aJobThatSurvivesATruncationIsStoredOnce() {
+        log().create();
+        put(a, 3_000, "survivor");
+        checkpoint(sites.a);
+        var log = log();
+        var progress = log.state().get(Kind.DELAYS).orElseThrow().toBuilder();
+        progress.getStepsBuilderList().forEach(step -> step.setEnd(step.getEnd() + 5));
+        log.write(new Changes().put(Kind.DELAYS, progress.build()));
+
+        checkpoint(sites.a);
+
+        assertEquals(List.of("survivor"), stored());
+    }
+
+    @Test
+    void putsThatAreKilledAgainAndAgainKeepTheOrderAndDoubleNothing() throws Exception {
+        var due = Instant.now().plusSeconds(100);
+        var values = IntStream.range(0, 4_500).mapToObj(Integer::toString).toList();
+        var log = promotedWith(values, number -> number < 4_400 ? 1 + number / 3_000 : due.toEpochMilli() + number);
+        var topics = new Catalog(sites.site(sites.b), "mail"::equals).topics().values();
+
+        for (int calls = 0; DelayedJobs.count(log.state()) > 0; calls += 1 + calls) {
+            var left = new AtomicInteger(calls);
+            try {
+                DelayedJobs.putAll(new Site(b.client(), () -> left.getAndDecrement() <= 0), log, topics);
+            } catch (ProblemException e) {
+                assertEquals("the call has ended", e.problem().getMessage());
+            }
+        }
+        sites.b.runFor(Duration.ofMinutes(2));
+
+        var delivered = delivered(b);
+        assertEquals(values.subList(0, 4_400), delivered.subList(0, 4_400));
+        assertEquals(
+                values,
+                delivered.stream()
+                        .sorted(Comparator.comparingInt(Integer::parseInt))
+                        .toList());
+    }
+
+    @Test
+    void aRefusedJobFailsAloneAndIsNamed() {
+        var log = promotedWith(List.of("one", "x".repeat(5_000), "three"), number -> 1 + number);
+        b.admin().alterTopic(SomeRequests.configRequest("mail", "max.message.bytes", "2048"));
+        b.admin().alterTopic(SomeRequests.configRequest("mail", "compression.type", "uncompressed"));
+        sites.b.awaitServing();
+        var site = sites.site(sites.b);
+
+        var notes = DelayedJobs.putAll(
+                site, log, new Catalog(site, "mail"::equals).topics().values());
+
+        assertEquals(1, notes.size());
+        assertTrue(notes.getFirst().startsWith("1 delayed jobs of topic mail are dropped: "), notes::toString);
+        assertEquals(List.of("one", "three"), delivered(b));
+    }
+
+    /// Returns a state that has each job in two steps, and one more of a void generation.
+    private StateLog promotedWith(List<String> values, IntToLongFunction dueMillis) {
+        b.create("mail", 1);
+        var id = a.describe("mail").getTopicId();
+        var entry = MirrorParcels.newBuilder().setEnd(values.size() + 1).setRecordCount(values.size());
+        for (int number = 0; number <= values.size(); number++) {
+            boolean isVoid = number == values.size();
+            entry.addParcelsBuilder()
+                    .setOffset(number)
+                    .getParcelBuilder()
+                    .setId(number)
+                    .setTopic("mail")
+                    .setTopicId(id)
+                    .setRecordCount(1)
+                    .setBatchBytes(20)
+                    .setGeneration(isVoid ? 0 : 1)
+                    .setDueMillis(dueMillis.applyAsLong(number))
+                    .setRecords(VirtualNode.records(isVoid ? "void" : values.get(number))
+                            .toByteString());
+        }
+        log().create();
+        var log = log();
+        log.write(new Changes()
+                .put(
+                        Kind.TOPIC,
+                        "mail",
+                        MirroredTopic.newBuilder()
+                                .setSourceTopicId(id)
+                                .setSourceGeneration(1)
+                                .build())
+                .put(Kind.PARCELS, "00/1", entry.build())
+                .put(Kind.PARCELS, "01/2", entry.setStep(1).build()));
+        return log;
+    }
+
+    private void checkpoint(VirtualCluster source) {
+        var log = log();
+        DelayedJobs.settle(log, DelayedJobs.copyNew(sites.site(source), log, _ -> true));
+    }
+
+    private StateLog log() {
+        var site = new Site(b.client());
+        return new StateLog(site, new StateLog(site).read());
+    }
+
+    private List<String> stored() {
+        var log = log();
+        return log.state().all(Kind.PARCELS).keySet().stream()
+                .flatMap(name -> log.parcels(name).stream())
+                .map(one -> assertDoesNotThrow(
+                        () -> RecordList.parseFrom(one.getParcel().getRecords())))
+                .map(records -> records.getRecords(0).getValue().toStringUtf8())
+                .sorted()
+                .toList();
+    }
+
+    private static void put(VirtualNode node, int seconds, String value) {
+        put(node, "mail", Instant.now().plusSeconds(seconds), value);
+    }
+
+    private static void put(VirtualNode node, String topic, Instant due, String value) {
+        var request = SomeRequests.putRequest(topic, value).toBuilder().setDueTime(ProtoTimes.timestamp(due));
+        QueueServiceGrpc.newBlockingStub(node.channel).put(request.build());
+    }
+
+    private static List<String> delivered(VirtualNode node) {
+        return node.committedValues("mail", 0);
+    }
+}

@@ -1,0 +1,296 @@
+package io.weirlog.simulation.mirror;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.MethodDescriptor;
+import io.weirlog.mirror.core.CopiedTopic;
+import io.weirlog.mirror.readers.Readers;
+import io.weirlog.mirror.site.Catalog;
+import io.weirlog.mirror.site.Site;
+import io.weirlog.mirror.state.Kind;
+import io.weirlog.mirror.state.MirrorState;
+import io.weirlog.mirror.state.StateLog;
+import io.weirlog.server.backup.PackedReader;
+import io.weirlog.server.backup.ReaderSurvey;
+import io.weirlog.server.backup.ServiceCalls;
+import io.weirlog.server.fixture.SomeRequests;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
+import io.weirlog.storage.v1.CheckpointPosition;
+import io.weirlog.storage.v1.CheckpointReader;
+import io.weirlog.v1.CommittedOffset;
+import io.weirlog.v1.DeleteGroupRequest;
+import io.weirlog.v1.FetchOffsetsRequest;
+import io.weirlog.v1.HeartbeatRequest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// The offsets of groups in a standby.
+@VirtualTime
+@Tag("slow")
+@SuppressWarnings("NullAway.Init") // The clusters exist only in virtual time.
+class MirroredGroupsTest {
+    private TwoSites sites;
+    private VirtualNode a;
+    private VirtualNode b;
+
+    @BeforeEach
+    void start() {
+        sites = new TwoSites();
+        a = sites.a.node(1);
+        b = sites.b.node(1);
+        a.create("orders", 1);
+        a.write("orders", 0, 0, 10);
+    }
+
+    @AfterEach
+    void stop() {
+        sites.close();
+    }
+
+    @Test
+    void everyOffsetFollowsWithItsNoteAndWithoutItsEpoch() throws Exception {
+        commit(a, "zero", 0);
+        commit(a, "lagging", 1);
+        commit(a, "", 4);
+        commit(a, "odd id\n/" + "x".repeat(300), 5);
+        var noted = SomeRequests.commitRequest("noted", "orders", 10).toBuilder();
+        noted.getOffsetsBuilder(0)
+                .setNote("state")
+                .setLeaderEpoch(a.describe("orders").getPartitions(0).getLeaderEpoch());
+        a.groups().commitOffsets(noted.build());
+        a.admin().deleteRecords(SomeRequests.deletionRequest("orders", 3));
+
+        sites.awaitCheckpoint(sites.follow());
+
+        assertEquals(List.of(0L), offsets(b, "zero"));
+        assertEquals(List.of(1L), offsets(b, "lagging"));
+        assertEquals(List.of(4L), offsets(b, ""));
+        assertEquals(List.of(5L), offsets(b, "odd id\n/" + "x".repeat(300)));
+        assertEquals("state", committed(b, "noted").getFirst().getNote());
+        assertFalse(committed(b, "noted").getFirst().hasLeaderEpoch());
+
+        sites.promote(sites.b, true);
+        assertEquals(List.of(3L), offsets(b, "lagging"), "before the start, a reset policy could skip records");
+        assertEquals(List.of(10L), offsets(b, "noted"));
+    }
+
+    @Test
+    void anOffsetWaitsForTheCopyAndNeverExceedsIt() throws Exception {
+        commit(a, "billing", 2);
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+        mirror.close();
+        var topics = copied();
+        a.write("orders", 0, 10, 15);
+        commit(a, "billing", 15);
+
+        assertEquals(List.of(), store(sites.site(sites.b), topics));
+
+        assertEquals(List.of(10L), offsets(b, "billing"));
+    }
+
+    @Test
+    void aRestartedMirrorMendsWhatHasChangedInEitherCluster() throws Exception {
+        List.of("moved", "rewound", "tampered", "deleted").forEach(group -> commit(a, group, 5));
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+        assertEquals(List.of(5L), offsets(b, "deleted"));
+        mirror.close();
+        commit(a, "moved", 7);
+        commit(a, "rewound", 1);
+        commit(b, "tampered", 9);
+        a.groups()
+                .deleteGroup(
+                        DeleteGroupRequest.newBuilder().setGroupId("deleted").build());
+
+        sites.awaitCheckpoint(sites.run(sites.a, sites.b));
+
+        assertEquals(List.of(7L), offsets(b, "moved"));
+        assertEquals(List.of(1L), offsets(b, "rewound"));
+        assertEquals(List.of(5L), offsets(b, "tampered"));
+        assertEquals(List.of(), offsets(b, "deleted"));
+    }
+
+    @Test
+    void anUnchangedOffsetIsRenewedAfterAnHour() throws Exception {
+        commit(a, "idle", 5);
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+        var first = committed(b, "idle").getFirst().getCommitTime();
+        sites.awaitCheckpoint(mirror);
+        assertEquals(first, committed(b, "idle").getFirst().getCommitTime());
+        mirror.close();
+
+        sites.a.runFor(Duration.ofMinutes(61));
+        sites.awaitCheckpoint(sites.run(sites.a, sites.b));
+
+        assertTrue(committed(b, "idle").getFirst().getCommitTime().getSeconds() > first.getSeconds() + 3_600);
+    }
+
+    @Test
+    void aGroupWithMembersInTheStandbyIsNamedAndSkipped() throws Exception {
+        commit(a, "busy", 2);
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+        var join = HeartbeatRequest.newBuilder().setGroupId("busy");
+        join.getSubscriptionBuilder().addTopics("orders");
+        b.groups().heartbeat(join.build());
+        commit(a, "busy", 6);
+        commit(a, "other", 7);
+
+        sites.awaitCheckpoint(mirror);
+
+        var checkpoint = new StateLog(sites.site(sites.b)).read().get(Kind.CHECKPOINT);
+        assertEquals(List.of("busy"), checkpoint.orElseThrow().getSkippedGroupsList());
+        assertEquals(List.of(2L), offsets(b, "busy"));
+        assertEquals(List.of(7L), offsets(b, "other"));
+    }
+
+    @Test
+    void aRefusedGroupFailsAloneAndIsNamed() throws Exception {
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+        mirror.close();
+        var topics = copied();
+        var position = CheckpointPosition.newBuilder()
+                .setTopicId(topics.getFirst().sourceId())
+                .setOffset(3);
+        var good = CheckpointReader.newBuilder()
+                .setName("good")
+                .addPositions(position)
+                .build();
+        var bad = CheckpointReader.newBuilder()
+                .setName("bad")
+                .addPositions(position.setNote("x".repeat(5_000)))
+                .build();
+        var site = sites.site(sites.b);
+
+        var skipped = Readers.store(site, log(site), List.of(PackedReader.of(bad), PackedReader.of(good)), topics);
+
+        assertEquals(List.of("bad (offset metadata has at most 4096 bytes: shorten it from 5000)"), skipped);
+        assertEquals(List.of(3L), offsets(b, "good"));
+    }
+
+    @Test
+    void aLateProcessChangesNoOffsetOfAPromotedTopic() throws Exception {
+        commit(a, "billing", 2);
+        sites.awaitCheckpoint(sites.follow());
+        var topics = copied();
+        sites.promote(sites.b, true);
+        commit(b, "billing", 3);
+        commit(b, "young", 4);
+        commit(a, "billing", 9);
+
+        assertEquals(2, store(sites.site(sites.b), topics).size());
+
+        assertEquals(List.of(3L), offsets(b, "billing"));
+        assertEquals(List.of(4L), offsets(b, "young"));
+    }
+
+    @Test
+    void aGroupYoungerThanTheCheckpointHasNoOffset() throws Exception {
+        commit(a, "old", 2);
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+        mirror.close();
+        commit(a, "young", 9);
+
+        sites.promote(sites.b, true);
+
+        assertEquals(List.of(2L), offsets(b, "old"));
+        assertEquals(List.of(), offsets(b, "young"));
+    }
+
+    @Test
+    void hundredsOfDistantGroupsTakeLessThanAnInterval() throws Exception {
+        var mirror = sites.follow();
+        IntStream.range(0, 500).forEach(number -> commit(a, "g" + number, 1));
+        sites.awaitCheckpoint(mirror);
+        mirror.close();
+        var topics = copied();
+        IntStream.range(0, 500).forEach(number -> commit(a, "g" + number, 2));
+        var source = new ServiceCalls(distant(a.channel), Duration.ofSeconds(5), Duration.ZERO, () -> false);
+        var target = new Site(b.client(), () -> {
+            travel();
+            return false;
+        });
+        var log = log(target);
+
+        var began = Instant.now();
+        Readers.store(target, log, new ReaderSurvey(source, ReaderSurvey.Purpose.MIRROR).all(), topics);
+
+        var took = Duration.between(began, Instant.now());
+        assertTrue(took.toMillis() < 2_500, took::toString);
+        assertEquals(List.of(2L), offsets(b, "g499"));
+    }
+
+    private static void travel() {
+        LockSupport.parkNanos(Duration.ofMillis(70).toNanos());
+    }
+
+    private static Channel distant(Channel channel) {
+        return new Channel() {
+            @Override
+            public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+                travel();
+                return channel.newCall(method, options);
+            }
+
+            @Override
+            public String authority() {
+                return channel.authority();
+            }
+        };
+    }
+
+    /// Returns the copy with the ends that it has now.
+    private List<CopiedTopic> copied() {
+        var catalog = new Catalog(sites.site(sites.b), "orders"::equals);
+        var copy = catalog.topics().firstEntry().getValue();
+        var extent = catalog.extents(List.of(copy)).values().iterator().next();
+        return List.of(new CopiedTopic(a.describe("orders").getTopicId(), copy, extent));
+    }
+
+    private List<String> store(Site target, List<CopiedTopic> topics) {
+        return Readers.store(target, log(target), Readers.survey(sites.site(sites.a), MirrorState.EMPTY), topics);
+    }
+
+    private static StateLog log(Site site) {
+        return new StateLog(site, new StateLog(site).read());
+    }
+
+    private static void commit(VirtualNode node, String group, long offset) {
+        var request =
+                SomeRequests.commitRequest(group, "orders", offset).toBuilder().setAnyGroupId(true);
+        var result = node.groups().commitOffsets(request.build()).getResults(0);
+        assertFalse(result.hasProblem(), result::toString);
+    }
+
+    private static List<CommittedOffset> committed(VirtualNode node, String group) {
+        return node.groups()
+                .fetchOffsets(FetchOffsetsRequest.newBuilder()
+                        .setGroupId(group)
+                        .setAnyGroupId(true)
+                        .build())
+                .getOffsetsList();
+    }
+
+    private static List<Long> offsets(VirtualNode node, String group) {
+        return committed(node, group).stream()
+                .map(CommittedOffset::getNextOffset)
+                .toList();
+    }
+}
