@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -26,10 +27,14 @@ import java.util.function.Consumer;
 ///
 /// A command first writes its random name into the role. Each of its steps begins by reading that name again, and each
 /// write fails if anyone has written since. So the newer of two commands goes on, and the older one stops.
+///
+/// Calls to queues and to the registry have no guard. The older command therefore checks its name before any call once
+/// its [#LEASE] is over, and the newer one waits for that. Y5 and Y6 rest on the guards, and need no clock.
 final class RoleChange {
     private static final Backoff PAUSES = new Backoff(20, 500);
     private static final Duration FIRST_NOTE = Duration.ofSeconds(1);
     private static final Duration BETWEEN_NOTES = Duration.ofSeconds(10);
+    private static final Duration LEASE = Duration.ofMillis(500);
 
     final Site site;
     final StateLog log;
@@ -39,7 +44,9 @@ final class RoleChange {
 
     private final String name = UUID.randomUUID().toString();
     private volatile OptionalLong waitBeganNanos = OptionalLong.empty();
-    private Optional<MirrorPhase> claimed = Optional.empty();
+    private volatile Optional<MirrorPhase> claimed = Optional.empty();
+    private volatile long confirmedNanos = System.nanoTime();
+    private volatile boolean isOvertaken;
 
     /// Looks at the cluster once.
     @FunctionalInterface
@@ -64,7 +71,7 @@ final class RoleChange {
     RoleChange(Site given, Duration timeout, Consumer<String> notes) {
         this.site = new Site(given.client(), () -> {
             given.checkCancelled();
-            return isOverdue();
+            return isOverdue() || isOvertaken(given);
         });
         this.log = new StateLog(site);
         this.catalog = new Catalog(site, TopicView::isMirrorable);
@@ -82,11 +89,13 @@ final class RoleChange {
     ///
     /// @return false if nothing is left to do
     boolean claim(Claim claim) throws RoleChangeFailed {
+        var takesOver = new AtomicBoolean();
         require(() -> {
             var state = log.read();
             // An earlier attempt may have been stored although it has failed.
             if (!state.role().getCommand().equals(name)) {
                 claim.role(state).ifPresent(role -> {
+                    takesOver.set(unfinished(state.phase()).isPresent());
                     boolean keeps = role.getPhase() == MirrorPhase.MIRROR_PHASE_PROMOTING && role.getWasStandby();
                     log.write((keeps ? new Changes() : state.discardingCheckpoints())
                             .put(Kind.ROLE, role.setCommand(name).build()));
@@ -97,7 +106,22 @@ final class RoleChange {
         claimed = Optional.of(role())
                 .filter(role -> role.getCommand().equals(name))
                 .map(MirrorRole::getPhase);
+        if (takesOver.get()) {
+            LockSupport.parkNanos(2 * LEASE.toNanos());
+        }
         return claimed.isPresent();
+    }
+
+    private boolean isOvertaken(Site given) {
+        long nowNanos = System.nanoTime();
+        if (claimed.isPresent() && !isOvertaken && nowNanos - confirmedNanos > LEASE.toNanos()) {
+            if (new StateLog(given, log.state()).read().role().getCommand().equals(name)) {
+                confirmedNanos = nowNanos;
+            } else {
+                isOvertaken = true;
+            }
+        }
+        return isOvertaken;
     }
 
     /// Stores progress in the role.
@@ -188,6 +212,9 @@ final class RoleChange {
         } catch (StateConflict _) {
             return Optional.of("another process to stop writing to " + MirrorState.TOPIC);
         } catch (ProblemException e) {
+            if (isOvertaken) {
+                throw overtaken();
+            }
             if (RestoreProblems.isTransient(e.problem())) {
                 return Optional.of("an answer of the cluster (" + e.getMessage() + ")");
             }
@@ -210,9 +237,13 @@ final class RoleChange {
 
     private void requireName() throws RoleChangeFailed {
         if (!role().getCommand().equals(name)) {
-            throw new RoleChangeFailed("another `weirlog mirror demote` or `weirlog mirror promote` has taken over."
-                    + " When it has ended, check the cluster with `weirlog mirror status`");
+            throw overtaken();
         }
+    }
+
+    private static RoleChangeFailed overtaken() {
+        return new RoleChangeFailed("another `weirlog mirror demote` or `weirlog mirror promote` has taken over."
+                + " When it has ended, check the cluster with `weirlog mirror status`");
     }
 
     /// Adds what to type, which depends on the role that the failure leaves behind.
