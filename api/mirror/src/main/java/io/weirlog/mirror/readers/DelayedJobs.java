@@ -117,8 +117,17 @@ public final class DelayedJobs {
 
     /// Puts the stored jobs into the open topics, and removes them from the state. It may be repeated after a kill.
     ///
+    /// @param topics all that the promotion opens. The jobs of those that are still closed stay for a later call
     /// @return sentences about jobs that could not be put
     public static List<String> putAll(Site site, StateLog log, Collection<TopicView> topics) {
-        return new ParcelRelease(log, new ParcelPuts(site, log.state(), topics)).run();
+        var puts = new ParcelPuts(site, log.state(), topics);
+        var closed =
+                topics.stream().filter(TopicView::isClosed).map(TopicView::name).toList();
+        Set<String> held;
+        do {
+            // An interrupted pass ends as it has begun, although more topics may be open by now.
+            held = new ParcelRelease(log, puts, closed).run();
+        } while (!closed.containsAll(held));
+        return puts.notes();
     }
 }

@@ -70,6 +70,11 @@ final class ParcelPuts {
         return target.filter(one -> parcel.getGeneration() >= one.generation()).isPresent();
     }
 
+    /// Returns the name of the topic into which the parcel goes.
+    String topicOf(DelayParcel parcel) {
+        return target(parcel).map(one -> one.topic().name()).orElse(parcel.getTopic());
+    }
+
     /// The parcels of a deleted topic follow it to its restore from the trash or the archive.
     private Optional<Target> target(DelayParcel parcel) {
         return byAddress.computeIfAbsent(parcel.getTopicId(), address -> {

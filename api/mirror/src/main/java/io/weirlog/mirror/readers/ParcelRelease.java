@@ -29,6 +29,8 @@ import java.util.stream.Gatherers;
 /// The parcels go out in *waves*, and the state records the end of each. A repetition after a kill forms the same next
 /// wave, so the cluster recognises its requests. The heap has about 60 bytes for each parcel, and a part of the
 /// records.
+///
+/// An instance makes one *pass*. It keeps the parcels of topics that are still closed for a later pass.
 final class ParcelRelease {
     private static final int WAVE_BYTES = 8 << 20;
 
@@ -44,6 +46,8 @@ final class ParcelRelease {
     private final ParcelPuts puts;
     private final SortedMap<String, MirrorParcels> entries;
     private final MirrorDelays settled;
+    private final Set<String> held;
+    private final Set<String> only;
 
     /// The latest due time in each entry that is not removed yet.
     private final SortedMap<String, Long> lastDueMillis = new TreeMap<>();
@@ -52,16 +56,22 @@ final class ParcelRelease {
 
     private record Item(long dueMillis, long id, int bytes, String entry) {}
 
-    ParcelRelease(StateLog log, ParcelPuts puts) {
+    ParcelRelease(StateLog log, ParcelPuts puts, List<String> closed) {
         this.log = log;
         this.puts = puts;
         var state = log.state();
         entries = state.all(Kind.PARCELS);
         settled = ParcelEntries.delays(state, ParcelEntries.SETTLED);
         progress = ParcelEntries.delays(state, ParcelEntries.PUT).getPuts();
+        only = Set.copyOf(progress.getOnlyTopicsList());
+        if (progress.getNowMillis() == 0) {
+            progress = progress.toBuilder().addAllHeldTopics(closed).build();
+        }
+        held = Set.copyOf(progress.getHeldTopicsList());
     }
 
-    List<String> run() {
+    /// Returns the topics whose parcels are kept.
+    Set<String> run() {
         var waves = ParcelEntries.chunks(remaining(), item -> Math.max(item.bytes(), PARCEL_BYTES_MIN), WAVE_BYTES);
         if (!waves.isEmpty() && progress.getNowMillis() == 0) {
             advance(List.of());
@@ -80,8 +90,27 @@ final class ParcelRelease {
                 advance(wave);
             }
         }
-        log.update(state -> new Changes().removeAll(Kind.PARCELS, state).removeAll(Kind.DELAYS, state));
-        return puts.notes();
+        if (held.isEmpty()) {
+            log.update(state -> new Changes().removeAll(Kind.PARCELS, state).removeAll(Kind.DELAYS, state));
+        } else {
+            log.write(storing(MirrorPuts.newBuilder()
+                    .addAllOnlyTopics(progress.getHeldTopicsList())
+                    .build()));
+        }
+        return held;
+    }
+
+    private boolean admit(DelayParcel parcel) {
+        var topic = puts.topicOf(parcel);
+        return (only.isEmpty() || only.contains(topic)) && !held.contains(topic) && puts.admit(parcel);
+    }
+
+    private static Changes storing(MirrorPuts progress) {
+        return new Changes()
+                .put(
+                        Kind.DELAYS,
+                        ParcelEntries.PUT,
+                        MirrorDelays.newBuilder().setPuts(progress).build());
     }
 
     /// Returns the parcels that are not put yet. Those with the same due time keep the order of their entries.
@@ -90,7 +119,7 @@ final class ParcelRelease {
         var items = new ArrayList<Item>();
         read(entries.keySet(), (name, parcel) -> {
             lastDueMillis.merge(name, parcel.getDueMillis(), Math::max);
-            if (parcel.getDueMillis() >= progress.getDueMillis() && seen.add(parcel.getId()) && puts.admit(parcel)) {
+            if (parcel.getDueMillis() >= progress.getDueMillis() && seen.add(parcel.getId()) && admit(parcel)) {
                 items.add(new Item(parcel.getDueMillis(), parcel.getId(), parcel.getSerializedSize(), name));
             }
         });
@@ -132,13 +161,9 @@ final class ParcelRelease {
                     .setDueMillis(item.dueMillis());
         }
         progress = next.build();
-        var changes = new Changes()
-                .put(
-                        Kind.DELAYS,
-                        ParcelEntries.PUT,
-                        MirrorDelays.newBuilder().setPuts(progress).build());
+        var changes = storing(progress);
         lastDueMillis.forEach((name, dueMillis) -> {
-            if (dueMillis < progress.getDueMillis()) {
+            if (held.isEmpty() && dueMillis < progress.getDueMillis()) {
                 changes.remove(Kind.PARCELS, name);
             }
         });

@@ -119,9 +119,7 @@ final class Opening {
             left.keySet().retainAll(Set.copyOf(closed));
             closed.forEach(name -> left.putIfAbsent(name, barrier.waiting().getOrDefault(name, "it is not ready")));
             readers.resume();
-            if (closed.isEmpty()) {
-                DelayedJobs.putAll(change.site, change.log, topics).forEach(change.notes);
-            }
+            DelayedJobs.putAll(change.site, change.log, topics).forEach(change.notes);
         });
         return left;
     }
@@ -139,7 +137,7 @@ final class Opening {
                 forks.removeAll(Kind.FORK, change.log.state());
             }
             ready.forEach(topic -> fork(topic).ifPresent(fork -> forks.put(Kind.FORK, topic.name(), fork)));
-            if (!ready.isEmpty()) {
+            if (!ready.isEmpty() || !change.role().getPrepared()) {
                 readers.setUp(ready, barrier.passed()).forEach(change.notes);
             }
         }
