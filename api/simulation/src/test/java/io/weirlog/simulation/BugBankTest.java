@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -31,7 +30,13 @@ class BugBankTest {
             Integer.getInteger("weirlog.bugs.threads", Runtime.getRuntime().availableProcessors());
 
     /// Several bugs are often found by the same seed.
-    private final Set<Map.Entry<Long, Boolean>> soundSeeds = ConcurrentHashMap.newKeySet();
+    private final Set<Run> soundRuns = ConcurrentHashMap.newKeySet();
+
+    private record Run(long seed, boolean isVaried, boolean isOfMirror) {
+        Optional<Throwable> failure(Optional<Bug> bug) {
+            return (isOfMirror ? SimRun.patchedMirror(seed, bug) : SimRun.patched(seed, isVaried, bug)).failure();
+        }
+    }
 
     @Test
     void theSwarmFindsEveryKnownBug() {
@@ -73,9 +78,9 @@ class BugBankTest {
     private OptionalInt search(Bug bug, List<Long> seeds) {
         for (var tried = 1; tried <= seeds.size(); tried++) {
             long seed = seeds.get(tried - 1);
-            var failure = SimRun.patched(seed, BugSeeds.isVaried(bug), Optional.of(bug))
-                    .failure();
-            if (failure.isEmpty() || !passesWithoutBug(seed, BugSeeds.isVaried(bug))) {
+            var run = new Run(seed, BugSeeds.isVaried(bug), MirrorBugs.of(bug).isPresent());
+            var failure = run.failure(Optional.of(bug)).filter(found -> isOfItsOracle(bug, found));
+            if (failure.isEmpty() || !passesWithoutBug(run)) {
                 continue;
             }
             if (failure.get() instanceof AssertionError found) {
@@ -89,14 +94,21 @@ class BugBankTest {
         return OptionalInt.empty();
     }
 
-    private boolean passesWithoutBug(long seed, boolean isVaried) {
-        if (soundSeeds.contains(Map.entry(seed, isVaried))) {
+    /// A bug of the mirror may break several invariants, and shall show that the oracle of its own one works.
+    private static boolean isOfItsOracle(Bug bug, Throwable failure) {
+        return !(failure instanceof AssertionError)
+                || MirrorBugs.of(bug).stream()
+                        .allMatch(known -> String.valueOf(failure.getMessage()).startsWith(known.invariant()));
+    }
+
+    private boolean passesWithoutBug(Run run) {
+        if (soundRuns.contains(run)) {
             return true;
         }
-        var failure = SimRun.patched(seed, isVaried, Optional.empty()).failure();
+        var failure = run.failure(Optional.empty());
         failure.ifPresentOrElse(
-                cause -> System.out.println("seed " + seed + " fails without a bug: " + cause),
-                () -> soundSeeds.add(Map.entry(seed, isVaried)));
+                cause -> System.out.println("seed " + run.seed() + " fails without a bug: " + cause),
+                () -> soundRuns.add(run));
         return failure.isEmpty();
     }
 }

@@ -145,8 +145,9 @@ final class BugPatches {
                 List.of(former("io.weirlog.server.restore.TrashReaders", "queue", "isDeleted", "isNever"));
             case COPY_EVICTS ->
                 List.of(former("io.weirlog.replication.trash.DiskRoom", "bytes", "roomBytes", "ampleRoom"));
-            // In the roles, in transactions, in the archive, or in the simulated machines and quorum.
-            default -> TransactionBugPatches.of(bug);
+            // In the mirror, in the roles, in transactions, in the archive, or in the simulated machines and quorum.
+            default ->
+                MirrorBugs.of(bug).map(known -> List.of(known.patch())).orElseGet(() -> TransactionBugPatches.of(bug));
         };
     }
 

@@ -44,9 +44,13 @@ final class BugSeeds {
 
     static Map<Bug, List<Long>> choose(List<Bug> bugs, long from, int seedsMax) {
         var best = new EnumMap<Bug, TreeSet<Candidate>>(Bug.class);
-        bugs.forEach(bug -> best.put(bug, new TreeSet<>(CHEAPEST_FIRST)));
+        var seeds = new EnumMap<Bug, List<Long>>(Bug.class);
+        bugs.forEach(bug -> MirrorBugs.of(bug)
+                .ifPresentOrElse(
+                        known -> seeds.put(bug, known.seeds(from, seedsMax)),
+                        () -> best.put(bug, new TreeSet<>(CHEAPEST_FIRST))));
         var needsVaried = bugs.stream().anyMatch(BugSeeds::isVaried);
-        for (var seed = from; seed < from + PLANS; seed++) {
+        for (var seed = from; seed < from + PLANS && !best.isEmpty(); seed++) {
             var plan = SimPlan.of(seed, false);
             var varied = needsVaried ? SimPlan.of(seed) : plan;
             var candidate = new Candidate(seed, cost(plan));
@@ -60,7 +64,6 @@ final class BugSeeds {
                 }
             });
         }
-        var seeds = new EnumMap<Bug, List<Long>>(Bug.class);
         best.forEach(
                 (bug, kept) -> seeds.put(bug, kept.stream().map(Candidate::seed).toList()));
         return seeds;
@@ -88,7 +91,7 @@ final class BugSeeds {
             case Operation.CLUSTER_RESTORE -> 3;
             case Fault.UNCLEAN_ELECTION, Fault.FORCE_SINGLE, Fault.OLDER_NODES -> 5;
             case Fault fault when Fault.LAST.contains(fault) || fault == Fault.HANGS -> 3;
-            case Operation _, Fault _, Variation _ -> 1;
+            case Operation _, Fault _, Variation _, MirrorTrait _ -> 1;
         };
     }
 

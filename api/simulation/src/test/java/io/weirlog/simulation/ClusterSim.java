@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// One run: a cluster under load and faults, then at peace, with the oracle watching.
@@ -57,6 +58,11 @@ public final class ClusterSim {
     final Optional<SimArchive> archive;
     /// Present if the archive is more than a backup of the topic.
     final Optional<ArchiveOracle> tier;
+    /// Runs after each event of a broker.
+    Consumer<SimLife> watcher = _ -> {};
+    /// Whether a cluster on [SimRaft] has few internal partitions, and applies its retention often.
+    boolean isBrisk;
+
     private final List<SimNode> nodes = new ArrayList<>();
     /// A loop over it may wait, and a partition may be added meanwhile.
     private final List<TopicPartition> partitionIds = new CopyOnWriteArrayList<>();
@@ -115,6 +121,10 @@ public final class ClusterSim {
     void runOn(SimRaft quorum) {
         raft = Optional.of(quorum);
         network.resetAtOnce();
+    }
+
+    public static boolean runsBriskly() {
+        return SimHost.running().cluster.isBrisk;
     }
 
     Optional<SimRaft> raft() {

@@ -109,7 +109,8 @@ record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ing
     }
 
     static boolean separates(Ingredient one, Ingredient other) {
-        return ALL.stream().anyMatch(each -> each.names(one, other) || each.names(other, one));
+        return (one instanceof MirrorTrait) != (other instanceof MirrorTrait)
+                || ALL.stream().anyMatch(each -> each.names(one, other) || each.names(other, one));
     }
 
     static void addIfItFits(Set<Ingredient> drawn, Ingredient candidate) {

@@ -3,6 +3,7 @@ package io.weirlog.simulation;
 import io.weirlog.client.ClientHooks;
 import io.weirlog.coordinator.delay.FewerSteps;
 import io.weirlog.replication.core.Bug;
+import io.weirlog.server.coordinator.FewerPartitions;
 import io.weirlog.simulation.runtime.IdentityHashes;
 import io.weirlog.simulation.runtime.Monitors;
 import io.weirlog.simulation.runtime.Redirects;
@@ -23,7 +24,8 @@ final class PatchedClasses extends ClassLoader {
             SimChance.class,
             SimHooks.class,
             SimMemberHooks.class,
-            FewerSteps.class));
+            FewerSteps.class,
+            FewerPartitions.class));
     /// For the Java library and the tests in virtual time, which start threads that a broker has no use for.
     private static final Redirects OF_CLIENTS = new Redirects(List.of(ClientHooks.class));
 

@@ -1,5 +1,6 @@
 package io.weirlog.simulation;
 
+import io.grpc.CallOptions;
 import io.grpc.Drainable;
 import io.weirlog.simulation.runtime.SimProcess;
 import java.io.ByteArrayOutputStream;
@@ -11,10 +12,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// One end of a gRPC call. It receives in order, and runs the callbacks of its listener one at a time.
 final class SimCallEnd {
+    /// Gives the microseconds that each message of a call takes beyond the network's delay, in both directions.
+    static final CallOptions.Key<LongSupplier> LATENCY = CallOptions.Key.createWithDefault("latency", () -> 0);
+
+    LongSupplier latency = LATENCY.getDefault();
     private final ClusterSim cluster;
     private final SimProcess process;
     private final Executor callbacks;
@@ -53,6 +59,7 @@ final class SimCallEnd {
         isCaller = true;
         connect(callee);
         callee.connect(this);
+        callee.latency = latency;
         if (wire != null) {
             callee.wire = wire;
             wire.users.add(wireTimedOut);
@@ -117,7 +124,8 @@ final class SimCallEnd {
             breakConnection();
             return;
         }
-        arrivalMicros = Math.max(arrivalMicros + 1, process.nowMicros() + cluster.network.delay());
+        arrivalMicros =
+                Math.max(arrivalMicros + 1, process.nowMicros() + cluster.network.delay() + latency.getAsLong());
         to.process.after(arrivalMicros - process.nowMicros(), arrival);
     }
 

@@ -46,6 +46,7 @@ final class SimClientCall<Q, R> extends ClientCall<Q, R> {
         this.target = target;
         this.method = method;
         this.end = new SimCallEnd(cluster, process, callbacks, () -> abort(Status.UNAVAILABLE));
+        end.latency = options.getOption(SimCallEnd.LATENCY);
         this.deadline = Stream.concat(
                         Stream.ofNullable(options.getDeadline()), Stream.ofNullable(context.getDeadline()))
                 .reduce(Deadline::minimum);

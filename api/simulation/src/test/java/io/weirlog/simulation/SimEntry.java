@@ -45,10 +45,28 @@ public final class SimEntry {
         } catch (ClusterOracle.Violation | InvariantViolation e) {
             throw new AssertionError(e.getMessage(), e);
         }
-        var counts = new HashMap<>(cluster.world.coverage());
-        counts.put("events", cluster.world.events());
-        counts.put("simulated seconds", cluster.world.nowMillis() / 1000);
-        counts.put(TRACE, cluster.world.traceHash());
+        return countsOf(cluster.world);
+    }
+
+    /// Runs a seed of [Subject#MIRROR], with the parameters and the results of [#run].
+    public static Map<String, Long> mirror(long seed, Optional<String> bug, Optional<PrintStream> story) {
+        BugInForce.set(bug.map(Bug::valueOf).orElse(null));
+        story.ifPresent(_ -> LoggedErrors.logEverything());
+        var world = new SimWorld(seed, story);
+        var process = new VirtualRun(world);
+        try {
+            process.enter(() -> process.run(() -> new MirrorSim().play()));
+        } catch (ClusterOracle.Violation | InvariantViolation e) {
+            throw new AssertionError(e.getMessage(), e);
+        }
+        return countsOf(world);
+    }
+
+    private static Map<String, Long> countsOf(SimWorld world) {
+        var counts = new HashMap<>(world.coverage());
+        counts.put("events", world.events());
+        counts.put("simulated seconds", world.nowMillis() / 1000);
+        counts.put(TRACE, world.traceHash());
         return counts;
     }
 

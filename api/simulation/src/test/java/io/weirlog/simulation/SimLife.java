@@ -275,6 +275,7 @@ final class SimLife extends SimHost {
             cluster.oracle.replicas.look(this);
             cluster.losses.look(this);
             cluster.damage.look(this);
+            cluster.watcher.accept(this);
         }
     }
 

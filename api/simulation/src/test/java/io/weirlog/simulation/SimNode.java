@@ -262,7 +262,7 @@ final class SimNode {
                 256,
                 new SyncConfig(1 + number % 2, number % 3 == 0, number * (32 << 10)),
                 2,
-                isDefault ? configured.retentionInterval() : Duration.ofSeconds(1),
+                isDefault && !cluster.isBrisk ? configured.retentionInterval() : Duration.ofSeconds(1),
                 isDefault ? configured.watermarkCheckpointInterval() : Duration.ofMillis(500),
                 isDefault ? configured.replicaLagMax() : Duration.ofMillis(cluster.plan.lagMillis()),
                 Duration.ofSeconds(1),

@@ -55,7 +55,7 @@ record SimPlan(
     /// @param isVaried whether the plan has the seed's [Variation]s
     static SimPlan of(long seed, boolean isVaried) {
         var random = randomOf(seed);
-        var ingredients = Subject.of(seed).draw(random);
+        var ingredients = Subject.withOneCluster(seed).draw(random);
         return of(random, isVaried ? Variation.addTo(ingredients, seed) : ingredients, Optional.empty());
     }
 

@@ -24,16 +24,26 @@ record SimRun(Map<String, Long> counts, Optional<Throwable> failure) {
     }
 
     static SimRun of(long seed) {
-        return run(SOUND, seed, true, Optional.empty(), Optional.empty());
+        return ofSweep(seed, Optional.empty());
     }
 
     static SimRun told(long seed, PrintStream story) {
-        return run(SOUND, seed, true, Optional.empty(), Optional.of(story));
+        return ofSweep(seed, Optional.of(story));
+    }
+
+    private static SimRun ofSweep(long seed, Optional<PrintStream> story) {
+        return Subject.of(seed) == Subject.MIRROR
+                ? enter(SOUND, "mirror", seed, Optional.empty(), story)
+                : run(SOUND, seed, true, Optional.empty(), story);
     }
 
     /// Uses the patched classes even without a bug, so that a search loads and compiles the product only once.
     static SimRun patched(long seed, boolean isVaried, Optional<Bug> bug) {
         return run(BUGGY, seed, isVaried, bug, Optional.empty());
+    }
+
+    static SimRun patchedMirror(long seed, Optional<Bug> bug) {
+        return enter(BUGGY, "mirror", seed, bug.map(Bug::name), Optional.empty());
     }
 
     static SimRun outage(Outage outage, long seed, long faultMillis, Optional<PrintStream> story) {

@@ -19,7 +19,7 @@ class SimTest {
     @Tag("long")
     void brokenLinksLeadToADemotionThatEnds() {
         assertTrue(LongStream.iterate(0, seed -> seed + 1)
-                .filter(seed -> SimPlan.of(seed).has(Variation.BROKEN_LINKS))
+                .filter(seed -> Subject.ingredientsOf(seed).contains(Variation.BROKEN_LINKS))
                 .limit(3)
                 .mapToObj(SimRun::of)
                 .anyMatch(run -> run.counts().containsKey("demotion ended")));

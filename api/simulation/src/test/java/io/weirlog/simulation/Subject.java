@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 /// The part of the product that a run aims at. A seed draws its subject first, and one of the subject's ingredients.
 /// Other ingredients join only if they fit those before them, so no [Exclusion] can reduce a subject's share.
 ///
-/// The shares add up to 100 %. A subject that is new, or in which sweeps still find faults, gets a larger one.
+/// [#MIRROR] takes every twentieth seed. The other subjects divide the rest, so their shares add up to 100 %. A subject
+/// that is new, or in which sweeps still find faults, gets a larger one.
 @SuppressWarnings("ImmutableEnumChecker") // The lists are immutable.
 enum Subject {
     REPLICATION(10, List.of(Fault.AMBUSHES)),
@@ -27,7 +28,11 @@ enum Subject {
     SCHEMAS(6, List.of(Workload.SCHEMAS)),
     DISKS(10, EnumSet.range(Fault.HANGS, Fault.OLDER_DISK)),
     OLDER_METADATA(14, Fault.ROLLBACKS),
-    OPERATIONS(6, EnumSet.complementOf(EnumSet.of(Operation.TOPIC_RESTORES, Operation.CLUSTER_RESTORE)));
+    OPERATIONS(6, EnumSet.complementOf(EnumSet.of(Operation.TOPIC_RESTORES, Operation.CLUSTER_RESTORE))),
+    /// Its runs have two clusters and their own ingredients: see [MirrorSim].
+    MIRROR(0, List.of(MirrorTrait.MIRROR));
+
+    static final int MIRROR_EVERY_SEEDS = 20;
 
     private static final long STREAM = 0x2545F4914F6CDD1DL;
     private static final Set<Workload> WRITERS =
@@ -53,6 +58,16 @@ enum Subject {
     }
 
     static Subject of(long seed) {
+        return seed % MIRROR_EVERY_SEEDS == MIRROR_EVERY_SEEDS - 1 ? MIRROR : withOneCluster(seed);
+    }
+
+    /// Returns the ingredients that a sweep runs the seed with.
+    static Set<? extends Ingredient> ingredientsOf(long seed) {
+        return of(seed) == MIRROR ? MirrorTrait.of(seed) : SimPlan.of(seed).ingredients();
+    }
+
+    /// Every seed has such a subject too, so the mirror takes no seed from the search for a known bug.
+    static Subject withOneCluster(long seed) {
         var left = new SplittableRandom(seed * STREAM).split().nextInt(100);
         for (var each : values()) {
             left -= each.percent;
@@ -102,7 +117,7 @@ enum Subject {
             case Fault fault when Fault.OF_STORE.contains(fault) -> 60;
             case Fault fault when Fault.LAST.contains(fault) -> 8;
             case Fault _ -> faultPercent;
-            case Variation _ -> 0;
+            case Variation _, MirrorTrait _ -> 0;
         };
     }
 }

@@ -56,7 +56,7 @@ final class Sweep {
         this.seeds = LongStream.concat(
                         limits.also().stream().mapToLong(Long::longValue),
                         LongStream.iterate(limits.from(), seed -> seed + 1)
-                                .filter(seed -> SimPlan.of(seed).ingredients().containsAll(limits.with())))
+                                .filter(seed -> Subject.ingredientsOf(seed).containsAll(limits.with())))
                 .iterator();
     }
 

@@ -9,6 +9,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +77,9 @@ class SweepTest {
         var seeds = new EnumMap<Subject, Integer>(Subject.class);
         for (var seed = 0; seed < 20_000; seed++) {
             var subject = Subject.of(seed);
-            assertTrue(SimPlan.of(seed).hasAny(Set.copyOf(subject.ingredients)), "seed " + seed + " of " + subject);
+            assertFalse(
+                    Collections.disjoint(Subject.ingredientsOf(seed), subject.ingredients),
+                    "seed " + seed + " of " + subject);
             seeds.merge(subject, 1, Integer::sum);
         }
         for (var subject : Subject.values()) {
@@ -107,6 +110,7 @@ class SweepTest {
         assertEquals(2, Sweeps.run(out, "--also", "no-such-file"));
         assertEquals(2, Sweeps.run(out, "--also", "pom.xml"));
         assertEquals(2, Sweeps.run(out, "--with", "COMPACTION,RECORD_DELETIONS"));
+        assertEquals(2, Sweeps.run(out, "--with", "MIRROR,KILL"));
         assertEquals(2, Sweeps.run(out, "--seeds"));
     }
 

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// The command line of the simulator, behind `./check sim`.
 final class Sweeps {
@@ -45,7 +46,7 @@ final class Sweeps {
             }
             if (arguments[i].equals("--with")) {
                 var names = List.of(value.split(",", -1));
-                var wanted = Ingredient.all().stream()
+                var wanted = Stream.concat(Ingredient.all().stream(), Stream.of(MirrorTrait.values()))
                         .filter(each -> names.contains(each.name()))
                         .toList();
                 with.addAll(wanted);
@@ -53,7 +54,8 @@ final class Sweeps {
                         || with.stream()
                                 .anyMatch(one -> with.stream()
                                         .anyMatch(other -> !one.equals(other) && Exclusion.separates(one, other)))) {
-                    out.println("--with takes ingredients that do not exclude each other, among " + Ingredient.all());
+                    out.println("--with takes ingredients that do not exclude each other, among " + Ingredient.all()
+                            + " or among " + List.of(MirrorTrait.values()));
                     return 2;
                 }
                 continue;
@@ -91,8 +93,12 @@ final class Sweeps {
                 HANG,
                 with,
                 also);
-        return new Sweep(limits, seed -> seed % TWICE_EVERY_SEEDS == 0 ? SimRun.twice(seed) : SimRun.of(seed), out)
-                .run();
+        return new Sweep(limits, seed -> runsTwice(seed) ? SimRun.twice(seed) : SimRun.of(seed), out).run();
+    }
+
+    private static boolean runsTwice(long seed) {
+        var number = Subject.of(seed) == Subject.MIRROR ? seed / Subject.MIRROR_EVERY_SEEDS : seed;
+        return number % TWICE_EVERY_SEEDS == 0;
     }
 
     private static boolean replay(long seed, PrintStream out) {

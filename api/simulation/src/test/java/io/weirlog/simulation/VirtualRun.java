@@ -21,21 +21,26 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.function.Executable;
 
 /// The process of one test in virtual time. It runs the test's threads and clients, beside the test's clusters.
-public final class VirtualRun extends SimProcess {
+public sealed class VirtualRun extends SimProcess permits VirtualProcess {
     private static final Duration DEADLINE = Duration.ofMinutes(15);
     /// A test may wait for what a node does without a message to it, so its waits are looked at so often.
     private static final long LOOK_MICROS = 10_000;
 
     final SimWorld world;
-    final List<VirtualCluster> clusters = new ArrayList<>();
+    final List<VirtualCluster> clusters;
     private final Random random;
     private final Map<Executor, Executor> pools = new HashMap<>();
     private final Map<Thread, CompletableFuture<Void>> threads = new HashMap<>();
     private final Set<Thread> unparked = new HashSet<>();
 
     VirtualRun(SimWorld world) {
+        this(world, new ArrayList<>(), "test");
+    }
+
+    VirtualRun(SimWorld world, List<VirtualCluster> clusters, String name) {
         this.world = world;
-        this.random = world.random("test");
+        this.clusters = clusters;
+        this.random = world.random(name);
     }
 
     public static VirtualRun running() {

@@ -250,5 +250,21 @@ public enum Bug {
     /// U1: a queue goes back to purged jobs in a restored topic, and repeats the finished ones after them.
     RESTORE_REPEATS_FINISHED_JOBS,
     /// U1: a restore counts the trash as room, so its copy evicts records.
-    COPY_EVICTS
+    COPY_EVICTS,
+    /// Y1: a mirror copies the records of aborted transactions.
+    MIRROR_COPIES_ABORTED,
+    /// Y1: a mirror continues a copy if the source is long enough, whatever records it has.
+    MIRROR_COMPARES_ONLY_ENDS,
+    /// Y2: a mirror stores a checkpoint before the copy has reached its ends.
+    CHECKPOINT_BEFORE_COPY,
+    /// Y3: a mirror reads the readers' positions when it stores them, and so after the ends.
+    POSITIONS_READ_AFTER_ENDS,
+    /// Y4: a mirror imports records while it still copies their schemas.
+    RECORDS_COPIED_BEFORE_SCHEMAS,
+    /// Y5: brokers take commits and deletions whose `if_mirror` does not hold.
+    MIRROR_GUARD_IGNORED,
+    /// Y6: a planned promotion takes any new checkpoint, also one of a source that is still open.
+    PROMOTED_BEFORE_DEMOTION,
+    /// Y7: a copy applies its own retention.
+    COPY_EXPIRES
 }

@@ -1,0 +1,123 @@
+package io.weirlog.simulation;
+
+import static io.weirlog.simulation.MirrorTrait.HASTY_SWITCH;
+import static io.weirlog.simulation.MirrorTrait.LATE_CALLS;
+import static io.weirlog.simulation.MirrorTrait.MIRRORED_DELETIONS;
+import static io.weirlog.simulation.MirrorTrait.MIRRORED_GROUP;
+import static io.weirlog.simulation.MirrorTrait.MIRRORED_SCHEMAS;
+import static io.weirlog.simulation.MirrorTrait.MIRRORED_TRANSACTIONS;
+import static io.weirlog.simulation.MirrorTrait.SITE_LOSSES;
+import static io.weirlog.simulation.MirrorTrait.SLOW_STREAMS;
+
+import com.google.common.collect.ForwardingList;
+import io.weirlog.mirror.readers.Readers;
+import io.weirlog.mirror.site.Site;
+import io.weirlog.mirror.state.MirrorState;
+import io.weirlog.record.RecordBatch;
+import io.weirlog.replication.core.Bug;
+import io.weirlog.server.backup.PackedReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.LongStream;
+
+/// The known bugs of the mirror: where each is put back, which seeds may show it, and what the patched classes call.
+public final class MirrorBugs {
+    private static final String MIRROR = "io.weirlog.mirror.";
+
+    /// @param invariant the one whose oracle must find the bug
+    /// @param needs the ingredients without which it does not show
+    record Known(String invariant, Patch patch, Set<MirrorTrait> needs) {
+        List<Long> seeds(long from, int count) {
+            return LongStream.iterate(from, seed -> seed + 1)
+                    .filter(seed -> Subject.ingredientsOf(seed).containsAll(needs))
+                    .limit(count)
+                    .boxed()
+                    .toList();
+        }
+    }
+
+    private MirrorBugs() {}
+
+    static Optional<Known> of(Bug bug) {
+        return Optional.ofNullable(
+                switch (bug) {
+                    case MIRROR_COPIES_ABORTED ->
+                        new Known(
+                                "Y1",
+                                former(MIRROR + "copy.LaneCopy", "parse", "has", "isNeverAborted"),
+                                Set.of(MIRRORED_TRANSACTIONS));
+                    case MIRROR_COMPARES_ONLY_ENDS ->
+                        new Known(
+                                "Y1",
+                                former(MIRROR + "copy.RecordComparison", "run", "lastDifference", "noDifference"),
+                                Set.of(SITE_LOSSES));
+                    case CHECKPOINT_BEFORE_COPY ->
+                        new Known(
+                                "Y2",
+                                new Patch.Returns(MIRROR + "core.FollowedPartition", "hasReached", true),
+                                Set.of(SLOW_STREAMS));
+                    case POSITIONS_READ_AFTER_ENDS ->
+                        new Known(
+                                "Y3",
+                                former(MIRROR + "Surveyor", "survey", "survey", "surveyWhenUsed"),
+                                Set.of(MIRRORED_GROUP, SLOW_STREAMS));
+                    case RECORDS_COPIED_BEFORE_SCHEMAS ->
+                        new Known(
+                                "Y4",
+                                new Patch.Returns(MIRROR + "copy.SchemaGate", "hasEnded", true),
+                                Set.of(MIRRORED_SCHEMAS));
+                    case MIRROR_GUARD_IGNORED ->
+                        new Known(
+                                "Y5",
+                                former("io.weirlog.server.MirrorProblems", "mismatch", "mirrorMismatch", "noMismatch"),
+                                Set.of(LATE_CALLS, MIRRORED_GROUP));
+                    case PROMOTED_BEFORE_DEMOTION ->
+                        new Known(
+                                "Y6",
+                                former(MIRROR + "role.FinalCheckpoint", "lack", "getSourceDemotion", "anyDemotion"),
+                                Set.of(HASTY_SWITCH));
+                    case COPY_EXPIRES ->
+                        new Known(
+                                "Y7",
+                                new Patch.Returns("io.weirlog.log.LogConfig", "suspendsRetention", false),
+                                Set.of(MIRRORED_DELETIONS));
+                    default -> null;
+                });
+    }
+
+    private static Patch former(String target, String method, String callee, String helper) {
+        return new Patch.Redirect(target, method, callee, MirrorBugs.class.getName(), helper);
+    }
+
+    public static boolean isNeverAborted(Object aborted, RecordBatch batch) {
+        return false;
+    }
+
+    public static Optional<String> noDifference(Object comparison, long start, long end) {
+        return Optional.empty();
+    }
+
+    public static List<PackedReader> surveyWhenUsed(Site source, MirrorState state) {
+        var readers = new ArrayList<PackedReader>();
+        return new ForwardingList<>() {
+            @Override
+            protected List<PackedReader> delegate() {
+                if (readers.isEmpty()) {
+                    readers.addAll(Readers.survey(source, state));
+                }
+                return readers;
+            }
+        };
+    }
+
+    public static Optional<String> noMismatch(String topic, Map<String, String> configs, String expected) {
+        return Optional.empty();
+    }
+
+    public static String anyDemotion(Object checkpoint) {
+        return "any";
+    }
+}

@@ -1,0 +1,146 @@
+package io.weirlog.simulation;
+
+import io.weirlog.mirror.role.Demotion;
+import io.weirlog.mirror.role.Promotion;
+import io.weirlog.mirror.role.RoleChangeFailed;
+import io.weirlog.mirror.site.Site;
+import io.weirlog.server.Uuids;
+import io.weirlog.storage.v1.MirroredTopic;
+import io.weirlog.storage.v1.MirroredTopicState;
+import io.weirlog.v1.DeleteSchemasRequest;
+import io.weirlog.v1.SchemaServiceGrpc;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/// The commands that the operator of a [MirrorSim] types. Those that change a role return whether they have succeeded.
+final class MirrorCommands {
+    private static final Duration TIMEOUT = Duration.ofSeconds(8);
+    private static final int CALLS_BEFORE_KILL_MAX = 50;
+
+    String lastFailure = "";
+    private final MirrorSim sim;
+    private boolean isSubjectDeleted;
+
+    private interface Command {
+        void run(Site site, Consumer<String> notes) throws RoleChangeFailed;
+    }
+
+    private enum Outcome {
+        SUCCEEDED,
+        FAILED,
+        KILLED
+    }
+
+    MirrorCommands(MirrorSim sim) {
+        this.sim = sim;
+    }
+
+    /// Repeats a command. Only the first attempt meets faults.
+    void insist(BooleanSupplier command) {
+        if (!command.getAsBoolean()) {
+            sim.faults.calm();
+            sim.await(() -> "liveness: " + lastFailure, command);
+        }
+    }
+
+    boolean demote(MirrorSite site) {
+        return run("demote", site, (calls, notes) -> {
+            var demotion = new Demotion(calls, TIMEOUT);
+            demotion.plan().forEach(notes);
+            demotion.run(notes);
+        });
+    }
+
+    boolean promote(MirrorSite site, boolean isForced) {
+        return run("promote", site, (calls, notes) -> {
+            var promotion = new Promotion(calls, isForced, TIMEOUT);
+            promotion.plan().forEach(notes);
+            promotion.run(notes);
+        });
+    }
+
+    /// Runs the command again after each kill.
+    private boolean run(String name, MirrorSite site, Command command) {
+        for (var kills = sim.has(MirrorTrait.COMMAND_KILLS) ? sim.random.nextInt(3) : 0; ; kills--) {
+            var calls = kills > 0 ? 1 + sim.random.nextInt(CALLS_BEFORE_KILL_MAX) : Integer.MAX_VALUE;
+            var outcome = new Attempt(name + " " + site, calls).run(site, command);
+            if (outcome != Outcome.KILLED) {
+                return outcome == Outcome.SUCCEEDED;
+            }
+            sim.faults.tookEffect(MirrorTrait.COMMAND_KILLS);
+        }
+    }
+
+    /// One process of a command.
+    private final class Attempt {
+        private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        private final VirtualProcess process;
+        private int callsLeft;
+
+        Attempt(String name, int callsBeforeKill) {
+            this.callsLeft = callsBeforeKill;
+            this.process = sim.start(name, false, this::called);
+        }
+
+        private void called() {
+            if (--callsLeft == 0) {
+                sim.world.after(sim.random.nextLong(1_000), () -> end(Outcome.KILLED));
+            }
+        }
+
+        private void end(Outcome how) {
+            process.kill();
+            outcome.complete(how);
+        }
+
+        Outcome run(MirrorSite site, Command command) {
+            process.spawn(() -> {
+                try {
+                    command.run(MirrorSim.connect(site), note -> sim.world.say(() -> process + " says: " + note));
+                    end(Outcome.SUCCEEDED);
+                } catch (RoleChangeFailed e) {
+                    lastFailure = process + " fails: " + e.getMessage();
+                    sim.world.say(() -> lastFailure);
+                    sim.world.count("mirror: command failed");
+                    end(Outcome.FAILED);
+                }
+            });
+            return outcome.join();
+        }
+    }
+
+    static boolean advisesDeletion(MirroredTopic entry) {
+        return entry.getState() == MirroredTopicState.MIRRORED_TOPIC_STATE_STOPPED
+                && entry.getReason().contains("weirlog topic delete");
+    }
+
+    /// Deletes the topics that have diverged, and the subject that has a conflict. [MirrorOracle] has seen their
+    /// causes.
+    void deleteStopped(MirrorSite standby) {
+        for (var topic : standby.living().toList()) {
+            var entry = standby.mirrored.get(topic.name);
+            if (entry != null && advisesDeletion(entry) && entry.getTopicId().equals(Uuids.bytes(topic.id))) {
+                sim.world.count("mirror: stopped topic deleted");
+                MirrorAdmin.delete(sim, topic);
+            }
+        }
+        for (var subject : standby.registry.getStoppedSubjectsMap().keySet()) {
+            ClusterOracle.check(
+                    sim.has(MirrorTrait.FAILOVER) && subject.equals(MirrorClients.SHARED_SUBJECT),
+                    "a subject is stopped without a cause: %s",
+                    standby.registry);
+            if (!isSubjectDeleted) {
+                sim.world.count("mirror: stopped subject deleted");
+                var request =
+                        DeleteSchemasRequest.newBuilder().setSubject(subject).setWholeSubject(true);
+                standby.call(SchemaServiceGrpc.getDeleteSchemasMethod(), request.build());
+                isSubjectDeleted = standby.call(
+                                SchemaServiceGrpc.getDeleteSchemasMethod(),
+                                request.setPermanent(true).build())
+                        .isPresent();
+            }
+        }
+    }
+}

@@ -1,0 +1,212 @@
+package io.weirlog.simulation;
+
+import static io.weirlog.simulation.ClusterOracle.check;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.record.MalformedBatchException;
+import io.weirlog.record.Record;
+import io.weirlog.record.RecordBatch;
+import io.weirlog.record.RecordReader;
+import io.weirlog.record.TransactionMarker;
+import io.weirlog.replication.partition.PartitionView;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// All that the leaders of one partition have had below their high watermarks. Compaction and deletions remove nothing
+/// from this model. Only a loss does.
+final class WatchedLog {
+    private static final int BYTES_MAX = 1 << 20;
+
+    final WatchedTopic topic;
+    final int partition;
+    /// The committed records that the partition has ever had, also the lost ones.
+    final Set<Record> ever = new HashSet<>();
+
+    final NavigableMap<Long, Entry> committed = new TreeMap<>();
+    long start;
+    long end;
+    /// The end when the topic last became a copy.
+    long copiedFrom;
+    /// When a leader last began without some committed offsets; 0 if none has.
+    long lostMillis;
+
+    private final TopicPartition id;
+    /// The records of the open transactions, by their producers.
+    private final Map<Long, List<Record>> open = new TreeMap<>();
+
+    private @Nullable SimLife leader;
+    private int epoch = -1;
+
+    /// @param millis when the high watermark passed the record or its transaction's marker
+    record Entry(Record record, long millis) {
+        long offset() {
+            return record.offset();
+        }
+
+        String key() {
+            return text(record.key());
+        }
+
+        String value() {
+            return text(record.value());
+        }
+
+        boolean isTombstone() {
+            return record.value() == null;
+        }
+
+        @Override
+        public String toString() {
+            return "%s=%s at offset %d".formatted(key(), isTombstone() ? "(none)" : value(), offset());
+        }
+
+        private static String text(byte @Nullable [] bytes) {
+            return bytes == null ? "" : new String(bytes, StandardCharsets.ISO_8859_1);
+        }
+    }
+
+    WatchedLog(WatchedTopic topic, int partition) {
+        this.topic = topic;
+        this.partition = partition;
+        this.id = new TopicPartition(topic.id, partition);
+    }
+
+    boolean has(Entry entry) {
+        var own = committed.get(entry.offset());
+        return own != null && own.record().equals(entry.record());
+    }
+
+    /// Whether this log has lost the record, or has another one at its offset.
+    boolean contradicts(Entry entry) {
+        return !has(entry) && (ever.contains(entry.record()) || committed.containsKey(entry.offset()));
+    }
+
+    /// Whether compaction may have removed the record.
+    boolean isCompactable(Entry entry) {
+        return topic.wasCompacted
+                && (entry.isTombstone()
+                        || committed.tailMap(entry.offset(), false).values().stream()
+                                .anyMatch(later -> later.key().equals(entry.key())));
+    }
+
+    /// Returns the keys that have a value, with their latest records.
+    Map<String, Record> table() {
+        var table = new TreeMap<String, Record>();
+        committed.values().forEach(entry -> table.put(entry.key(), entry.record()));
+        table.values().removeIf(record -> record.value() == null);
+        return table;
+    }
+
+    /// Catches up with a broker, after each of its events.
+    void look(SimLife life) {
+        if (!(life.view(id).orElse(null) instanceof PartitionView.Leading view)) {
+            return;
+        }
+        var watermark = view.highWatermark().value();
+        if (view.epoch().value() < epoch && topic.isFrail()) {
+            // A replaced leader that does not know it yet still commits alone, and the mirror may read from it.
+            ever.addAll(read(life, view, watermark));
+            return;
+        }
+        if (view.epoch().value() > epoch || (view.epoch().value() == epoch && !life.equals(leader))) {
+            epoch = view.epoch().value();
+            leader = life;
+            cutTo(commonEnd(life, view));
+        }
+        if (watermark > end) {
+            var from = Math.max(end, view.start().value());
+            end = watermark;
+            life.forEachBatch(view.log(), from, watermark, batch -> add(batch, from));
+        }
+        if (view.start().value() > start) {
+            var former = start;
+            start = view.start().value();
+            topic.site.listener.startMoved(this, former);
+        }
+    }
+
+    private long commonEnd(SimLife life, PartitionView.Leading view) {
+        var limit = Math.min(end, view.log().logEndOffset().value());
+        return !topic.isFrail()
+                ? limit
+                : read(life, view, limit).stream()
+                        .filter(record -> !has(new Entry(record, 0)))
+                        .mapToLong(Record::offset)
+                        .findFirst()
+                        .orElse(limit);
+    }
+
+    private void cutTo(long offset) {
+        if (offset < end) {
+            check(topic.isFrail(), "Y7: %s has lost the offsets from %s to before %s", this, offset, end);
+            topic.site.world.count("mirror: committed records lost");
+            topic.site.world.say(() -> this + " loses the offsets from " + offset);
+            committed.tailMap(offset).clear();
+            end = offset;
+            lostMillis = topic.site.nowMillis();
+        }
+    }
+
+    private void add(RecordBatch batch, long from) {
+        if (batch.isControl()) {
+            var ended = open.remove(batch.producerId());
+            if (ended != null && commits(batch)) {
+                ended.forEach(this::commit);
+            }
+            return;
+        }
+        for (var record : records(batch)) {
+            if (record.offset() < from || record.offset() >= end) {
+                continue;
+            }
+            if (batch.isTransactional()) {
+                open.computeIfAbsent(batch.producerId(), _ -> new ArrayList<>()).add(record);
+            } else {
+                commit(record);
+            }
+        }
+    }
+
+    private void commit(Record record) {
+        var entry = new Entry(record, topic.site.nowMillis());
+        committed.put(record.offset(), entry);
+        if (ever.add(record)) {
+            topic.site.committed(this, entry);
+        }
+    }
+
+    private static List<Record> read(SimLife life, PartitionView.Leading view, long upTo) {
+        var records = new ArrayList<Record>();
+        life.forEachBatch(view.log(), view.start().value(), upTo, batch -> records.addAll(records(batch)));
+        records.removeIf(record -> record.offset() >= upTo);
+        return records;
+    }
+
+    private static List<Record> records(RecordBatch batch) {
+        try {
+            return RecordReader.readAll(batch, BYTES_MAX);
+        } catch (MalformedBatchException e) {
+            throw new ClusterOracle.Violation("a log has a batch that cannot be read: " + e.getMessage());
+        }
+    }
+
+    private static boolean commits(RecordBatch batch) {
+        try {
+            return TransactionMarker.decode(batch).orElseThrow().outcome() == TransactionMarker.Outcome.COMMIT;
+        } catch (MalformedBatchException e) {
+            throw new ClusterOracle.Violation("a log has a marker that cannot be read: " + e.getMessage());
+        }
+    }
+
+    @Override
+    public String toString() {
+        return topic.name + "/" + partition + " in " + topic.site;
+    }
+}
