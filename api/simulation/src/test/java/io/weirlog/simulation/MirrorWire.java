@@ -18,6 +18,7 @@ import io.weirlog.v1.RegisterSchemaRequest;
 import io.weirlog.v1.RegisterSchemaResponse;
 import io.weirlog.v1.TopicPartitions;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -64,6 +65,7 @@ final class MirrorWire implements ClientInterceptor {
     private final class Call<Q, R> extends ForwardingClientCall.SimpleForwardingClientCall<Q, R> {
         private final MethodDescriptor<Q, R> method;
         private List<WatchedTopic> openTopics = List.of();
+        private Optional<Q> sent = Optional.empty();
         private boolean isBroken;
 
         Call(MethodDescriptor<Q, R> method, ClientCall<Q, R> call) {
@@ -77,7 +79,7 @@ final class MirrorWire implements ClientInterceptor {
                     new ForwardingClientCallListener.SimpleForwardingClientCallListener<>(listener) {
                         @Override
                         public void onMessage(R response) {
-                            checkUnchanged(method, response, openTopics);
+                            sent.ifPresent(request -> checkUnchanged(request, response, openTopics));
                             if (!isBroken && sim.faults.losesAnswer()) {
                                 breakOff();
                             }
@@ -99,6 +101,7 @@ final class MirrorWire implements ClientInterceptor {
         @Override
         public void sendMessage(Q request) {
             if (isOfMirror && request instanceof Message && CHANGES.contains(method.getBareMethodName())) {
+                sent = Optional.of(request);
                 openTopics = openAmong(request);
                 if (sim.faults.holdsBack(() -> deliverLate(method, request))) {
                     breakOff();
@@ -130,7 +133,7 @@ final class MirrorWire implements ClientInterceptor {
         sim.world.count("mirror: late call" + (openTopics.isEmpty() ? "" : " for an open topic"));
         try {
             var channel = sim.run.connect(host, port, List.of());
-            checkUnchanged(method, ClientCalls.blockingUnaryCall(channel, method, options, request), openTopics);
+            checkUnchanged(request, ClientCalls.blockingUnaryCall(channel, method, options, request), openTopics);
         } catch (StatusRuntimeException e) {
             sim.world.count("mirror: late call refused");
         }
@@ -150,12 +153,23 @@ final class MirrorWire implements ClientInterceptor {
             default -> Stream.<String>empty();
         };
         return names.flatMap(name -> site.topic(name).stream())
-                .filter(WatchedTopic::isOpen)
+                .filter(topic -> topic.isOpen() && !isInEffect(request, topic))
                 .toList();
     }
 
+    private static boolean isInEffect(Object request, WatchedTopic topic) {
+        return switch (request) {
+            case AlterTopicRequest alter ->
+                topic.configs.entrySet().containsAll(alter.getSetConfigsMap().entrySet());
+            case CreatePartitionsRequest growth -> topic.logs.size() >= growth.getPartitions();
+            default -> false;
+        };
+    }
+
+    /// A repeated request gets its first answer again, so only the metadata tell whether a topic was altered.
+    ///
     /// @param openTopics those that were open before the request left
-    private void checkUnchanged(MethodDescriptor<?, ?> method, Object response, List<WatchedTopic> openTopics) {
+    private void checkUnchanged(Object request, Object response, List<WatchedTopic> openTopics) {
         for (var topic : openTopics) {
             var isChanged = switch (response) {
                 case DeleteRecordsResponse deletion ->
@@ -164,12 +178,12 @@ final class MirrorWire implements ClientInterceptor {
                 case CommitOffsetsResponse commit -> succeeds(commit.getResultsList(), topic);
                 case DeleteOffsetsResponse deletion -> succeeds(deletion.getResultsList(), topic);
                 case RegisterSchemaResponse registration -> registration.getCreated();
-                default -> true;
+                default -> isInEffect(request, topic);
             };
             ClusterOracle.check(
                     !isChanged || !topic.isOpen(),
                     "Y5: a mirror's %s has changed the open %s",
-                    method.getFullMethodName(),
+                    request.getClass().getSimpleName(),
                     topic);
         }
     }
