@@ -2,7 +2,6 @@ package io.weirlog.log;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.memory.HeapAccount;
-import io.weirlog.memory.WorkMemory;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
@@ -28,9 +27,12 @@ public final class ContiguousBatches {
     /// The batches of one step through a long gap. Each takes a segment until the log's start has passed it.
     private static final int GAPS_AT_ONCE = 32;
 
-    private static final WorkMemory UNLIMITED = HeapAccount.unlimited().work();
+    /// A program other than a node keeps no account of its heap, and ends without heap. So the limit leaves room for
+    /// all copies that a rewrite needs.
+    private static final LeasedUnpacking OUTSIDE_A_NODE = new LeasedUnpacking(
+            HeapAccount.unlimited().work(), (int) Math.min(Runtime.getRuntime().maxMemory() / 8, 1 << 30));
 
-    private final WorkMemory work;
+    private final LeasedUnpacking unpacking;
     private final Consumer<ByteBuffer> sink;
 
     /// Waits until the gap after it is known.
@@ -40,14 +42,14 @@ public final class ContiguousBatches {
 
     /// For programs other than a node.
     public ContiguousBatches(long from, Consumer<ByteBuffer> sink) {
-        this(from, UNLIMITED, sink);
+        this(from, OUTSIDE_A_NODE, sink);
     }
 
     /// @param from the offset at which the first batch must begin
-    /// @param work pays for the batches that must be rewritten
-    public ContiguousBatches(long from, WorkMemory work, Consumer<ByteBuffer> sink) {
+    /// @param unpacking bounds the heap for the batches that must be rewritten
+    public ContiguousBatches(long from, LeasedUnpacking unpacking, Consumer<ByteBuffer> sink) {
         this.end = from;
-        this.work = work;
+        this.unpacking = unpacking;
         this.sink = sink;
     }
 
@@ -69,7 +71,7 @@ public final class ContiguousBatches {
         if (source.recordCount() == 0 || source.nextOffset() <= Math.max(start, end)) {
             return;
         }
-        var batch = ImportableBatch.of(work, source, end, start);
+        var batch = ImportableBatch.of(unpacking, source, end, start);
         var header = RecordBatch.of(batch);
         if (header.recordCount() > 0) {
             finish(header.baseOffset());

@@ -16,17 +16,22 @@ public final class ImportableBatch {
 
     private ImportableBatch() {}
 
+    /// Returns the limits for batches that a log has accepted before.
+    public static LeasedUnpacking unpacking(WorkMemory work) {
+        return new LeasedUnpacking(work, DECOMPRESSED_BYTES_MAX);
+    }
+
     /// Removes the producer, the transaction and the delete horizon. Tombstones get a new horizon later.
     ///
     /// @param batch has records, and ends after `base`
     /// @param base the result takes no offset before it
     /// @param start the result has no record before it
-    public static ByteBuffer of(WorkMemory work, RecordBatch batch, long base, long start)
+    public static ByteBuffer of(LeasedUnpacking unpacking, RecordBatch batch, long base, long start)
             throws IOException, MalformedBatchException {
         boolean overlaps = batch.baseOffset() < base;
-        var rest = overlaps ? part(work, batch, base, batch.nextOffset()) : batch;
+        var rest = overlaps ? part(unpacking, batch, base, batch.nextOffset()) : batch;
         var bytes = rest.recordCount() > 0 && (overlaps || rest.hasDeleteHorizon() || rest.baseOffset() < start)
-                ? unpacking(work).rewrite(rest, bytesMax -> recordsFrom(rest, start, bytesMax))
+                ? unpacking.rewrite(rest, bytesMax -> recordsFrom(rest, start, bytesMax))
                 : rest.slice();
         var header = RecordBatch.of(bytes);
         int attributes = header.attributes() & ~(BatchFormat.TRANSACTIONAL_BIT | BatchFormat.DELETE_HORIZON_BIT);
@@ -38,14 +43,10 @@ public final class ImportableBatch {
     }
 
     /// Returns a batch that takes only the offsets from `from` to before `end`, of which `batch` must have one.
-    public static RecordBatch part(WorkMemory work, RecordBatch batch, long from, long end)
+    public static RecordBatch part(LeasedUnpacking unpacking, RecordBatch batch, long from, long end)
             throws IOException, MalformedBatchException {
         return RecordBatch.of(
-                unpacking(work).rewrite(batch, bytesMax -> new BatchRewriter().part(batch, from, end, bytesMax)));
-    }
-
-    private static LeasedUnpacking unpacking(WorkMemory work) {
-        return new LeasedUnpacking(work, DECOMPRESSED_BYTES_MAX);
+                unpacking.rewrite(batch, bytesMax -> new BatchRewriter().part(batch, from, end, bytesMax)));
     }
 
     private static ByteBuffer recordsFrom(RecordBatch batch, long start, int bytesMax) throws MalformedBatchException {

@@ -5,6 +5,7 @@ import io.weirlog.log.storage.NoRoomException;
 import io.weirlog.mirror.core.Lane;
 import io.weirlog.mirror.core.LaneEvent;
 import io.weirlog.record.CheckedBatches;
+import io.weirlog.record.DecompressedTooLargeException;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.server.ServerProblems;
@@ -302,7 +303,7 @@ final class LaneCopy {
     static Problem problemOf(String subject, Throwable failure) {
         return switch (failure) {
             case ProblemException e -> e.problem();
-            case NoRoomException _ ->
+            case NoRoomException _, DecompressedTooLargeException _ ->
                 ServerProblems.internal("the mirror lacks heap to copy " + subject + ": raise -Xmx");
             case MalformedBatchException e -> ServerProblems.logCorrupt(subject + " is damaged: " + e.getMessage());
             default -> {

@@ -2,6 +2,7 @@ package io.weirlog.server.restore;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.weirlog.log.ContiguousBatches;
+import io.weirlog.log.ImportableBatch;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
@@ -100,7 +101,7 @@ final class PartitionCopy {
                 drain(stream);
                 return room.applyAsLong(bytes);
             });
-            var batches = new ContiguousBatches(window.position(), calls.work(), batch -> {
+            var batches = new ContiguousBatches(window.position(), ImportableBatch.unpacking(calls.work()), batch -> {
                 credit.take(batch.remaining());
                 send(stream, batch);
             });

@@ -291,7 +291,7 @@ final class TrashRestore {
         try {
             var part = batch.baseOffset() >= from && batch.nextOffset() <= end
                     ? batch
-                    : ImportableBatch.part(calls.work(), batch, from, end);
+                    : ImportableBatch.part(ImportableBatch.unpacking(calls.work()), batch, from, end);
             batches.accept(part, from);
         } catch (MalformedBatchException e) {
             throw new IOException("the batch at offset " + batch.baseOffset() + " is malformed: " + e.getMessage(), e);

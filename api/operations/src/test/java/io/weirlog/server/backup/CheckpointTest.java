@@ -130,8 +130,11 @@ class CheckpointTest {
             cleaner.keep(records);
         }
 
-        var imported = RecordBatch.of(
-                ImportableBatch.of(HeapAccount.unlimited().work(), RecordBatch.of(cleaner.finish(original)), 0, 1));
+        var imported = RecordBatch.of(ImportableBatch.of(
+                ImportableBatch.unpacking(HeapAccount.unlimited().work()),
+                RecordBatch.of(cleaner.finish(original)),
+                0,
+                1));
 
         assertEquals(RecordReader.readAll(original, 1024).subList(1, 4), RecordReader.readAll(imported, 1024));
         assertTrue(imported.crcIsValid());
@@ -148,12 +151,14 @@ class CheckpointTest {
         var account = new HeapAccount(128 << 20, 100, Runnable::run);
         account.heap().charge(Holder.GROUPS, account.heap().room());
 
-        var refusal = assertThrows(IOException.class, () -> ImportableBatch.of(account.work(), batch, 0, 1));
+        var refusal = assertThrows(
+                IOException.class, () -> ImportableBatch.of(ImportableBatch.unpacking(account.work()), batch, 0, 1));
         assertTrue(RestoreProblems.isTransient(RestoreProblems.of(refusal)));
 
         account.heap().release(Holder.GROUPS, account.heap().room());
         assertEquals(
                 1,
-                RecordBatch.of(ImportableBatch.of(account.work(), batch, 0, 1)).recordCount());
+                RecordBatch.of(ImportableBatch.of(ImportableBatch.unpacking(account.work()), batch, 0, 1))
+                        .recordCount());
     }
 }
