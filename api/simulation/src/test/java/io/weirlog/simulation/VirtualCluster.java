@@ -287,6 +287,11 @@ public final class VirtualCluster implements AutoCloseable {
         return sim.node(id).ballast;
     }
 
+    /// Returns how often a gRPC method was called in all clusters of the test, by clients or by nodes.
+    public long calls(String method) {
+        return sim.world.coverage().getOrDefault("call: " + method, 0L);
+    }
+
     /// Lets virtual time pass.
     public void runFor(Duration time) {
         SimProcess.current().sleep(TimeUnit.MICROSECONDS.convert(time));

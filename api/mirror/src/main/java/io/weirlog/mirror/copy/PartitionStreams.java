@@ -99,6 +99,11 @@ public final class PartitionStreams implements AutoCloseable {
         }
     }
 
+    /// Returns the bytes that have arrived and are not acknowledged yet.
+    public long heldBytes() {
+        return sources.stream().mapToLong(SourceStream::heldBytes).sum();
+    }
+
     /// Runs a task in the next turn. Any thread may call it.
     private void post(Runnable task) {
         inbox.add(task);

@@ -111,6 +111,10 @@ final class SourceStream {
         }
     }
 
+    long heldBytes() {
+        return heldBytes;
+    }
+
     /// Returns the bytes that this stream holds or may still get.
     long owedBytes() {
         return grantedBytes + heldBytes;
