@@ -68,7 +68,7 @@ public final class NodeProcess {
         }
     }
 
-    void awaitEnd(long secondsMax) throws IOException, InterruptedException {
+    public void awaitEnd(long secondsMax) throws IOException, InterruptedException {
         if (exitCode(secondsMax) != 0) {
             throw new IOException("the process failed:\n" + output());
         }

@@ -84,6 +84,15 @@ public final class WeirlogNodes extends Nodes {
         return NodeProcess.start(command, home(javaOptions), output);
     }
 
+    /// Starts a `weirlog` command of this run's build, with these options for its JVM.
+    public static NodeProcess tool(List<String> arguments, String javaOptions, Path output) throws IOException {
+        var command = new ArrayList<>(arguments);
+        command.addFirst(launcher().toString());
+        var environment = new TreeMap<>(home(""));
+        environment.put("WEIRLOG_JAVA_OPTS", javaOptions);
+        return NodeProcess.start(command, environment, output);
+    }
+
     static Path launcher() {
         return Path.of(System.getProperty("weirlog.launcher", "weirlog"));
     }

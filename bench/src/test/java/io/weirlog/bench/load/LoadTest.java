@@ -44,6 +44,14 @@ class LoadTest {
         assertEquals(0, exitCode);
     }
 
+    /// The benchmark itself fails unless the copies are complete, and a checkpoint is made.
+    @Test
+    @Tag("long")
+    void aSmallMirrorRunEndsWell() {
+        var options = "--alone --mebibytes=1 --warm-up-rounds=0 --rounds=1 --topics=2 --nodes=1 --rate=100 --seconds=1";
+        assertEquals(0, new MirrorLoad().execute(options.split(" ")));
+    }
+
     @Test
     @Tag("long")
     void eachEverydayLoadHasItsCosts() {
