@@ -2,6 +2,7 @@ package io.weirlog.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,13 +17,18 @@ import io.weirlog.testing.ImportedBatches;
 import io.weirlog.v1.ErrorReason;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -95,6 +101,29 @@ class ImportTest {
                 var late = assertThrows(WeirlogException.class, copy::flush);
                 assertEquals(ErrorReason.ERROR_REASON_POLICY_VIOLATION, late.reason());
             }
+        }
+    }
+
+    @Test
+    void aStandbySaysSoAndHidesItsMark() throws Exception {
+        var configs = Map.of("importing", "true", "mirror", "copy/0/other/" + new UUID(1, 2));
+        cluster.node(1).client().admin().createTopic(new NewTopic("copy", 1, BROKERS, configs));
+        try (var kafka = KafkaClients.producer(cluster.node(2), Map.of());
+                var admin = Admins.of(cluster.node(2))) {
+            var failure = assertThrows(
+                    ExecutionException.class,
+                    () -> kafka.send(new ProducerRecord<>("copy", "x")).get());
+            assertInstanceOf(PolicyViolationException.class, failure.getCause());
+            assertTrue(String.valueOf(failure.getMessage()).contains("standby"), failure::toString);
+
+            var topic = new ConfigResource(ConfigResource.Type.TOPIC, "copy");
+            admin.describeConfigs(List.of(topic)).all().get().values().forEach(config -> assertNull(config.get("mirror")));
+            var change = new AlterConfigOp(new ConfigEntry("mirror", "promoted/1"), AlterConfigOp.OpType.SET);
+            assertThrows(
+                    ExecutionException.class,
+                    () -> admin.incrementalAlterConfigs(Map.of(topic, List.of(change)))
+                            .all()
+                            .get());
         }
     }
 
