@@ -31,7 +31,8 @@ public final class Trash {
     }
 
     /// Returns a trash whose lists and restores include the routine records: the jobs that `retention.queue` has
-    /// deleted, whether they ran or were skipped. The brokers keep these from feature level 6 on.
+    /// deleted, whether they ran or were skipped, and a mirror's deletions. The brokers keep these from feature
+    /// level 6 on.
     public Trash withRoutine() {
         return new Trash(calls, true);
     }

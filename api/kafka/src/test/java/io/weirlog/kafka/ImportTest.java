@@ -117,7 +117,11 @@ class ImportTest {
             assertTrue(String.valueOf(failure.getMessage()).contains("standby"), failure::toString);
 
             var topic = new ConfigResource(ConfigResource.Type.TOPIC, "copy");
-            admin.describeConfigs(List.of(topic)).all().get().values().forEach(config -> assertNull(config.get("mirror")));
+            admin.describeConfigs(List.of(topic))
+                    .all()
+                    .get()
+                    .values()
+                    .forEach(config -> assertNull(config.get("mirror")));
             var change = new AlterConfigOp(new ConfigEntry("mirror", "promoted/1"), AlterConfigOp.OpType.SET);
             assertThrows(
                     ExecutionException.class,

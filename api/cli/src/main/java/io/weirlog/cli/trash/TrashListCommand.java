@@ -22,7 +22,8 @@ final class TrashListCommand extends ClientCommand {
 
     @Option(
             names = "--routine",
-            description = "Also list the jobs that retention.queue has deleted, whether they ran or were skipped.")
+            description = "Also list the jobs that retention.queue has deleted, whether they ran or were skipped,"
+                    + " and the records that a mirror has deleted.")
     private boolean routine;
 
     @Override

@@ -67,7 +67,8 @@ final class TrashRestoreCommand extends RestoreCommand {
 
     @Option(
             names = "--routine",
-            description = "Also restore the jobs that retention.queue has deleted, whether they ran or were skipped.")
+            description = "Also restore the jobs that retention.queue has deleted, whether they ran or were skipped,"
+                    + " and the records that a mirror has deleted.")
     private boolean routine;
 
     @Override

@@ -101,13 +101,13 @@ class ClosedTopicsTest extends MarkedTopic {
         for (int offset = 0; offset < 3; offset++) {
             importAt(offset, 1_000);
         }
-        cluster.runFor(Duration.ofMinutes(10));
+        cluster.runFor(Duration.ofMinutes(5));
         var records = node.fetch(TOPIC, 0, 0).getRecords().getRecordsList();
         assertEquals(List.of(2L), records.stream().map(one -> one.getOffset()).toList());
         assertEquals(1, records.getFirst().getTimestamp().getSeconds());
 
         open();
-        cluster.runFor(Duration.ofMinutes(10));
+        cluster.runFor(Duration.ofMinutes(5));
         assertEquals(3, node.describe(TOPIC).getPartitions(0).getLogStartOffset());
     }
 
@@ -137,7 +137,7 @@ class ClosedTopicsTest extends MarkedTopic {
         }
         assertEquals(2, deleteBefore(2, COPY).getLogStartOffset());
         assertEquals(List.of(), node.client().trash().list("").getEntriesList());
-        assertEquals(2, node.client().trash().list(TOPIC).getEntries(0).getRecords());
+        assertEquals(2, node.client().trash().withRoutine().list(TOPIC).getEntries(0).getRecords());
 
         node.deleteTopic(TOPIC);
         assertEquals(
@@ -200,7 +200,7 @@ class ClosedTopicsTest extends MarkedTopic {
         node.createTopic("other", 1, Map.of());
         putLater(Duration.ofSeconds(2), "kept");
         close("demoted/0");
-        cluster.runFor(Duration.ofMinutes(18));
+        cluster.runFor(Duration.ofMinutes(11));
         assertEquals(1, metric("weirlog_delayed_jobs"));
         assertEquals(0, metric("weirlog_delayed_overdue_jobs"));
         open();
@@ -225,7 +225,7 @@ class ClosedTopicsTest extends MarkedTopic {
         start(new VirtualCluster(1, 1).with(TopicKeys.METRICS_GROUP_LAG_INTERVAL, "1s"));
         node.createTopic(TOPIC, 1, Map.of());
         node.write(TOPIC, 0, 0, 9);
-        var queue = new TestQueue(node.channel, TOPIC).create(TestQueue.settings());
+        var queue = new TestQueue(node.channel, TOPIC).create(TestQueue.settings().setDeadTopic(""));
         node.client().queues().pause(TOPIC);
         node.groups().commitOffsets(commitRequest("group", TOPIC, 5));
         cluster.runFor(Duration.ofMinutes(6));
