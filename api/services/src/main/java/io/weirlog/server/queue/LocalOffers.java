@@ -11,6 +11,7 @@ import io.weirlog.log.OffsetRange;
 import io.weirlog.memory.Holder;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.replication.ReplicaManager;
+import io.weirlog.server.MirrorProblems;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Timers;
 import io.weirlog.server.partition.ArchiveWait;
@@ -24,6 +25,7 @@ import io.weirlog.server.partition.ReadRefusal;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
+import io.weirlog.wire.MirrorMark;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -71,6 +73,12 @@ public final class LocalOffers {
         // Offer nothing during a restore: it sets queue positions last, so a queue would repeat finished jobs.
         if (RestoredTopics.awaitsReaders(image, topic.get())) {
             return ProblemException.failed(QueueProblems.restoring());
+        }
+        // A promotion seeks its new queues too. One that had found its start by then would keep that first offset.
+        if (RestoredTopics.closedByMirror(topic.get()).equals(Optional.of(MirrorMark.State.PROMOTED))) {
+            return ProblemException.failed(QueueProblems.restoring().toBuilder()
+                    .setMessage(MirrorProblems.whyClosed(MirrorMark.State.PROMOTED))
+                    .build());
         }
         // A start offset that was just looked up is returned without waiting, so that the coordinator stores it.
         return CompletableFuture.completedFuture(id)

@@ -137,7 +137,8 @@ class ClosedTopicsTest extends MarkedTopic {
         }
         assertEquals(2, deleteBefore(2, COPY).getLogStartOffset());
         assertEquals(List.of(), node.client().trash().list("").getEntriesList());
-        assertEquals(2, node.client().trash().withRoutine().list(TOPIC).getEntries(0).getRecords());
+        assertEquals(
+                2, node.client().trash().withRoutine().list(TOPIC).getEntries(0).getRecords());
 
         node.deleteTopic(TOPIC);
         assertEquals(
@@ -225,7 +226,8 @@ class ClosedTopicsTest extends MarkedTopic {
         start(new VirtualCluster(1, 1).with(TopicKeys.METRICS_GROUP_LAG_INTERVAL, "1s"));
         node.createTopic(TOPIC, 1, Map.of());
         node.write(TOPIC, 0, 0, 9);
-        var queue = new TestQueue(node.channel, TOPIC).create(TestQueue.settings().setDeadTopic(""));
+        var queue =
+                new TestQueue(node.channel, TOPIC).create(TestQueue.settings().setDeadTopic(""));
         node.client().queues().pause(TOPIC);
         node.groups().commitOffsets(commitRequest("group", TOPIC, 5));
         cluster.runFor(Duration.ofMinutes(6));
@@ -237,7 +239,17 @@ class ClosedTopicsTest extends MarkedTopic {
         var explained = node.explain(ExplainRequest.newBuilder().setTopic(TOPIC));
         assertTrue(explained.getSummary().contains("standby"), explained::toString);
         assertEquals(List.of(), explained.getFindingsList());
+    }
 
+    @Test
+    void aPromotionSetsWhereAQueueBegan() {
+        start(new VirtualCluster(1, 1));
+        node.createTopic(TOPIC, 1, Map.of("retention.queue", TOPIC));
+        node.write(TOPIC, 0, 0, 9);
+        close("promoted/0");
+        var queue =
+                new TestQueue(node.channel, TOPIC).create(TestQueue.settings().setDeadTopic(""));
+        cluster.runFor(Duration.ofSeconds(5));
         var seek = QueueSeek.newBuilder()
                 .setTopic(TOPIC)
                 .setPartition(0)
@@ -248,6 +260,8 @@ class ClosedTopicsTest extends MarkedTopic {
                         .setQueue(TOPIC)
                         .addSeeks(seek)
                         .build());
+        open();
+        assertEquals("6", TestQueue.value(queue.takeOne()));
         assertEquals(2, queue.describe().getPartitions(0).getFirstOffset());
         assertEquals(0, queue.figures().getGone());
     }
