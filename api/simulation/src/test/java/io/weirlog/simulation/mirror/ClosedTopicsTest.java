@@ -128,6 +128,22 @@ class ClosedTopicsTest extends MarkedTopic {
     }
 
     @Test
+    void theBackupOfACompactedCopyFollowsItsStart() {
+        start(archived(new FaultyStore()));
+        node.createTopic(TOPIC, 1, Map.of("cleanup.policy", "compact", "remote.storage.enable", "true"));
+        close(COPY);
+        for (int offset = 0; offset < 4; offset++) {
+            importAt(offset, 1_000);
+            assertEquals(offset, deleteBefore(offset, COPY).getLogStartOffset());
+            assertEquals(
+                    List.of(),
+                    node.client().backups().flush(Optional.empty(), TIMEOUT).getPartitionsList());
+        }
+        var head = node.image().topic(TOPIC).orElseThrow().archiveHead(0).orElseThrow();
+        assertEquals(List.of(3L, 4L), List.of(head.start().value(), head.end().value()));
+    }
+
+    @Test
     void aMirrorsDeletionsAreRoutineAndADeletedCopyComesBackClosed() {
         start(new VirtualCluster(1, 1));
         node.createTopic(TOPIC, 1, Map.of("cleanup.policy", "compact"));
