@@ -355,6 +355,32 @@ canary:
   # Unless given: requests of 50m and 256Mi, and a limit of 512Mi.
   resources: {}
 
+# A pod that copies another cluster into this one, while this one is the standby: see docs/guides/mirror.md#on-kubernetes.
+# It runs on the machines of `hooks`.
+mirror:
+  # The other cluster's address, as HOST:PORT. Without it there is no mirror.
+  from: ""
+  # A secret with the mirror's token for this cluster under the key `token`, if auth.enabled is set, and with the other
+  # cluster's token and authority under `from-token` and `from-ca.crt`.
+  existingSecret: ""
+  # Whether the other cluster takes a token, and whether it uses TLS.
+  fromToken: true
+  fromTls: true
+  # Secrets with tls.crt and tls.key of a client, if this cluster or the other one demands a certificate.
+  clientCertificateSecret: ""
+  fromCertificateSecret: ""
+  # Regular expressions for the topics that are not copied, besides that of `helm test`.
+  skipTopics: []
+  # Topic configs that the copies have instead of the other cluster's values.
+  configs: {}
+  # More options of `weirlog mirror run`, such as --interval=10s.
+  extraArgs: []
+  podAnnotations: {}
+  # Unless given: -Xmx256m.
+  javaOpts: ""
+  # Unless given: requests of 250m and 512Mi, and a limit of 768Mi.
+  resources: {}
+
 # `helm test` writes records and reads them back.
 tests:
   topic: helm-test

@@ -48,7 +48,12 @@ spec:
         {{- if (default dict $.Values.canary).enabled }}
         - podSelector:
             matchLabels:
-              {{- include "weirlog.canarySelector" $ | nindent 14 }}
+              {{- include "weirlog.companionSelector" (dict "root" $ "name" "canary") | nindent 14 }}
+        {{- end }}
+        {{- if (default dict $.Values.mirror).from }}
+        - podSelector:
+            matchLabels:
+              {{- include "weirlog.companionSelector" (dict "root" $ "name" "mirror") | nindent 14 }}
         {{- end }}
         {{- toYaml . | nindent 8 }}
       {{- end }}

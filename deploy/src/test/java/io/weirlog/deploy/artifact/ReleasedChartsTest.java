@@ -102,10 +102,15 @@ class ReleasedChartsTest {
                     compare(before, Twice.render(reusing, released, command), name + ", with reused values");
                 }));
             }
-            tests.add(dynamicTest(release.version() + ": adding the canary to reused values", () -> {
-                var objects = Twice.render(reusing, released, CANARY).first();
+            tests.add(dynamicTest(release.version() + ": adding a canary and a mirror to reused values", () -> {
+                var mirror = " --set mirror.from=east:7171 --set mirror.existingSecret=logins";
+                var objects = Twice.render(reusing, released, CANARY + mirror).first();
                 objects.values().forEach(Manifests::check);
-                assertTrue(objects.keySet().stream().anyMatch(name -> name.startsWith("Deployment ")));
+                assertEquals(
+                        2,
+                        objects.keySet().stream()
+                                .filter(name -> name.startsWith("Deployment "))
+                                .count());
             }));
         }
         return tests;

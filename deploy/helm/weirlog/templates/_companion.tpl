@@ -1,0 +1,183 @@
+{{/* These differ from the nodes' labels, so that the nodes' Services and budgets leave the pod out. Given: root, name. */}}
+{{- define "weirlog.companionSelector" -}}
+app.kubernetes.io/name: {{ include "weirlog.name" .root }}-{{ .name }}
+app.kubernetes.io/instance: {{ .root.Release.Name }}
+{{- end -}}
+
+{{/*
+A command that keeps running beside the cluster, with a login and metrics of its own. Given:
+  root       the chart's own context
+  name       of the container, and of its section in the values
+  guide      the page that describes its login
+  command    a list, to which the options for this cluster's TLS and the section's extraArgs are added
+  port       of its metrics
+  resources  unless the section has some
+  env        variables, as a list in the form of Kubernetes
+  secrets    further secrets by the names of their volumes, which are mounted at /etc/weirlog-NAME
+*/}}
+{{- define "weirlog.companion" -}}
+{{- with .root }}
+{{- $own := get .Values $.name }}
+{{- $name := printf "%s-%s" (include "weirlog.fullname" .) $.name }}
+{{- $selector := include "weirlog.companionSelector" $ | fromYaml }}
+{{- $labels := merge dict $selector (include "weirlog.labels" . | fromYaml) }}
+{{- $tls := include "weirlog.commandsUseTls" . }}
+{{- $certificate := and $tls $own.clientCertificateSecret }}
+{{- $certificateLogsIn := and $certificate (ne .Values.tls.clientAuth "none") }}
+{{- if and (include "weirlog.auth" . | fromJson).enabled (not $own.existingSecret) (not $certificateLogsIn) }}
+{{- fail (printf "with auth.enabled the %s needs a token of its own: set %s.existingSecret, as %s describes" $.name $.name $.guide) }}
+{{- end }}
+{{- if and $tls (eq .Values.tls.clientAuth "required") (not $certificate) }}
+{{- fail (printf "with tls.clientAuth=required the %s needs a certificate of its own: set %s.clientCertificateSecret" $.name $.name) }}
+{{- end }}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ $name }}
+  labels: {{ toJson $labels }}
+spec:
+  replicas: 1
+  selector:
+    matchLabels: {{ toJson $selector }}
+  template:
+    metadata:
+      labels: {{ toJson $labels }}
+      annotations: {{ default dict $own.podAnnotations | toJson }}
+    spec:
+      {{- /* An account of the user may carry pull secrets. The chart's own may have rights on the archive. */}}
+      {{- if not .Values.serviceAccount.create }}
+      serviceAccountName: {{ include "weirlog.serviceAccount" . }}
+      {{- end }}
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      {{- include "weirlog.clientPlacement" . | trim | nindent 6 }}
+      containers:
+        - name: {{ $.name }}
+          image: {{ include "weirlog.image" . | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          command:
+            {{- range $.command }}
+            - {{ quote . }}
+            {{- end }}
+            {{- if $tls }}
+            - --tls-ca=/etc/weirlog-ca/ca.crt
+            {{- end }}
+            {{- if $certificate }}
+            - --tls-certificate=/etc/weirlog-tls/tls.crt
+            - --tls-key=/etc/weirlog-tls/tls.key
+            {{- end }}
+            {{- range $own.extraArgs }}
+            - {{ quote . }}
+            {{- end }}
+          {{- with $.env }}
+          env: {{ toJson . }}
+          {{- end }}
+          ports:
+            - {name: metrics, containerPort: {{ $.port }}}
+          readinessProbe:
+            httpGet: {path: /metrics, port: metrics}
+            timeoutSeconds: 5
+          resources:
+            {{- with $own.resources }}
+            {{- toYaml . | nindent 12 }}
+            {{- else }}
+            {{- toYaml $.resources | nindent 12 }}
+            {{- end }}
+          securityContext:
+            {{- toYaml .Values.containerSecurityContext | nindent 12 }}
+          volumeMounts:
+            - {name: tmp, mountPath: /tmp}
+            {{- if $own.existingSecret }}
+            - {name: token, mountPath: /etc/weirlog-auth, readOnly: true}
+            {{- end }}
+            {{- if $tls }}
+            - {name: tls-ca, mountPath: /etc/weirlog-ca, readOnly: true}
+            {{- end }}
+            {{- if $certificate }}
+            - {name: tls, mountPath: /etc/weirlog-tls, readOnly: true}
+            {{- end }}
+            {{- range $name, $_ := $.secrets }}
+            - {name: {{ $name }}, mountPath: /etc/weirlog-{{ $name }}, readOnly: true}
+            {{- end }}
+      volumes:
+        - name: tmp
+          emptyDir: {sizeLimit: 64Mi}
+        {{- with $own.existingSecret }}
+        - name: token
+          secret: {secretName: {{ quote . }}, defaultMode: 0440}
+        {{- end }}
+        {{- if $tls }}
+        {{- $authorities := include "weirlog.authorities" . | fromJson }}
+        # Only this key is mounted, because the same secret may hold the nodes' private key.
+        - name: tls-ca
+          {{ $authorities.kind }}:
+            {{ ternary "secretName" "name" (eq $authorities.kind "secret") }}: {{ $authorities.name }}
+            items: [{key: {{ quote $authorities.key }}, path: ca.crt}]
+        {{- end }}
+        {{- with $certificate }}
+        - name: tls
+          secret: {secretName: {{ quote . }}, defaultMode: 0440}
+        {{- end }}
+        {{- range $name, $secret := $.secrets }}
+        - name: {{ $name }}
+          secret: {secretName: {{ quote $secret }}, defaultMode: 0440}
+        {{- end }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+  labels: {{ toJson $labels }}
+spec:
+  clusterIP: None
+  {{- include "weirlog.ipFamilies" . | nindent 2 }}
+  selector: {{ toJson $selector }}
+  ports:
+    - {name: metrics, port: {{ $.port }}, targetPort: metrics}
+{{- if .Values.networkPolicy.enabled }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ $name }}
+  labels: {{ toJson $labels }}
+spec:
+  podSelector:
+    matchLabels: {{ toJson $selector }}
+  policyTypes: [Ingress]
+  ingress:
+    - ports:
+        - {port: metrics, protocol: TCP}
+      {{- with .Values.networkPolicy.monitoring }}
+      from: {{ toJson . }}
+      {{- end }}
+{{- end }}
+{{- $monitor := .Values.metrics.serviceMonitor }}
+{{- if $monitor.enabled }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: {{ $name }}
+  namespace: {{ default .Release.Namespace $monitor.namespace }}
+  labels: {{ merge dict (default dict $monitor.labels) (include "weirlog.labels" . | fromYaml) | toJson }}
+spec:
+  namespaceSelector:
+    matchNames: [{{ .Release.Namespace }}]
+  selector:
+    matchLabels: {{ toJson $selector }}
+  endpoints:
+    - port: metrics
+      path: /metrics
+      interval: {{ $monitor.interval }}
+      scrapeTimeout: {{ $monitor.scrapeTimeout }}
+      relabelings:
+        # The alerts take the targets of any job with "weirlog" in its name for nodes.
+        - targetLabel: job
+          replacement: {{ $.name }}
+        - targetLabel: cluster
+          replacement: {{ include "weirlog.clusterId" . | quote }}
+{{- end }}
+{{- end }}
+{{- end -}}

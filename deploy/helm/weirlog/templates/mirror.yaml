@@ -1,0 +1,44 @@
+{{- /* `helm upgrade --reuse-values` from an older chart brings no defaults for these values. */}}
+{{- $mirror := default dict .Values.mirror }}
+{{- if $mirror.from }}
+{{- $guide := "docs/guides/mirror.md#on-kubernetes" }}
+{{- if regexMatch "^v?0[.][1-5]([^0-9]|$)" (toString .Values.image.tag) }}
+{{- fail "mirror.from needs Weirlog 0.6 or newer" }}
+{{- end }}
+{{- $fromTls := dig "fromTls" true $mirror }}
+{{- $fromToken := dig "fromToken" true $mirror }}
+{{- if and (or $fromTls $fromToken) (not $mirror.existingSecret) }}
+{{- fail (printf "the mirror needs the token and the authority of mirror.from: set mirror.existingSecret, as %s describes" $guide) }}
+{{- end }}
+{{- if and $mirror.fromCertificateSecret (not $fromTls) }}
+{{- fail "mirror.fromCertificateSecret needs mirror.fromTls" }}
+{{- end }}
+{{- $brokers := printf "--bootstrap-server=%s:%v" (include "weirlog.fullname" .) .Values.listeners.client.port }}
+{{- $command := list "weirlog" "mirror" "run" $brokers "--metrics-host=0.0.0.0" "--metrics-port=7169" }}
+{{- /* Another Kubernetes has the same names for its pods, which would lead the mirror to this cluster. */}}
+{{- $command = concat $command (list (printf "--from=%s" $mirror.from) "--from-bootstrap-only") }}
+{{- if and $mirror.existingSecret (include "weirlog.auth" . | fromJson).enabled }}
+{{- $command = append $command "--token-file=/etc/weirlog-auth/token" }}
+{{- end }}
+{{- if $fromToken }}
+{{- $command = append $command "--from-token-file=/etc/weirlog-auth/from-token" }}
+{{- end }}
+{{- if $fromTls }}
+{{- $command = append $command "--from-tls-ca=/etc/weirlog-auth/from-ca.crt" }}
+{{- end }}
+{{- $secrets := dict }}
+{{- with $mirror.fromCertificateSecret }}
+{{- $secrets = dict "from-tls" . }}
+{{- $command = concat $command (list "--from-tls-certificate=/etc/weirlog-from-tls/tls.crt" "--from-tls-key=/etc/weirlog-from-tls/tls.key") }}
+{{- end }}
+{{- /* Each site has its own topic of `helm test`. Kubernetes reads $$ as $, and would expand $(NAME). */}}
+{{- range prepend (default list $mirror.skipTopics) (regexQuoteMeta .Values.tests.topic) }}
+{{- $command = append $command (printf "--skip-topic=%s" . | replace "$" "$$") }}
+{{- end }}
+{{- range $key, $value := $mirror.configs }}
+{{- $command = append $command (printf "--config=%s=%s" $key (include "weirlog.scalar" $value) | replace "$" "$$") }}
+{{- end }}
+{{- $env := list (dict "name" "WEIRLOG_JAVA_OPTS" "value" (default "-Xmx256m" $mirror.javaOpts)) }}
+{{- $resources := dict "requests" (dict "cpu" "250m" "memory" "512Mi") "limits" (dict "memory" "768Mi") }}
+{{- include "weirlog.companion" (dict "root" . "name" "mirror" "guide" $guide "command" $command "port" 7169 "resources" $resources "env" $env "secrets" $secrets) }}
+{{- end }}
