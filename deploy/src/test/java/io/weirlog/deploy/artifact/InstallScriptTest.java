@@ -38,6 +38,7 @@ class InstallScriptTest {
             'weirlog server '*) cat settings ;;
             'weirlog archive '*) cat store >&2 ;;
             'weirlog broker '*) if [ -e verdict ]; then cat verdict; else echo 'it can be stopped now' >verdict; fi ;;
+            'weirlog topic list '*) ! grep refused >&2 ;;
             'weirlog cluster health '*) [ -e healthy ] ;;
             'weirlog cluster unpack '*--dry-run) ;;
             'weirlog cluster unpack '*) mkdir -p /etc/weirlog/secrets && touch /etc/weirlog/admin.env ;;
@@ -51,7 +52,7 @@ class InstallScriptTest {
             esac
             END
             chmod +x weirlog-1-linux/bin/weirlog
-            for name in journalctl restorecon setpriv sysctl systemctl systemd-sysusers; do
+            for name in chown journalctl restorecon setpriv sysctl systemctl systemd-sysusers; do
                 cp weirlog-1-linux/bin/weirlog programs/$name
             done""";
 
@@ -178,6 +179,61 @@ class InstallScriptTest {
         assertEquals(
                 -1, Files.mismatch(machine.resolve(unit), Repository.ROOT.resolve("deploy/systemd/weirlog.service")));
         assertTrue(Files.exists(machine.resolve("etc/weirlog/admin.env")));
+    }
+
+    private void installMirror() throws Exception {
+        write("east.env", "export WEIRLOG_BOOTSTRAP_SERVER=e:1\nexport WEIRLOG_TOKEN_FILE='the token'");
+        write("west.env", "WEIRLOG_BOOTSTRAP_SERVER=w:1 WEIRLOG_TLS_CA=west.crt\n");
+        write("the token", "secret");
+        write("west.crt", "authority");
+        install(0, " --mirror east.env west.env");
+    }
+
+    private String mirrorFile(String name) {
+        return Documents.text(machine.resolve("etc/weirlog-mirror/" + name));
+    }
+
+    @Test
+    void theMirrorGetsPrivateCopiesOfItsLogins() throws Exception {
+        installMirror();
+        assertEquals("secret", mirrorFile("source/token"));
+        assertEquals("authority", mirrorFile("target/ca.crt"));
+        var source = mirrorFile("source/connection.env");
+        assertTrue(source.endsWith("\nexport WEIRLOG_TOKEN_FILE=/etc/weirlog-mirror/source/token\n"), source);
+        assertFalse(mirrorFile("target/connection.env").contains("TOKEN"));
+        try (var open = start("find", "etc/weirlog-mirror", "-perm", "/027")) {
+            assertEquals(List.of(), open.success());
+        }
+        assertTrue(Documents.text(machine.resolve("calls")).endsWith("systemctl restart weirlog-mirror\n"));
+        assertFalse(Files.exists(machine.resolve("etc/weirlog/weirlog.yaml")));
+    }
+
+    @Test
+    void aRefusedConnectionFileIsNotRunAndChangesNothing() throws Exception {
+        installMirror();
+        write("the token", "newer");
+        write("west.env", "touch refused");
+        assertTrue(install(1, " --mirror east.env west.env").contains("west.env does not work"));
+        assertFalse(Files.exists(machine.resolve("refused")));
+        assertFalse(Files.exists(machine.resolve("etc/weirlog-mirror/source.partial")));
+        assertEquals("secret", mirrorFile("source/token"));
+    }
+
+    @Test
+    void theMirrorIsUpgradedUntilItIsRemoved() throws Exception {
+        var unit = "etc/systemd/system/weirlog-mirror.service";
+        installMirror();
+        write("etc/weirlog-mirror/mirror.env", "MIRROR_OPTIONS=-r 3");
+        installMirror();
+        write(unit, "former");
+        assertTrue(install(0, "").contains("systemctl restart weirlog-mirror"));
+        assertTrue(Documents.text(machine.resolve(unit)).contains("mirror run"));
+        assertEquals("MIRROR_OPTIONS=-r 3", mirrorFile("mirror.env"));
+
+        install(0, " --remove-mirror");
+        assertTrue(Documents.text(machine.resolve("calls")).contains("systemctl disable --quiet --now weirlog-mirror"));
+        assertFalse(install(0, "").contains("mirror"));
+        assertFalse(Files.exists(machine.resolve(unit)) || Files.exists(machine.resolve("etc/weirlog-mirror")));
     }
 
     @Test

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The service of systemd, and the configuration that comes with it.
 class SystemdTest {
@@ -84,14 +86,21 @@ class SystemdTest {
     }
 
     @Test
+    void theMirrorHasTheProtectionsOfTheNode() {
+        var protections = unit.substring(unit.indexOf("NoNewPrivileges=")).replaceAll("# mincore.*\n| mincore", "");
+        assertTrue(Documents.text(FOLDER.resolve("weirlog-mirror.service")).endsWith(protections), protections);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"weirlog.service", "weirlog-mirror.service"})
     @Needs(Tool.SYSTEMD_ANALYZE)
-    void systemdUnderstandsIt() throws Exception {
+    void systemdUnderstandsIt(String name) throws Exception {
         // Where the program is installed on the machine of a user.
-        var file = folder.resolve("weirlog.service");
-        Files.writeString(file, unit.replace("/opt/weirlog/bin/weirlog", "/bin/true"));
+        var file = folder.resolve(name);
+        Files.writeString(file, Documents.text(FOLDER.resolve(name)).replace("/opt/weirlog/bin/weirlog", "/bin/true"));
         try (var verify = Run.of(new ProcessBuilder("systemd-analyze", "verify", "--man=no", file.toString()))) {
             verify.exitCode();
-            assertTrue(verify.lines().stream().noneMatch(line -> line.contains("weirlog.service")), verify::output);
+            assertTrue(verify.lines().stream().noneMatch(line -> line.contains(name)), verify::output);
         }
     }
 }
