@@ -488,3 +488,61 @@ groups:
           description: Its other alerts cannot fire.
           explain: weirlog explain cluster
           runbook: docs/runbooks/canary-alerts.md#the-canary-does-not-report
+
+  # These stay silent where no mirror runs, and in the primary's site, where it only waits: docs/guides/mirror.md.
+  - name: weirlog-mirror
+    rules:
+      - alert: WeirlogMirrorTopicStopped
+        expr: max by (cluster) (weirlog_mirror_topics{state="stopped"}) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: 'The mirror has stopped copying {{ $value }} topics'
+          description: A failover would lose their newer records.
+          explain: weirlog mirror status
+          runbook: docs/runbooks/standby.md#a-topic-is-stopped
+
+      - alert: WeirlogMirrorSubjectStopped
+        expr: max by (cluster) (weirlog_mirror_stopped_subjects) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: 'The mirror has stopped copying {{ $value }} subjects'
+          description: After a failover, consumers may be unable to decode records.
+          explain: weirlog mirror status
+          runbook: docs/runbooks/standby.md#a-subject-is-stopped
+
+      - alert: WeirlogMirrorRightsDiffer
+        expr: max by (cluster) (weirlog_mirror_rights_differ) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The standby has other users, roles, rules or quotas than the primary
+          description: After a failover, programs may be refused, or may have rights that you have taken away.
+          explain: weirlog mirror status
+          runbook: docs/runbooks/standby.md#rights-differ
+
+      - alert: WeirlogMirrorBehind
+        expr: >-
+          min by (cluster) (weirlog_mirror_recovery_point_age_seconds and weirlog_mirror_standby == 1) > 60
+          or (max by (cluster) (weirlog_mirror_standby) > max by (cluster) (weirlog_mirror_copying))
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The standby has no recent recovery point
+          description: A failover would lose more than a minute of records.
+          explain: weirlog mirror status
+          runbook: docs/runbooks/standby.md#the-recovery-point-is-old
+
+      # A mirror that is started again and again may answer a single scrape, which must not end the alert.
+      - alert: WeirlogMirrorAbsent
+        expr: >-
+          max by (cluster) (max_over_time(weirlog_mirror_standby[24h])) > 0
+          unless (count by (cluster) (weirlog_mirror_standby) and count by (cluster) (weirlog_mirror_standby offset 1m))
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The mirror of the standby has stopped reporting
+          description: The standby falls behind, and the mirror's other alerts cannot fire.
+          explain: weirlog mirror status
+          runbook: docs/runbooks/standby.md#the-mirror-does-not-report

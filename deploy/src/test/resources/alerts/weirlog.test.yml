@@ -726,3 +726,97 @@ tests:
       - expr: 'count(ALERTS{alertname="WeirlogCanaryAbsent",alertstate="firing"})'
         eval_time: 135m
         exp_samples: []
+  # A mirror follows. In the primary's site one waits with the recovery point of its time as a standby, and then stops.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_mirror_standby{cluster="west",instance="m1"}', values: '1x40'}
+      - {series: 'weirlog_mirror_recovery_point_age_seconds{cluster="west",instance="m1"}', values: '7x40'}
+      - {series: 'weirlog_mirror_topics{cluster="west",instance="m1",state="stopped"}', values: '0x40'}
+      - {series: 'weirlog_mirror_topics{cluster="west",instance="m1",state="orphaned"}', values: '2x40'}
+      - {series: 'weirlog_mirror_stopped_subjects{cluster="west",instance="m1"}', values: '0x40'}
+      - {series: 'weirlog_mirror_rights_differ{cluster="west",instance="m1"}', values: '0x40'}
+      - {series: 'weirlog_mirror_copying{cluster="west",instance="m1"}', values: '1x40'}
+      - {series: 'weirlog_mirror_standby{cluster="west",instance="spare"}', values: '1x40'}
+      - {series: 'weirlog_mirror_copying{cluster="west",instance="spare"}', values: '0x40'}
+      - {series: 'weirlog_mirror_copying{cluster="east",instance="m2"}', values: '0x19 stale'}
+      - {series: 'weirlog_mirror_standby{cluster="east",instance="m2"}', values: '0x19 stale'}
+      - {series: 'weirlog_mirror_recovery_point_age_seconds{cluster="east",instance="m2"}', values: '9000+60x19 stale'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname=~"WeirlogMirror.*"})'
+        eval_time: 15m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname=~"WeirlogMirror.*"})'
+        eval_time: 40m
+        exp_samples: []
+  # A topic and a subject stop, and rights differ.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_mirror_topics{cluster="west",instance="m1",state="stopped"}', values: '0x4 1x20'}
+      - {series: 'weirlog_mirror_stopped_subjects{cluster="west",instance="m1"}', values: '0x4 1x20'}
+      - {series: 'weirlog_mirror_rights_differ{cluster="west",instance="m1"}', values: '0x4 1x20'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogMirrorTopicStopped",alertstate="firing"})'
+        eval_time: 6m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogMirrorTopicStopped",alertstate="firing"})'
+        eval_time: 8m
+        exp_samples: [{labels: '{}', value: 1}]
+      - expr: 'count(ALERTS{alertname="WeirlogMirrorSubjectStopped",alertstate="firing"})'
+        eval_time: 6m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogMirrorSubjectStopped",alertstate="firing"})'
+        eval_time: 8m
+        exp_samples: [{labels: '{}', value: 1}]
+      - expr: 'count(ALERTS{alertname="WeirlogMirrorRightsDiffer",alertstate="firing"})'
+        eval_time: 19m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogMirrorRightsDiffer",alertstate="firing"})'
+        eval_time: 21m
+        exp_samples: [{labels: '{}', value: 1}]
+  # The recovery point stands still, until the standby is promoted.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_mirror_standby{cluster="west",instance="m1"}', values: '1x19 0x5'}
+      - {series: 'weirlog_mirror_recovery_point_age_seconds{cluster="west",instance="m1"}', values: '7x4 67+60x20'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogMirrorBehind",alertstate="firing"})'
+        eval_time: 9m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogMirrorBehind",alertstate="firing"})'
+        eval_time: 11m
+        exp_samples: [{labels: '{}', value: 1}]
+      - expr: 'count(ALERTS{alertname="WeirlogMirrorBehind",alertstate="firing"})'
+        eval_time: 21m
+        exp_samples: []
+  # A cluster is demoted, and its mirror never finds a primary.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_mirror_standby{cluster="west",instance="m1"}', values: '0x4 1x10'}
+      - {series: 'weirlog_mirror_copying{cluster="west",instance="m1"}', values: '0x15'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogMirrorBehind",alertstate="firing"})'
+        eval_time: 9m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogMirrorBehind",alertstate="firing"})'
+        eval_time: 11m
+        exp_samples: [{labels: '{}', value: 1}]
+  # The standby's mirror stops, answers one scrape between two refusals, and returns.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_mirror_standby{cluster="west",instance="m1"}', values: '1x9 stale _x9 0 stale _x8 1x10'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogMirrorAbsent",alertstate="firing"})'
+        eval_time: 14m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogMirrorAbsent",alertstate="firing"})'
+        eval_time: 16m
+        exp_samples: [{labels: '{}', value: 1}]
+      - expr: 'count(ALERTS{alertname="WeirlogMirrorAbsent",alertstate="firing"})'
+        eval_time: 20m
+        exp_samples: [{labels: '{}', value: 1}]
+      - expr: 'count(ALERTS{alertname="WeirlogMirrorAbsent",alertstate="firing"})'
+        eval_time: 22m
+        exp_samples: [{labels: '{}', value: 1}]
+      - expr: 'count(ALERTS{alertname="WeirlogMirrorAbsent",alertstate="firing"})'
+        eval_time: 35m
+        exp_samples: []

@@ -163,6 +163,7 @@ class DocumentedCommandsTest {
                     .toList());
         }
         assertTrue(pages.remove(docs.resolve("guides/setup.md")), "it needs several hosts: SetupPageTest has them");
+        assertTrue(pages.remove(docs.resolve("guides/mirror.md")), "it needs two clusters: MirrorDrillsTest has them");
         return pages;
     }
 

@@ -27,7 +27,8 @@ class EachAlertTest {
                         ReplicationAlertsTest.class,
                         NodeAlertsTest.class,
                         DiskAlertsTest.class,
-                        CanaryAlertsTest.class)
+                        CanaryAlertsTest.class,
+                        MirrorAlertsTest.class)
                 .stream()
                 .flatMap(test -> Arrays.stream(test.getDeclaredMethods()))
                 .flatMap(method -> Stream.ofNullable(method.getAnnotation(Fires.class)))

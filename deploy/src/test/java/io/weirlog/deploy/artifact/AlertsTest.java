@@ -64,7 +64,8 @@ class AlertsTest {
                     alert::toString);
             assertTrue(!Documents.string(alert, "annotations.summary").isBlank(), alert::toString);
             var explain = Documents.string(alert, "annotations.explain");
-            assertTrue(explain.startsWith("weirlog explain "), alert::toString);
+            var first = name.startsWith("WeirlogMirror") ? "weirlog mirror status" : "weirlog explain ";
+            assertTrue(explain.startsWith(first), alert::toString);
             var command = explain.replaceAll("-- '\\{\\{[^}]*}}'", "NAME").replaceAll("\\{\\{[^}]*}}", "ID");
             var runbook = Documents.match("^docs/runbooks/(\\S+)$", Documents.string(alert, "annotations.runbook"));
             assertSymptomsName(runbook, name, command);

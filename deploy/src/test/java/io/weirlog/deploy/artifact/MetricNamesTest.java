@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.deploy.Command;
+import io.weirlog.deploy.DevNode;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
@@ -47,6 +48,8 @@ class MetricNamesTest {
 
     private Run cluster;
     private Run canary;
+    private DevNode source;
+    private Run mirror;
     private List<URI> endpoints = List.of();
 
     @BeforeAll
@@ -96,17 +99,25 @@ class MetricNamesTest {
         Command.run("quota", "set", "--topics", "events*", "--stored", "1GB", "-b", address)
                 .success();
         canary = Run.weirlog("canary", "--metrics-port", "0", "-b", address);
-        var url = Documents.match("(http://\\S+)", canary.line(line -> line.contains("metrics are at ")));
-        endpoints =
-                Stream.concat(endpoints.stream(), Stream.of(URI.create(url))).toList();
+        // The mirror waits, because this cluster is a primary.
+        source = DevNode.start(folder.resolve("source"));
+        mirror = Run.weirlog("mirror", "run", "--from", source.address, "--metrics-port", "0", "-b", address);
+        endpoints = Stream.concat(endpoints.stream(), Stream.of(metricsOf(canary), metricsOf(mirror)))
+                .toList();
         // So that there are refusals to count too.
         assertNotEquals(
                 0, Command.run("topic", "describe", "unknown", "-b", address).exitCode());
     }
 
+    private static URI metricsOf(Run command) throws InterruptedException {
+        return URI.create(Documents.match("(http://\\S+)", command.line(line -> line.contains("metrics are at "))));
+    }
+
     @AfterAll
     void stop() {
-        try (var _ = cluster) {
+        try (var _ = cluster;
+                var _ = source;
+                var _ = mirror) {
             canary.close();
         }
     }

@@ -16,13 +16,18 @@ import org.junit.jupiter.api.Test;
 class ZabbixTest {
     private static final JsonObject TEMPLATE = Documents.yaml(Repository.ROOT.resolve("deploy/zabbix/weirlog.yaml"));
 
-    /// Zabbix compares no texts of several hosts, and knows its hosts. The template reads nodes, and no canary.
+    /// Zabbix compares no texts of several hosts, and knows its hosts. The template reads only nodes.
     private static final Set<String> ALERTS_WITHOUT_TRIGGER = Set.of(
             "WeirlogVersionsDiffer",
             "WeirlogNodesAbsent",
             "WeirlogCanaryAnomalies",
             "WeirlogCanaryOutage",
-            "WeirlogCanaryAbsent");
+            "WeirlogCanaryAbsent",
+            "WeirlogMirrorTopicStopped",
+            "WeirlogMirrorSubjectStopped",
+            "WeirlogMirrorRightsDiffer",
+            "WeirlogMirrorBehind",
+            "WeirlogMirrorAbsent");
 
     /// What items and discoveries ask of `/metrics`, in the language of Prometheus.
     static List<String> patterns() {

@@ -32,17 +32,28 @@ public final class InstalledCluster implements AutoCloseable {
             List.of("--archive", "/mnt/archive", "-c", "topic.defaults.remote.storage.enable=true");
 
     private final SystemdHosts hosts;
+    private final String folderName;
 
     /// Starts no machine yet.
     public InstalledCluster(Path folder, int machines) throws IOException, InterruptedException {
-        this.hosts = new SystemdHosts(folder, machines);
+        this(new SystemdHosts(folder, machines), "cluster");
+    }
+
+    /// One of several clusters on these machines, with this name for the administrator's folder.
+    public InstalledCluster(SystemdHosts hosts, String folderName) {
+        this.hosts = hosts;
+        this.folderName = folderName;
     }
 
     /// Installs nodes in different racks on the first machines, and returns when the cluster can back topics up.
     ///
     /// @param options further options of `cluster init`
     public InstalledCluster install(int nodes, String... options) throws IOException, InterruptedException {
-        var ids = IntStream.rangeClosed(1, nodes).toArray();
+        return installOn(IntStream.rangeClosed(1, nodes).toArray(), options);
+    }
+
+    /// As [#install], on these machines.
+    public InstalledCluster installOn(int[] ids, String... options) throws IOException, InterruptedException {
         var machines = IntStream.of(ids).mapToObj(id -> SystemdHosts.name(id) + "=" + (char) ('a' + id - 1));
         init(Stream.of(machines, RECOMMENDED.stream(), Stream.of(options))
                 .flatMap(words -> words)
@@ -52,12 +63,12 @@ public final class InstalledCluster implements AutoCloseable {
         }
         installBundles(ids);
         hosts.run("export PATH='" + hosts.unpacked() + "/bin':$PATH");
-        hosts.run(". cluster/admin.env");
+        hosts.run(". " + folderName + "/admin.env");
         awaitSuccess("cluster health");
         try (var admin = client(ids).token(adminToken()).build()) {
             await(
                     "all brokers serve",
-                    () -> admin.admin().describeCluster().brokers().size() == nodes);
+                    () -> admin.admin().describeCluster().brokers().size() == ids.length);
             Checkpoints.awaitStore(admin);
         }
         return this;
@@ -106,7 +117,7 @@ public final class InstalledCluster implements AutoCloseable {
 
     /// Returns a file of the administrator's folder, such as `ca.crt`.
     public Path file(String name) {
-        return hosts.desk().resolve("cluster").resolve(name);
+        return hosts.desk().resolve(folderName).resolve(name);
     }
 
     public String adminToken() throws IOException {

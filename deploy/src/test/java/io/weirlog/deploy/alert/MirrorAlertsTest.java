@@ -1,0 +1,96 @@
+package io.weirlog.deploy.alert;
+
+import static org.junit.jupiter.api.Assertions.*;
+
+import io.weirlog.deploy.Command;
+import io.weirlog.deploy.Needs;
+import io.weirlog.deploy.Run;
+import io.weirlog.deploy.Tool;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalDouble;
+import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Prometheus reads only a mirror, which copies one node to another.
+@Timeout(300)
+@Needs(Tool.PROMETHEUS)
+@Tag("long")
+@Tag("side-by-side")
+class MirrorAlertsTest implements Watched {
+    @TempDir
+    private Path folder;
+
+    private WatchedCluster standby;
+    private Run primary;
+    private Run mirror;
+    private String source = "";
+    private String target = "";
+
+    @BeforeEach
+    void start() throws Exception {
+        standby = new WatchedCluster(folder, 1, "schemas.port=0");
+        target = standby.servers().addresses().getFirst();
+        primary = Run.weirlog("dev", "--data-dir", folder + "/primary", "--port", "0", "-c", "schemas.port=0");
+        source = primary.awaitReady();
+        succeed(source, "topic create orders");
+        mirror =
+                Run.weirlog("mirror", "run", "--from", source, "-b", target, "--interval", "1s", "--metrics-port", "0");
+        var url = mirror.line(line -> line.contains("metrics are at ")).replaceFirst(".* ", "");
+        prometheus().watchInstead(List.of(URI.create(url).getAuthority()));
+
+        prometheus().awaitValue("min_over_time(up[3s] offset 3s) and max_over_time(weirlog_mirror_standby[1m]) == 0");
+        assertEquals(
+                OptionalDouble.empty(),
+                prometheus().value("ALERTS{alertname=~'WeirlogMirror.*'}"),
+                "a mirror that waits for a demotion raises nothing");
+        succeed(target, "mirror demote --yes");
+        prometheus().awaitValue("weirlog_mirror_recovery_point_age_seconds < 10 and weirlog_mirror_standby == 1");
+    }
+
+    private static void succeed(String address, String line) {
+        Command.run((line + " -b " + address).split(" ")).success();
+    }
+
+    private static void register(String address, String type) {
+        Command.runWithInput(
+                        '"' + type + '"', ("schema register orders-value - --format avro -b " + address).split(" "))
+                .success();
+    }
+
+    @AfterEach
+    void stop() {
+        mirror.close();
+        primary.close();
+        standby.close();
+    }
+
+    @Override
+    public WatchedCluster cluster() {
+        return standby;
+    }
+
+    @Fires({"WeirlogMirrorTopicStopped", "WeirlogMirrorSubjectStopped", "WeirlogMirrorRightsDiffer"})
+    void theSitesDriftApart() throws Exception {
+        mirror.pause();
+        succeed(source, "topic delete orders --yes");
+        succeed(source, "topic create orders");
+        succeed(source, "acl add ann --read orders");
+        register(source, "string");
+        succeed(target, "schema mode readwrite");
+        register(target, "long");
+        succeed(target, "schema mode import --force");
+        mirror.resume();
+    }
+
+    @Fires("WeirlogMirrorBehind")
+    void thePrimaryDies() throws Exception {
+        primary.kill();
+    }
+
+    @Fires("WeirlogMirrorAbsent")
+    void theMirrorDies() throws Exception {
+        mirror.kill();
+    }
+}
