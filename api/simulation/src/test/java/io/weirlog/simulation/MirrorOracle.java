@@ -287,7 +287,9 @@ final class MirrorOracle implements MirrorSite.Listener {
     }
 
     private static Map<String, String> followed(WatchedTopic topic) {
-        var configs = new TreeMap<>(topic.configs);
+        var configs = new TreeMap<String, String>();
+        TopicConfigs.keys().forEach((name, key) -> configs.put(name, key.defaultValue()));
+        configs.putAll(topic.configs);
         configs.keySet().removeAll(OWN_CONFIGS);
         return configs;
     }

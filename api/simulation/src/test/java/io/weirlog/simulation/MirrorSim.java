@@ -204,9 +204,7 @@ final class MirrorSim {
         users.admin().kill();
         settle(standby);
         var sinceMillis = primary.nowMillis();
-        if (has(HASTY_SWITCH)) {
-            faults.begin();
-        } else {
+        if (!has(HASTY_SWITCH)) {
             users.kill();
         }
         var early = has(HASTY_SWITCH) && promoteBeside(standby);
@@ -235,7 +233,8 @@ final class MirrorSim {
     /// Starts `promote` before `demote`. Returns whether both have succeeded.
     private boolean promoteBeside(MirrorSite standby) {
         var promoted = CompletableFuture.supplyAsync(() -> commands.promote(standby, false), run::spawn);
-        run.sleep(random.nextLong(1_500_000));
+        run.sleep(random.nextLong(2_500_000));
+        faults.begin();
         var isDemoted = commands.demote(primary);
         return promoted.join() && isDemoted;
     }

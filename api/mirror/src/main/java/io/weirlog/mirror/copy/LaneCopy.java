@@ -23,7 +23,9 @@ import io.weirlog.wire.ReceivedPayload;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
@@ -59,6 +61,7 @@ final class LaneCopy {
 
     private long arrivedEnd;
     private long begunEnd;
+    private long countedEnd;
     /// The source's leader epoch in the last batch that was parsed.
     private OptionalInt epoch;
 
@@ -68,6 +71,7 @@ final class LaneCopy {
     /// Whether a message could have been sent at the last tick, and nothing was acknowledged since.
     private boolean isBlocked;
 
+    private final List<LaneEvent.Missed> gaps = new ArrayList<>();
     private LaneEvent.@Nullable Copied unreported;
     private @Nullable Problem failure;
     private boolean isEnded;
@@ -79,7 +83,7 @@ final class LaneCopy {
         final ReceivedPayload bytes;
         AbortedBatches aborted = AbortedBatches.NONE;
         long schemaRun;
-        long missed;
+        boolean isMissed;
         /// The offsets for which the source is not known to have a record or a marker.
         long holes;
 
@@ -153,9 +157,24 @@ final class LaneCopy {
             return false;
         }
         var piece = add(start, Payload.of(ByteBuffer.allocate(0)));
-        piece.missed = piece.base == 0 ? 0 : start - piece.base;
+        piece.isMissed = piece.base > 0;
+        if (piece.isMissed) {
+            gaps.add(new LaneEvent.Missed(lane, piece.base, start));
+            onNews.accept(this);
+        }
         wake();
         return true;
+    }
+
+    List<LaneEvent.Missed> takeGaps() {
+        var taken = isEnded ? List.<LaneEvent.Missed>of() : List.copyOf(gaps);
+        gaps.clear();
+        return taken;
+    }
+
+    void allowGapsBefore(long end) {
+        countedEnd = Math.max(countedEnd, end);
+        wake();
     }
 
     private Piece add(long end, ReceivedPayload bytes) {
@@ -212,7 +231,8 @@ final class LaneCopy {
     }
 
     private boolean mayBegin() {
-        return !waiting.isEmpty() && gate.hasEnded(waiting.element().schemaRun);
+        var piece = waiting.peek();
+        return piece != null && gate.hasEnded(piece.schemaRun) && (!piece.isMissed || piece.end <= countedEnd);
     }
 
     private void parse(RecordBatch batch, Piece piece) throws IOException, MalformedBatchException {
@@ -249,10 +269,7 @@ final class LaneCopy {
         var end = MirroredPartition.newBuilder().setCheckedOffset(piece.end);
         piece.epoch.ifPresent(end::setLeaderEpoch);
         unreported = new LaneEvent.Copied(
-                lane,
-                end.build(),
-                piece.missed + (unreported == null ? 0 : unreported.missed()),
-                piece.holes > 0 || (unreported != null && unreported.hasHoles()));
+                lane, end.build(), piece.holes > 0 || (unreported != null && unreported.hasHoles()));
         onNews.accept(this);
     }
 

@@ -57,7 +57,7 @@ public final class PartitionStreams implements AutoCloseable {
 
     /// @param copySchemas blocks, and must run between the arrival of a batch and its import (Y4). If it throws, the
     ///     lanes that wait for it break
-    /// @param events gets `Copied` and `Broken` on `loop`, but never from within a method of this class
+    /// @param events gets `Copied`, `Missed` and `Broken` on `loop`, but never from within a method of this class
     public PartitionStreams(
             Site source, Site target, ScheduledExecutorService loop, Runnable copySchemas, Consumer<LaneEvent> events) {
         this.source = source;
@@ -87,6 +87,15 @@ public final class PartitionStreams implements AutoCloseable {
             sources.add(new SourceStream(source, address, this::post));
             return sources.getLast();
         });
+    }
+
+    /// Lets a lane, if it is open, fill the gaps that it has reported before `end`.
+    public void fill(Lane lane, long end) {
+        var copy = copies.get(lane.id());
+        if (copy != null) {
+            copy.allowGapsBefore(end);
+            requestTurn();
+        }
     }
 
     /// Ends a lane, if it is open. No event of it follows.
@@ -174,6 +183,7 @@ public final class PartitionStreams implements AutoCloseable {
         while (!unreported.isEmpty()) {
             var copy = unreported.removeFirst();
             copy.takeProgress().ifPresent(events);
+            copy.takeGaps().forEach(events);
             // The receiver may have closed the lane.
             copy.failure()
                     .filter(_ -> copies.remove(copy.lane().id(), copy))

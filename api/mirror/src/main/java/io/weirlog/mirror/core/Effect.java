@@ -32,8 +32,11 @@ public sealed interface Effect {
     /// `Equal`, `Diverged` or `Broken`.
     record Compare(Lane lane, MirroredPartition checked) implements Effect {}
 
-    /// Any number of `Copied`, and at last perhaps `Broken`.
+    /// Any number of `Copied` and `Missed`, and at last perhaps `Broken`.
     record Copy(Lane lane, MirroredPartition from) implements Effect {}
+
+    /// Lets a lane fill its gaps before `end`, which the stored state counts.
+    record Fill(Lane lane, long end) implements Effect {}
 
     /// `KeysEqual`, `Diverged` or `Broken`.
     record CompareKeys(Lane lane, long end) implements Effect {}

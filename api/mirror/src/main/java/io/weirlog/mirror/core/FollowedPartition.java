@@ -41,8 +41,34 @@ final class FollowedPartition {
     private boolean isComparingKeys;
     private long keysComparedFor;
 
-    FollowedPartition(MirroredPartition checked) {
-        this.checked = checked;
+    /// The topic's entry counts the gaps before this offset.
+    private long countedEnd;
+    /// The lane may fill the gaps before this offset.
+    private long fillableEnd;
+
+    FollowedPartition(MirroredPartition stored) {
+        this.checked = stored.toBuilder().clearCountedOffset().build();
+        this.countedEnd = stored.getCountedOffset();
+    }
+
+    MirroredPartition entry() {
+        return checked.toBuilder().setCountedOffset(countedEnd).build();
+    }
+
+    /// Returns how many of the offsets no lane has reported before.
+    long missed(LaneEvent.Missed gap) {
+        long fresh = Math.max(0, gap.end() - Math.max(gap.from(), countedEnd));
+        countedEnd = Math.max(countedEnd, gap.end());
+        return fresh;
+    }
+
+    /// Lets the lane fill the gaps that are stored as counted, and returns whether others wait for a write.
+    boolean fill(long storedEnd, List<Effect> effects) {
+        if (isCopying && lane != null && storedEnd > fillableEnd) {
+            fillableEnd = storedEnd;
+            effects.add(new Effect.Fill(lane, storedEnd));
+        }
+        return storedEnd < countedEnd;
     }
 
     boolean has(Lane other) {
@@ -119,6 +145,7 @@ final class FollowedPartition {
             keysComparedFor = 0;
         }
         lane = null;
+        fillableEnd = 0;
         isCopying = false;
         isComparingKeys = false;
         surveyedEnd = 0;

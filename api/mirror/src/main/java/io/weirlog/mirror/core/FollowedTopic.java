@@ -203,6 +203,21 @@ final class FollowedTopic {
         return false;
     }
 
+    /// Lets the lanes fill the gaps that the stored entry counts.
+    ///
+    /// @return whether others wait until the entry is stored
+    boolean fillGaps(@Nullable MirroredTopic stored, List<Effect> effects) {
+        var counted = stored != null && stored.getTopicId().equals(entry.getTopicId())
+                ? stored.getPartitionsList()
+                : List.<MirroredPartition>of();
+        boolean isAwaited = false;
+        for (int number = 0; number < partitions.size(); number++) {
+            long end = number < counted.size() ? counted.get(number).getCountedOffset() : 0;
+            isAwaited |= partitions.get(number).fill(end, effects);
+        }
+        return isAwaited;
+    }
+
     void changed(Optional<Problem> failure, Time now) {
         refusedChange =
                 failure.map(problem -> Refusal.after(refusedChange, "the target refuses a change", problem, now));
@@ -219,10 +234,8 @@ final class FollowedTopic {
         var partition = partitions.get(number);
         switch (event) {
             case LaneEvent.Equal equal -> partition.equal(equal, effects);
-            case LaneEvent.Copied copied -> {
-                partition.copied(copied);
-                entry.setMissedOffsets(entry.getMissedOffsets() + copied.missed());
-            }
+            case LaneEvent.Copied copied -> partition.copied(copied);
+            case LaneEvent.Missed gap -> entry.setMissedOffsets(entry.getMissedOffsets() + partition.missed(gap));
             case LaneEvent.KeysEqual _ -> partition.keysEqual();
             case LaneEvent.Broken broken -> {
                 long pauseMillisMax =
@@ -363,7 +376,8 @@ final class FollowedTopic {
         return entry.clone()
                 .setState(state(now))
                 .setReason(reason)
-                .addAllPartitions(partitions.stream().map(one -> one.checked).toList())
+                .addAllPartitions(
+                        partitions.stream().map(FollowedPartition::entry).toList())
                 .build();
     }
 }

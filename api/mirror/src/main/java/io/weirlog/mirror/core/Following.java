@@ -102,7 +102,9 @@ final class Following implements FollowedTopic.Context {
     void tick(Time now, List<Effect> effects) {
         boolean isAwaited = false;
         for (var topic : topics.entrySet()) {
-            isAwaited |= topic.getValue().applyChange(written.get(topic.getKey()), now, effects);
+            var stored = written.get(topic.getKey());
+            isAwaited |= topic.getValue().applyChange(stored, now, effects);
+            isAwaited |= topic.getValue().fillGaps(stored, effects);
         }
         if (writing.isDue(isAwaited && !hasWriteFailed ? 0 : intervalMillis(), now)) {
             write(now, effects);

@@ -12,9 +12,12 @@ public sealed interface LaneEvent extends Event {
 
     /// The target has acknowledged the offsets before `end`.
     ///
-    /// @param missed how many of the new offsets the source had deleted. The start of an empty copy does not count
     /// @param hasHoles whether compaction may have removed records from them
-    record Copied(Lane lane, MirroredPartition end, long missed, boolean hasHoles) implements LaneEvent {}
+    record Copied(Lane lane, MirroredPartition end, boolean hasHoles) implements LaneEvent {}
+
+    /// The source has deleted the offsets in `[from, end)`, which the copy lacks. The lane fills the gap only after an
+    /// [Effect.Fill], because no later process could tell it from markers. The start of an empty copy is no gap.
+    record Missed(Lane lane, long from, long end) implements LaneEvent {}
 
     /// The copy has no key that the source has deleted.
     record KeysEqual(Lane lane) implements LaneEvent {}

@@ -35,7 +35,20 @@ final class OpenLanes implements AutoCloseable {
     OpenLanes(Site source, Site target) {
         sources = new Catalog(source, TopicView::isMirrorable);
         targets = new Catalog(target, TopicView::isMirrorable);
-        streams = new PartitionStreams(source, target, loop, () -> copySchemas.run(), events::add);
+        streams = new PartitionStreams(source, target, loop, () -> copySchemas.run(), this::take);
+    }
+
+    private void take(LaneEvent event) {
+        events.add(event);
+        if (event instanceof LaneEvent.Missed gap) {
+            loop.execute(() -> streams.fill(gap.lane(), gap.end()));
+        }
+    }
+
+    long missed(Lane lane) {
+        return eventsOf(lane, LaneEvent.Missed.class)
+                .mapToLong(gap -> gap.end() - gap.from())
+                .sum();
     }
 
     /// Returns a lane that is not open yet.

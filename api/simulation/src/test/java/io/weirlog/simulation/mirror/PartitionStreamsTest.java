@@ -132,7 +132,7 @@ class PartitionStreamsTest {
         lanes.awaitEnd(lane, 7);
         assertCopied("prices", 0);
         assertTrue(hasHoles(lane));
-        assertEquals(0, missed(lane));
+        assertEquals(0, lanes.missed(lane));
     }
 
     @Test
@@ -146,7 +146,7 @@ class PartitionStreamsTest {
         lanes.awaitEnd(lane, 4);
         assertEquals(List.of("two", "three"), b.values("orders", 0));
         assertCopied("orders", 2);
-        assertEquals(0, missed(lane), "the start of an empty copy");
+        assertEquals(0, lanes.missed(lane), "the start of an empty copy");
         assertFalse(hasHoles(lane));
     }
 
@@ -199,7 +199,7 @@ class PartitionStreamsTest {
                 lanes.open(lanes.lane("mail", 0), lanes.copied(first).getLast().end());
 
         lanes.awaitEnd(lane, 4);
-        assertEquals(2, missed(lane));
+        assertEquals(2, lanes.missed(lane));
         assertEquals(List.of("copied", "kept"), b.values("mail", 0));
         assertEquals(List.of(0L, 3L), offsets(b, "mail", 0));
         assertEquals(1, lanes.end(first), "a closed lane reports nothing");
@@ -494,9 +494,5 @@ class PartitionStreamsTest {
 
     private boolean hasHoles(Lane lane) {
         return lanes.copied(lane).stream().anyMatch(LaneEvent.Copied::hasHoles);
-    }
-
-    private long missed(Lane lane) {
-        return lanes.copied(lane).stream().mapToLong(LaneEvent.Copied::missed).sum();
     }
 }
