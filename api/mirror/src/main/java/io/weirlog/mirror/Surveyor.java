@@ -86,6 +86,10 @@ final class Surveyor {
             // The process in the primary's site only waits, and needs no topics.
             boolean withTopics = targetState.get().phase() != MirrorPhase.MIRROR_PHASE_UNSPECIFIED;
             var own = target.ask(() -> target.view(withTopics, false));
+            if (withTopics) {
+                // Another process may have claimed the target meanwhile. Its copies are not the target's own topics.
+                own = new ClusterView(own.traits(), target.ask(target.log::read), own.topics(), own.extents());
+            }
             var _ = source.ask(source.log::read);
             return new Event.Looked(new Survey.Sites(source.ask(() -> source.view(withTopics, false)), own));
         } catch (ProblemException e) {

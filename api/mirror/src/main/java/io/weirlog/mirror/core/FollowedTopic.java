@@ -139,7 +139,11 @@ final class FollowedTopic {
                                 .build())));
                 yield Optional.of(change);
             }
-            case Verdict.Adjust(var change) -> Optional.of(change);
+            case Verdict.Adjust(var change) -> {
+                // A promotion records a fork only for an entry with partitions.
+                grow(copy.orElseThrow().partitions());
+                yield Optional.of(change);
+            }
             case Verdict.Ignore _, Verdict.Await _, Verdict.Follow _, Verdict.Stop _, Verdict.Orphan _ ->
                 Optional.empty();
         };
