@@ -292,6 +292,11 @@ public final class VirtualCluster implements AutoCloseable {
         return sim.world.coverage().getOrDefault("call: " + method, 0L);
     }
 
+    /// Moves the node's time of day, backwards if negative.
+    public void stepClock(int id, Duration step) {
+        sim.node(id).stepClock(step.toMillis());
+    }
+
     /// Lets virtual time pass.
     public void runFor(Duration time) {
         SimProcess.current().sleep(TimeUnit.MICROSECONDS.convert(time));

@@ -7,7 +7,6 @@ import io.grpc.Status;
 import io.weirlog.common.TopicId;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.site.TopicView;
-import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
@@ -54,8 +53,9 @@ final class ParcelPuts {
     ParcelPuts(Site site, MirrorState state, Collection<TopicView> topics) {
         this.site = site;
         promotion = state.role().getPromotion();
+        var entries = Readers.topics(state);
         for (var topic : topics) {
-            state.get(Kind.TOPIC, topic.name())
+            Optional.ofNullable(entries.get(topic.name()))
                     .ifPresent(entry -> Uuids.topicId(entry.getSourceTopicId())
                             .ifPresent(id -> targets.add(new Target(topic, id, entry.getSourceGeneration()))));
         }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /// Copies the positions of groups and queues. Its methods block.
@@ -83,7 +84,7 @@ public final class Readers {
 
     private static Changes changes(
             MirrorState state, List<CheckpointReader> queues, Map<ByteString, ReadTopic> copies) {
-        var leftOut = state.all(Kind.TOPIC);
+        var leftOut = topics(state);
         copies.values().forEach(copy -> leftOut.remove(copy.name()));
         var stored = state.all(Kind.QUEUE);
         var changes = new Changes();
@@ -100,6 +101,23 @@ public final class Readers {
         }
         stored.keySet().forEach(name -> changes.remove(Kind.QUEUE, name));
         return changes;
+    }
+
+    /// Returns the topics' entries. Those are written once in an interval, so the ids of a checkpoint fill their gaps.
+    static SortedMap<String, MirroredTopic> topics(MirrorState state) {
+        var topics = state.all(Kind.TOPIC);
+        state.all(Kind.ENDS).forEach((name, ends) -> {
+            var entry = topics.getOrDefault(name, MirroredTopic.getDefaultInstance());
+            if (entry.getTopicId().isEmpty()) {
+                topics.put(
+                        name,
+                        entry.toBuilder()
+                                .setTopicId(ends.getTopicId())
+                                .setSourceTopicId(ends.getSourceTopicId())
+                                .build());
+            }
+        });
+        return topics;
     }
 
     /// Returns the positions in a topic that the checkpoint leaves out. They stay as they were, because the results of

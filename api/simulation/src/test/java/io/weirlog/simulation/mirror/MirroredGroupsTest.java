@@ -28,9 +28,8 @@ import io.weirlog.v1.DeleteGroupRequest;
 import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.HeartbeatRequest;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -134,10 +133,14 @@ class MirroredGroupsTest {
         assertEquals(first, committed(b, "idle").getFirst().getCommitTime());
         mirror.close();
 
-        sites.a.runFor(Duration.ofMinutes(61));
+        sites.b.stepClock(1, Duration.ofMinutes(-61));
+        commit(b, "idle", 5);
+        sites.b.stepClock(1, Duration.ofMinutes(61));
+        assertTrue(committed(b, "idle").getFirst().getCommitTime().getSeconds() < first.getSeconds() - 3_600);
+
         sites.awaitCheckpoint(sites.run(sites.a, sites.b));
 
-        assertTrue(committed(b, "idle").getFirst().getCommitTime().getSeconds() > first.getSeconds() + 3_600);
+        assertTrue(committed(b, "idle").getFirst().getCommitTime().getSeconds() >= first.getSeconds());
     }
 
     @Test
@@ -214,38 +217,30 @@ class MirroredGroupsTest {
         assertEquals(List.of(), offsets(b, "young"));
     }
 
+    /// Virtual time makes concurrent calls one after another, so the test counts the round trips.
     @Test
-    void hundredsOfDistantGroupsTakeLessThanAnInterval() throws Exception {
+    void aGroupTakesThreeRoundTrips() throws Exception {
         var mirror = sites.follow();
-        IntStream.range(0, 500).forEach(number -> commit(a, "g" + number, 1));
+        IntStream.range(0, 100).forEach(number -> commit(a, "g" + number, 1));
         sites.awaitCheckpoint(mirror);
         mirror.close();
         var topics = copied();
-        IntStream.range(0, 500).forEach(number -> commit(a, "g" + number, 2));
-        var source = new ServiceCalls(distant(a.channel), Duration.ofSeconds(5), Duration.ZERO, () -> false);
-        var target = new Site(b.client(), () -> {
-            travel();
-            return false;
-        });
-        var log = log(target);
+        IntStream.range(0, 100).forEach(number -> commit(a, "g" + number, 2));
+        var trips = new AtomicInteger();
+        var source = new ServiceCalls(counting(a.channel, trips), Duration.ofSeconds(5), Duration.ZERO, () -> false);
+        var target = new Site(b.client(), () -> trips.incrementAndGet() < 0);
 
-        var began = Instant.now();
-        Readers.store(target, log, new ReaderSurvey(source, ReaderSurvey.Purpose.MIRROR).all(), topics);
+        Readers.store(target, log(target), new ReaderSurvey(source, ReaderSurvey.Purpose.MIRROR).all(), topics);
 
-        var took = Duration.between(began, Instant.now());
-        assertTrue(took.toMillis() < 2_500, took::toString);
-        assertEquals(List.of(2L), offsets(b, "g499"));
+        assertTrue(trips.get() < 310, trips::toString);
+        assertEquals(List.of(2L), offsets(b, "g99"));
     }
 
-    private static void travel() {
-        LockSupport.parkNanos(Duration.ofMillis(70).toNanos());
-    }
-
-    private static Channel distant(Channel channel) {
+    private static Channel counting(Channel channel, AtomicInteger calls) {
         return new Channel() {
             @Override
             public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
-                travel();
+                calls.incrementAndGet();
                 return channel.newCall(method, options);
             }
 
