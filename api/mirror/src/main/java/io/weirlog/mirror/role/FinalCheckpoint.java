@@ -89,8 +89,8 @@ final class FinalCheckpoint {
         var standby = new Standby(state);
         var found = state.get(Kind.CHECKPOINT).filter(one -> one.getBegunOffset() > begunOffset);
         if (found.isEmpty()) {
-            return Optional.of("a new checkpoint"
-                    + standby.hindrance().map(why -> " (" + why + ")").orElse(""));
+            return Optional.of("a new checkpoint ("
+                    + standby.hindrance().orElse("the copy lags, or a transaction is open in the source") + ")");
         }
         var checkpoint = found.get();
         if (checkpoint.getSourceDemotion().isEmpty()) {
