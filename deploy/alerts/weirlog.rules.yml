@@ -535,14 +535,15 @@ groups:
           runbook: docs/runbooks/standby.md#the-recovery-point-is-old
 
       # A mirror that is started again and again may answer a single scrape, which must not end the alert.
+      # One that has never reached its target reports NaN.
       - alert: WeirlogMirrorAbsent
         expr: >-
           max by (cluster) (max_over_time(weirlog_mirror_standby[24h])) > 0
-          unless (count by (cluster) (weirlog_mirror_standby) and count by (cluster) (weirlog_mirror_standby offset 1m))
+          unless (max by (cluster) (weirlog_mirror_standby) >= 0 and max by (cluster) (weirlog_mirror_standby offset 1m) >= 0)
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: The mirror of the standby has stopped reporting
+          summary: The mirror has stopped reporting, or cannot reach the standby
           description: The standby falls behind, and the mirror's other alerts cannot fire.
           explain: weirlog mirror status
           runbook: docs/runbooks/standby.md#the-mirror-does-not-report

@@ -36,6 +36,7 @@ public final class Mirror implements AutoCloseable {
     private Session session;
     private boolean hasEnded;
     private volatile Progress progress = Progress.waiting("", false, OptionalLong.empty());
+    private volatile boolean missesTarget;
 
     /// Starts at once.
     ///
@@ -64,6 +65,11 @@ public final class Mirror implements AutoCloseable {
         return progress;
     }
 
+    /// Returns whether all looks at the target have failed, so that its role is unknown.
+    public boolean missesTarget() {
+        return missesTarget;
+    }
+
     private void step(Event event) {
         if (hasEnded) {
             return;
@@ -73,6 +79,7 @@ public final class Mirror implements AutoCloseable {
             machine.step(now, event).forEach(this::carryOut);
             if (event instanceof Event.Tick) {
                 progress = machine.progress(now);
+                missesTarget = machine.missesTarget();
             }
         } catch (RuntimeException e) {
             // The machine may be left in any state. A new process begins from the stored one.

@@ -35,10 +35,7 @@ class MirrorAlertsTest implements Watched {
         primary = Run.weirlog("dev", "--data-dir", folder + "/primary", "--port", "0", "-c", "schemas.port=0");
         source = primary.awaitReady();
         succeed(source, "topic create orders");
-        mirror =
-                Run.weirlog("mirror", "run", "--from", source, "-b", target, "--interval", "1s", "--metrics-port", "0");
-        var url = mirror.line(line -> line.contains("metrics are at ")).replaceFirst(".* ", "");
-        prometheus().watchInstead(List.of(URI.create(url).getAuthority()));
+        startMirror();
 
         prometheus().awaitValue("min_over_time(up[3s] offset 3s) and max_over_time(weirlog_mirror_standby[1m]) == 0");
         assertEquals(
@@ -47,6 +44,13 @@ class MirrorAlertsTest implements Watched {
                 "a mirror that waits for a demotion raises nothing");
         succeed(target, "mirror demote --yes");
         prometheus().awaitValue("weirlog_mirror_recovery_point_age_seconds < 10 and weirlog_mirror_standby == 1");
+    }
+
+    private void startMirror() throws Exception {
+        mirror =
+                Run.weirlog("mirror", "run", "--from", source, "-b", target, "--interval", "1s", "--metrics-port", "0");
+        var url = mirror.line(line -> line.contains("metrics are at ")).replaceFirst(".* ", "");
+        prometheus().watchInstead(List.of(URI.create(url).getAuthority()));
     }
 
     private static void succeed(String address, String line) {
@@ -92,5 +96,13 @@ class MirrorAlertsTest implements Watched {
     @Fires("WeirlogMirrorAbsent")
     void theMirrorDies() throws Exception {
         mirror.kill();
+    }
+
+    @Fires("WeirlogMirrorAbsent")
+    void aRestartedMirrorCannotReachTheStandby() throws Exception {
+        mirror.kill();
+        standby.kill(1);
+        startMirror();
+        prometheus().awaitValue("count(weirlog_mirror_standby offset 10s != weirlog_mirror_standby offset 10s)");
     }
 }

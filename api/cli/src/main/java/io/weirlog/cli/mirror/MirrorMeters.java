@@ -12,13 +12,13 @@ final class MirrorMeters {
     private final InstantSource clock;
     private volatile Progress progress = Progress.waiting("", false, OptionalLong.empty());
     private volatile OptionalLong copyingSinceMillis = OptionalLong.empty();
+    private volatile boolean missesTarget;
 
     MirrorMeters(MeterRegistry registry, InstantSource clock) {
         this.clock = clock;
         Gauge.builder("weirlog.mirror.copying", () -> progress.isCopying() ? 1 : 0)
                 .register(registry);
-        Gauge.builder("weirlog.mirror.standby", () -> progress.isStandby() ? 1 : 0)
-                .register(registry);
+        Gauge.builder("weirlog.mirror.standby", this::standby).register(registry);
         Gauge.builder("weirlog.mirror.recovery.point.age", this::ageSeconds)
                 .baseUnit("seconds")
                 .register(registry);
@@ -45,6 +45,18 @@ final class MirrorMeters {
         copyingSinceMillis =
                 now.isCopying() ? OptionalLong.of(copyingSinceMillis.orElseGet(clock::millis)) : OptionalLong.empty();
         progress = now;
+    }
+
+    void setMissesTarget(boolean misses) {
+        missesTarget = misses;
+    }
+
+    /// A standby that the mirror cannot reach must not pass for a primary, which raises no alert.
+    private double standby() {
+        if (missesTarget) {
+            return Double.NaN;
+        }
+        return progress.isStandby() ? 1 : 0;
     }
 
     /// A first copy that never ends must raise the same alert as a recovery point that stands still.

@@ -101,6 +101,7 @@ final class MirrorRunCommand extends BaseCommand {
                         throw new CommandFailed(refusal.get());
                     }
                     meters.update(mirror.progress());
+                    meters.setMissesTarget(mirror.missesTarget());
                     output.show(mirror.progress(), System.nanoTime());
                 }
             } catch (InterruptedException _) {

@@ -33,6 +33,7 @@ public final class MirrorMachine {
     private String waitReason = "";
     private MirrorState targetState = MirrorState.EMPTY;
     private long stateChangedMillis;
+    private boolean hasSeenTarget;
 
     /// @param id differs for each process
     public MirrorMachine(MirrorOptions options, String id) {
@@ -101,6 +102,12 @@ public final class MirrorMachine {
             stateChangedMillis = now.millis();
         }
         targetState = state;
+        hasSeenTarget = true;
+    }
+
+    /// Returns whether all looks at the target have failed, so that its role is unknown.
+    public boolean missesTarget() {
+        return !hasSeenTarget && !waitReason.isEmpty();
     }
 
     private boolean isAnotherCopying(Time now) {
