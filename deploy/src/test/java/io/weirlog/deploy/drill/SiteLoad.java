@@ -14,6 +14,7 @@ import io.weirlog.client.TransactionalProducer;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.deploy.LoadThreads;
 import io.weirlog.deploy.Records;
+import io.weirlog.v1.SchemaDefinition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -32,9 +33,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class SiteLoad implements AutoCloseable {
     static final List<String> TOPICS = List.of("orders", "shipments", "invoices", "ledger", "mail", "sent");
 
+    private static final SchemaDefinition SCHEMA =
+            SchemaDefinition.newBuilder().setText("\"string\"").build();
     private static final Duration DELAY_MAX = Duration.ofSeconds(20);
 
-    /// When each value was acknowledged, by its kind: `order`, `job`, `delayed` or `transaction`.
+    /// When each value was acknowledged, which begins with its kind: `order`, `job`, `delayed` or `transaction`.
     private final Map<String, Instant> acknowledged = new ConcurrentHashMap<>();
 
     private final AtomicInteger rounds = new AtomicInteger();
@@ -46,6 +49,7 @@ final class SiteLoad implements AutoCloseable {
             client.admin().createTopic(NewTopic.named(topic).withPartitions(topic.equals("orders") ? 1 : 3));
         }
         client.queues().create("mail");
+        var _ = client.schemas().register("orders-value", SCHEMA);
     }
 
     /// Starts all programs. They take over the client.
@@ -148,7 +152,7 @@ final class SiteLoad implements AutoCloseable {
         acknowledged.values().removeIf(time -> !time.isBefore(since));
     }
 
-    /// Asserts that the cluster has each order, job and whole transaction that was acknowledged before this time.
+    /// Asserts that the cluster has the schema, and each order, job and whole transaction from before this time.
     void assertStored(WeirlogClient client, Instant before) {
         assertHas(client, "orders", acknowledged(before, "order"));
         assertHas(client, "mail", acknowledged(before, "job"));
@@ -156,6 +160,7 @@ final class SiteLoad implements AutoCloseable {
             assertHas(client, topic, acknowledged(before, "transaction"));
         }
         assertFalse(values(client, "invoices").contains("aborted"));
+        assertEquals(1, client.schemas().lookUp("orders-value", SCHEMA).getId());
     }
 
     private static void assertHas(WeirlogClient client, String topic, Set<String> wanted) {
