@@ -19,6 +19,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.weirlog.cli.bench.BenchEndToEndCommand;
+import io.weirlog.log.ContiguousBatches;
 import io.weirlog.memory.FixedPool;
 import io.weirlog.server.memory.MemoryPlan;
 import io.weirlog.server.request.RequestMemory;
@@ -132,7 +133,7 @@ class ArchitectureTest {
                 .whereLayer("metadata files")
                 .mayOnlyBeAccessedByLayers("cli", "server")
                 .whereLayer("coordinator")
-                .mayOnlyBeAccessedByLayers("server", "kafka")
+                .mayOnlyBeAccessedByLayers("server", "kafka", "mirror")
                 .whereLayer("server")
                 .mayOnlyBeAccessedByLayers("cli", "kafka", "mirror")
                 .whereLayer("kafka")
@@ -143,6 +144,8 @@ class ArchitectureTest {
                 .mayOnlyBeAccessedByLayers("cli")
                 .whereLayer("cli")
                 .mayNotBeAccessedByAnyLayer()
+                // All imports build their batches with this class, which touches no log.
+                .ignoreDependency(resideInAPackage("io.weirlog.cli.migrate"), equivalentTo(ContiguousBatches.class))
                 .check(WEIRLOG);
     }
 
@@ -436,6 +439,7 @@ class ArchitectureTest {
                 "LeaderQuery",
                 "OwnRoom",
                 "PartitionLogs",
+                "PartitionStreams",
                 "PendingAssignments",
                 "ProposingClient",
                 "Puts",

@@ -4,7 +4,9 @@ import io.weirlog.common.Invariant;
 import io.weirlog.mirror.core.Lane;
 import io.weirlog.mirror.core.LaneEvent;
 import io.weirlog.mirror.site.Site;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.storage.v1.MirroredPartition;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -65,7 +67,7 @@ public final class PartitionStreams implements AutoCloseable {
         this.loop = loop;
         this.events = events;
         gate = new SchemaGate(copySchemas, this::post);
-        ticks = loop.scheduleWithFixedDelay(() -> post(this::tick), 1, 1, TimeUnit.SECONDS);
+        ticks = Scheduler.every(Duration.ofSeconds(1), loop, "mirror", () -> post(this::tick));
     }
 
     /// @param from the copy's end
