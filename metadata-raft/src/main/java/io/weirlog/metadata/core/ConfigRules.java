@@ -97,6 +97,16 @@ public final class ConfigRules {
         }
         if (problems.isEmpty()) {
             checkKept(state, topic.configs(), configs, problems);
+            // A mark that was copied from the other site, or removed and set again, would void delayed records.
+            // A restore sets the mark of its topic without a guard.
+            if (command.ifMirror().isEmpty()
+                    && !TopicConfigs.isImporting(topic.configs())
+                    && TopicConfigs.generation(configs) != TopicConfigs.generation(topic.configs())) {
+                problems.add(
+                        RejectReason.INVALID_CONFIG,
+                        "%s: only weirlog mirror changes this config, on which delayed jobs depend: leave it as it is",
+                        TopicConfigs.MIRROR);
+            }
             ArchiveRules.checkConfigs(state, topic.name(), topic.configs(), configs, problems);
             if (stopsCompaction(topic.configs(), configs)) {
                 configs.put(TopicConfigs.ONCE_COMPACTED, "true");

@@ -304,6 +304,11 @@ public final class TopicConfigs {
         return Optional.ofNullable(explicit.get(MIRROR)).flatMap(MirrorMark::parse);
     }
 
+    /// Returns the generation of the topic's delayed records. Those of an earlier one are void.
+    public static int generation(Map<String, String> explicit) {
+        return mirrorMark(explicit).map(MirrorMark::generation).orElse(0);
+    }
+
     /// Returns whether a restore or a migration has closed the topic. A mirror marks the topics that it closes.
     public static boolean isImporting(Map<String, String> explicit) {
         return !explicit.containsKey(MIRROR) && effective(explicit).booleanValue(IMPORTING);

@@ -126,9 +126,7 @@ public final class RestoredTopics {
 
     /// Returns the generation of the topic's delayed records. Those of an earlier one are void.
     public static int generation(TopicImage topic) {
-        return TopicConfigs.mirrorMark(topic.configs())
-                .map(MirrorMark::generation)
-                .orElse(0);
+        return TopicConfigs.generation(topic.configs());
     }
 
     /// Returns whether uploads wait for the end of an import. Only a restore may change the heads of its topics, but a

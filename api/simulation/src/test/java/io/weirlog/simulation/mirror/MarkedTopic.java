@@ -1,6 +1,7 @@
 package io.weirlog.simulation.mirror;
 
 import static io.weirlog.server.fixture.SomeRequests.batchAppend;
+import static io.weirlog.server.fixture.SomeRequests.configRequest;
 import static io.weirlog.server.fixture.SomeRequests.putRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -47,7 +48,11 @@ abstract class MarkedTopic {
     }
 
     void close(String mark) {
-        node.client().admin().alterTopic(TOPIC, Map.of("importing", "true", "mirror", mark), Set.of());
+        node.admin()
+                .alterTopic(configRequest(TOPIC, "mirror", mark).toBuilder()
+                        .putSetConfigs("importing", "true")
+                        .setIfMirror(configs(TOPIC).getOrDefault("mirror", ""))
+                        .build());
     }
 
     void open() {

@@ -11,11 +11,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualTime;
+import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.CommitResult;
 import io.weirlog.v1.DeleteOffsetsRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.TopicPartitions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +46,26 @@ class MirrorGuardTest extends MarkedTopic {
         node.admin().alterTopic(configRequest(TOPIC, "cleanup.policy", "delete"));
         assertEquals(COPY, configs(TOPIC).get("mirror"));
         assertEquals("true", configs(TOPIC).get("once.compacted"));
+    }
+
+    @Test
+    void nobodyVoidsDelayedJobsByCopyingOrRemovingAMark() {
+        start(new VirtualCluster(1, 1));
+        node.createTopic(TOPIC, 1, Map.of());
+        putLater(Duration.ofSeconds(5), "kept");
+        var copied = problemOf(() -> node.admin().alterTopic(configRequest(TOPIC, "mirror", "promoted/1")));
+        assertEquals(ErrorReason.ERROR_REASON_INVALID_CONFIG, copied.getReason());
+        await(() -> node.committedValues(TOPIC, 0).equals(List.of("kept")));
+
+        close("promoted/1");
+        open();
+        var removal = AlterTopicRequest.newBuilder()
+                .setName(TOPIC)
+                .addDeleteConfigs("mirror")
+                .build();
+        assertEquals(
+                copied.getMessage(),
+                problemOf(() -> node.admin().alterTopic(removal)).getMessage());
     }
 
     @Test
