@@ -192,7 +192,8 @@ public final class DeleteRecordsCalls {
                 && judge.orElse(null) instanceof PartitionView.Leading leader
                 && leader.log().config().isCopy()) {
             // The source has deleted these records, so they are the first to leave the trash.
-            leader.log().markFinished(before.orElse(leader.highWatermark()));
+            var end = leader.highWatermark();
+            leader.log().markFinished(before.filter(end::isAfter).orElse(end));
         }
         return partitions.deleteRecords(id, before).thenCompose(result -> {
             if (!(judge.orElse(null) instanceof PartitionView.Leading view)) {
