@@ -53,6 +53,11 @@ public interface CoordinatorKind<Q, R> {
         return false;
     }
 
+    /// Returns whether a machine may see the request only once a controller has confirmed this broker's metadata.
+    default boolean needsNewestMetadata(MetadataImage image, Q request) {
+        return false;
+    }
+
     /// Whether the event's records wait while an append is in flight, and share the next one. That saves much processor
     /// time where decisions are many and small, and delays an answer by at most one commit.
     default boolean sharesAppends(CoordinatorEvent<Q> event) {

@@ -50,12 +50,14 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
     /// @param executor runs tasks that may block
     /// @param timers for short tasks that do not block
     /// @param newestImage may be ahead of the image that the coordinators have been told of
+    /// @param caughtUp completes once `newestImage` has every acknowledged change, or fails within seconds
     public record Dependencies(
             CoordinatorPartitions partitions,
             Executor executor,
             ScheduledExecutorService timers,
             HeapAccount account,
-            Supplier<MetadataImage> newestImage) {}
+            Supplier<MetadataImage> newestImage,
+            Supplier<CompletableFuture<Void>> caughtUp) {}
 
     public Coordinators(BrokerId self, CoordinatorKind<Q, R> kind, Dependencies dependencies) {
         this.self = self;
@@ -88,6 +90,19 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
 
     /// Like the method above, but selects the coordinator by its partition.
     public CompletableFuture<Answer<R>> ask(TopicPartition partition, Q request) {
+        if (!kind.needsNewestMetadata(dependencies.newestImage().get(), request)) {
+            return askNow(partition, request);
+        }
+        var unconfirmed = new Answer.Given<>(kind.loading(Duration.ZERO, "no controller confirms its metadata"));
+        return dependencies
+                .caughtUp()
+                .get()
+                .handle((_, failure) -> failure == null)
+                .thenCompose(confirmed ->
+                        confirmed ? askNow(partition, request) : CompletableFuture.completedFuture(unconfirmed));
+    }
+
+    private CompletableFuture<Answer<R>> askNow(TopicPartition partition, Q request) {
         Coordinator<Q, R> coordinator;
         synchronized (this) {
             coordinator = running.get(partition);

@@ -16,6 +16,7 @@ import io.weirlog.server.coordinator.CoordinatorTopic;
 import io.weirlog.server.coordinator.FollowedTopics;
 import io.weirlog.v1.Problem;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /// The coordinator kind for consumer groups.
@@ -52,6 +53,20 @@ public final class GroupKind implements CoordinatorKind<GroupRequest, GroupReply
     @Override
     public long memoryBytes() {
         return config.memoryBytes();
+    }
+
+    /// A fork trusts some epochs of the lost history. A member may reach one with a position from the other log, before
+    /// this broker hears of the fork. So its commit must meet the fork, which removes the member (M7).
+    @Override
+    public boolean needsNewestMetadata(MetadataImage image, GroupRequest request) {
+        return image.isRecovering()
+                && request.committedOffsets().stream()
+                        .flatMap(List::stream)
+                        .anyMatch(offset -> offset.leaderEpoch().isPresent()
+                                && image.partition(offset.partition())
+                                        .filter(now -> now.leaderEpoch().value()
+                                                != offset.leaderEpoch().getAsInt())
+                                        .isPresent());
     }
 
     /// Changes of members do not wait, because a rebalance needs several of them in a row.

@@ -4,19 +4,20 @@ import static io.weirlog.server.SomeBrokers.brokerImage;
 import static io.weirlog.server.SomeBrokers.partitionsOn;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Fork;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.LocalFeed;
-import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.Election;
 import io.weirlog.metadata.command.ElectionReason;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.Recovery;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.partition.BrokerMetadataPublisher;
@@ -48,6 +49,9 @@ public final class LoneBroker implements AutoCloseable {
     private final FaultyPartitions faults;
     private final BrokerMetadataPublisher broker;
     private final List<Coordinators<?, ?>> coordinators = new ArrayList<>();
+    /// The events that the controllers have, and this broker gets when it asks for the newest metadata.
+    private final List<MetadataEvent> unheard = new ArrayList<>();
+
     private MetadataState metadata = MetadataState.EMPTY;
 
     public LoneBroker(Path folder) throws Exception {
@@ -84,7 +88,7 @@ public final class LoneBroker implements AutoCloseable {
                 SELF,
                 kind,
                 new Coordinators.Dependencies(
-                        faults, executor, timers, HeapAccount.unlimited(), () -> MetadataImage.EMPTY));
+                        faults, executor, timers, HeapAccount.unlimited(), feed::image, this::catchUp));
         coordinators.add(all);
         all.onSnapshot(feed.image());
         return all;
@@ -137,6 +141,32 @@ public final class LoneBroker implements AutoCloseable {
     /// From now on the cluster can do all that this version can.
     public void raiseFeatureLevel() {
         apply(List.of(new MetadataEvent.FeatureLevelFinalized(FeatureRange.SUPPORTED.max())));
+    }
+
+    /// Opens a recovery, and records a fork of the topic's first partition of which this broker does not hear yet.
+    public void forkUnheard(String topic, Fork fork) {
+        var none = Recovery.NONE;
+        var opened = new MetadataEvent.HistoryChanged(metadata.history()
+                .with(new Recovery(
+                        true, new Recovery.Cause(true, 1, 1, 1, false), List.of(), List.of(), none.adopted())));
+        apply(List.of(opened));
+        var found = feed.image().topic(topic).orElseThrow();
+        var first = found.partition(0).orElseThrow();
+        var forked = image(0, SELF, first.leaderEpoch().value() + 1)
+                .with(first.lineage().with(fork));
+        unheard.addAll(
+                List.of(new MetadataEvent.PartitionChanged(found.id(), topic, forked, Optional.empty()), opened));
+    }
+
+    /// The coordinators hear of the events after the feed, as on a real broker: see [#tellCoordinators].
+    private CompletableFuture<Void> catchUp() {
+        feed.publish(unheard.stream().reduce(metadata, MetadataState::evolve, (_, last) -> last), List.of());
+        return CompletableFuture.completedFuture(null);
+    }
+
+    public void tellCoordinators() {
+        apply(List.copyOf(unheard));
+        unheard.clear();
     }
 
     private void apply(List<MetadataEvent> events) {

@@ -5,6 +5,7 @@ import static io.weirlog.testing.Await.next;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.weirlog.common.Fork;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.assignment.AssignorKind;
 import io.weirlog.coordinator.assignment.MemberId;
@@ -201,6 +202,29 @@ class LocalGroupsTest {
         var read = (CoordinatorCall.Read.Request<GroupRequest>)
                 GroupRequests.fetchOffsets(check, broker.topics().image());
         assertInstanceOf(GroupReply.Offsets.class, given(read.request()));
+    }
+
+    /// The member stands at 30 in the log that is given up, and reads on in the kept one.
+    @Test
+    void aCommitDoesNotOvertakeAFork() {
+        broker.create(OffsetsTopic.NAME, 1);
+        assertEquals(DONE, commit("readers", 30));
+        var group = new GroupId("readers");
+        var metadata = new MemberMetadata(
+                Optional.empty(), "test", "", Subscription.of("orders"), 100_000, 200_000, AssignorKind.STICKY);
+        var member = assertInstanceOf(
+                GroupReply.Membership.class, given(new GroupRequest.Join(group, new MemberId("m"), metadata)));
+        broker.forkUnheard("orders", new Fork(10, 50, Map.of(4, 40L)));
+
+        var commit = new GroupRequest.CommitOffsets(
+                group,
+                Optional.of(new GroupRequest.MemberRef(member.member(), member.epoch())),
+                List.of(new GroupRequest.OffsetCommit(read, 35, OptionalInt.of(4), "")),
+                Optional.empty());
+        var early = once(commit);
+        broker.tellCoordinators();
+        var late = given(commit);
+        assertEquals(OptionalLong.of(10), committed("readers"), () -> early + ", " + late);
     }
 
     @Test

@@ -89,7 +89,12 @@ public final class GroupServices implements AutoCloseable {
                 topics.self(),
                 new GroupKind(config),
                 new Coordinators.Dependencies(
-                        CoordinatorPartitions.of(partitions), executor, timers, partitions.account(), topics::image));
+                        CoordinatorPartitions.of(partitions),
+                        executor,
+                        timers,
+                        partitions.account(),
+                        topics::image,
+                        topics::surelyNewest));
         var creation = new TopicCreation(OffsetsTopic.TOPIC, topics, metadata, openings::await, executor);
         this.confirmations = new TransactionConfirmations(transactions, topics, creation::attempt);
         this.local = new LocalGroups(coordinators, creation::attempt, confirmations);

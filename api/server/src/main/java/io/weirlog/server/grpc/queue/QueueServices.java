@@ -101,7 +101,12 @@ public final class QueueServices implements AutoCloseable {
                 topics.self(),
                 kind,
                 new Coordinators.Dependencies(
-                        CoordinatorPartitions.of(partitions), executor, timers, partitions.account(), topics::image));
+                        CoordinatorPartitions.of(partitions),
+                        executor,
+                        timers,
+                        partitions.account(),
+                        topics::image,
+                        topics::surelyNewest));
         var stored = QueuesTopic.with(config.coordination().queueDurability());
         var creation = new TopicCreation(stored, topics, broker.metadata(), broker.openings()::await, executor);
         this.calls = new CoordinatorCalls<>(topics, coordinators, creation, relay, RelayedRpc.QUEUES, executor)

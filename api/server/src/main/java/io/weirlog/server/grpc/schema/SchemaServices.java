@@ -81,7 +81,8 @@ public final class SchemaServices implements AutoCloseable {
                         executor,
                         broker.relay().timers(),
                         broker.partitions().account(),
-                        topics::image));
+                        topics::image,
+                        topics::surelyNewest));
         var creation = new TopicCreation(kind.topic(), topics, broker.metadata(), broker.openings()::await, executor);
         routes = new CoordinatorCalls<>(topics, coordinators, creation, broker.relay(), RelayedRpc.SCHEMAS, executor);
         calls = new SchemaCalls(topics, routes);

@@ -69,7 +69,12 @@ public final class TransactionServices implements AutoCloseable {
                 new TransactionKind(
                         config(config), producerIds::nextForTransactions, new MarkerWriter(leaders, executor, timers)),
                 new Coordinators.Dependencies(
-                        CoordinatorPartitions.of(partitions), executor, timers, partitions.account(), topics::image));
+                        CoordinatorPartitions.of(partitions),
+                        executor,
+                        timers,
+                        partitions.account(),
+                        topics::image,
+                        topics::surelyNewest));
         var creation = new TopicCreation(TransactionsTopic.TOPIC, topics, metadata, openings::await, executor);
         this.calls = new CoordinatorCalls<>(topics, coordinators, creation, relay, RelayedRpc.TRANSACTIONS, executor);
         this.writes = new AtomicWrites(topics, calls, relay, executor);
