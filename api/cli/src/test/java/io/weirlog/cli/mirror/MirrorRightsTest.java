@@ -1,0 +1,179 @@
+package io.weirlog.cli.mirror;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.cli.Console;
+import io.weirlog.client.PartitionRef;
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.StartAt;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.mirror.Mirror;
+import io.weirlog.mirror.core.MirrorOptions;
+import io.weirlog.mirror.rights.Rights;
+import io.weirlog.mirror.site.Site;
+import io.weirlog.mirror.state.*;
+import io.weirlog.server.config.*;
+import io.weirlog.server.fixture.*;
+import io.weirlog.testing.FreePorts;
+import io.weirlog.v1.SchemaDefinition;
+import java.nio.file.*;
+import java.time.*;
+import java.util.*;
+import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The rights of a mirror's logins, between two clusters that ask who their clients are.
+@Tag("slow")
+@Timeout(120)
+@SuppressWarnings("NullAway.Init") // JUnit starts the clusters.
+class MirrorRightsTest {
+    private static final String ADMIN_TOKEN = "0123456789abcdef0123456789abcdef";
+    private static final List<String> TOPICS = List.of("orders");
+
+    private final List<WeirlogClient> clients = new ArrayList<>();
+
+    @AutoClose
+    private TestNode a;
+
+    @AutoClose
+    private TestNode b;
+
+    private Site source;
+    private Site target;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws Exception {
+        var token = Files.writeString(folder.resolve("admin-token"), ADMIN_TOKEN);
+        a = node(folder.resolve("a"), token);
+        b = node(folder.resolve("b"), token);
+        source = login(a, "reader");
+        target = login(b, "writer");
+    }
+
+    private static TestNode node(Path data, Path token) throws Exception {
+        return NodeSetup.in(data)
+                .with(SecurityKeys.AUTH_MODE, "on")
+                .with(SecurityKeys.AUTH_ADMIN_TOKEN_FILE, token.toString())
+                .with(NodeKeys.SCHEMAS_PORT, Integer.toString(FreePorts.next()))
+                .start();
+    }
+
+    @AfterEach
+    void disconnect() {
+        clients.forEach(WeirlogClient::close);
+    }
+
+    @Test
+    void theNamedRightsSufficeAndNarrowerOnesAreRefused() {
+        assertEquals(List.of(), Rights.missing(new Site(admin(a)), new Site(admin(b)), TOPICS));
+        run(a, "acl add reader --read orders --operation describe:group:shop");
+        var missing = Rights.missing(source, target, TOPICS);
+        assertEquals(
+                "in the source, the user 'reader' lacks READ on all topics: run weirlog acl add reader --read '*'",
+                missing.getFirst());
+        for (var sentence : missing) {
+            var command = sentence.substring(sentence.indexOf("acl add")).replace("'", "");
+            run(sentence.startsWith("in the source") ? a : b, command);
+        }
+        assertEquals(List.of(), Rights.missing(source, target, TOPICS));
+        assertEquals(List.of(), Rights.differences(source, target));
+        copyEverything();
+
+        run(a, "acl add other --deny --operation describe:topic:private-*");
+        run(a, "acl add reader --deny --read skipped");
+        assertEquals(List.of(), Rights.missing(source, target, TOPICS));
+        run(a, "acl add * --deny --operation describe:topic:secret-* --operation describe:group:hidden");
+        assertEquals(
+                List.of("the topic 'secret-'", "the group 'hidden'"),
+                Rights.missing(source, target, TOPICS).stream()
+                        .map(sentence -> sentence.replaceAll(".* lacks DESCRIBE on (.*): remove the deny rule.*", "$1"))
+                        .toList());
+        checkDifferences();
+    }
+
+    /// Makes a mirror use each kind of call.
+    private void copyEverything() {
+        var writer = admin(a);
+        run(a, "topic create orders -p 1");
+        run(a, "produce orders one two three");
+        run(a, "consume orders --group shop --from earliest -n 2");
+        run(a, "queue create jobs");
+        writer.queues().queue("jobs").put(List.of(ProducerRecord.of("jobs", "later")), Duration.ofHours(1));
+        writer.schemas().register("orders-value", SchemaDefinition.newBuilder().setText("\"int\"").build());
+        run(a, "schema level none");
+        run(b, "mirror demote --yes");
+        try (var mirror = new Mirror(source, target, MirrorOptions.every(Duration.ofMillis(200)), _ -> {})) {
+            awaitCheckpoint(mirror);
+            var state = new StateLog(target).read();
+            assertEquals(Set.of("jobs"), state.all(Kind.QUEUE).keySet());
+            assertEquals(1, state.all(Kind.PARCELS).size());
+            assertTrue(run(b, "group list").contains("shop"));
+
+            writer.admin().createPartitions("orders", 2);
+            writer.admin().alterTopic("orders", Map.of("segment.ms", "7000000"), Set.of());
+            writer.admin().deleteRecords(Map.of(new PartitionRef("orders", 0), 1L));
+            writer.schemas().delete("orders-value", OptionalInt.empty(), false);
+            run(a, "group delete shop --yes");
+            awaitCheckpoint(mirror);
+            awaitCheckpoint(mirror);
+            var standby = admin(b);
+            assertEquals(
+                    List.of(OptionalLong.of(1), OptionalLong.of(0)),
+                    standby.admin().listOffsets("orders", StartAt.earliest()).stream().map(one -> one.offset()).toList());
+            assertEquals(List.of(), standby.schemas().subjects("", false));
+            assertEquals("", mirror.progress().problem());
+            run(b, "mirror status");
+        }
+    }
+
+    private void checkDifferences() {
+        var access = admin(a).admin().access();
+        access.createUser("ann", "a password of ann".toCharArray());
+        admin(b).admin().access().createUser("ann", "another password".toCharArray());
+        access.createUser("bob", "a password of bob".toCharArray());
+        access.roles().create("team");
+        access.roles().grant("team", "ann", false);
+        run(a, "quota set --user ann --requests 10");
+        run(b, "quota set --user ann --requests 20");
+        run(a, "quota set --topics shop-* --partitions 5");
+        assertEquals(
+                List.of(
+                        "only the source has the user 'bob'",
+                        "only the source has the role 'team'",
+                        "only the source has the grant of the role 'team' to 'ann'",
+                        "only the source has the quota requests_per_second=10 for user: \"ann\"",
+                        "only the source has the quota partitions=5 for topic_prefix: \"shop-\"",
+                        "only the standby has the quota requests_per_second=20 for user: \"ann\""),
+                Rights.differences(source, target).stream().filter(one -> !one.contains("the rule of weirlog acl add")).toList());
+        for (int i = 0; i < 20; i++) {
+            access.roles().create("role-" + i);
+        }
+        var many = Rights.differences(source, target);
+        assertEquals(20, many.size());
+        assertEquals("there are 10 more differences", many.getLast());
+    }
+
+    private static void awaitCheckpoint(Mirror mirror) {
+        long now = Instant.now().toEpochMilli();
+        await(() -> mirror.progress() + " " + mirror.refusal().getNow(""), () -> mirror.progress().recoveryMillis().orElse(0) > now);
+    }
+
+    private Site login(TestNode node, String user) {
+        return new Site(connect(node, admin(node).admin().access().createToken(user, Duration.ofDays(1), "").text()));
+    }
+
+    private WeirlogClient admin(TestNode node) {
+        return connect(node, ADMIN_TOKEN);
+    }
+
+    private WeirlogClient connect(TestNode node, String token) {
+        clients.add(WeirlogClient.builder().bootstrap(node.clientAddress()).token(token).build());
+        return clients.getLast();
+    }
+
+    private static String run(TestNode node, String line) {
+        return Console.run((line + " -b " + node.clientAddress() + " --token " + ADMIN_TOKEN).split(" ")).succeeded().out();
+    }
+}
