@@ -13,14 +13,24 @@ import io.weirlog.mirror.Mirror;
 import io.weirlog.mirror.core.MirrorOptions;
 import io.weirlog.mirror.rights.Rights;
 import io.weirlog.mirror.site.Site;
-import io.weirlog.mirror.state.*;
-import io.weirlog.server.config.*;
-import io.weirlog.server.fixture.*;
+import io.weirlog.mirror.state.Kind;
+import io.weirlog.mirror.state.StateLog;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.SecurityKeys;
+import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.FreePorts;
 import io.weirlog.v1.SchemaDefinition;
-import java.nio.file.*;
-import java.time.*;
-import java.util.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -97,11 +107,18 @@ class MirrorRightsTest {
     private void copyEverything() {
         var writer = admin(a);
         run(a, "topic create orders -p 1");
-        run(a, "produce orders one two three");
+        try (var producer = writer.producer()) {
+            List.of("one", "two", "three")
+                    .forEach(value ->
+                            producer.send(ProducerRecord.of("orders", value)).join());
+        }
         run(a, "consume orders --group shop --from earliest -n 2");
         run(a, "queue create jobs");
-        writer.queues().queue("jobs").put(List.of(ProducerRecord.of("jobs", "later")), Duration.ofHours(1));
-        writer.schemas().register("orders-value", SchemaDefinition.newBuilder().setText("\"int\"").build());
+        writer.queues().put(List.of(ProducerRecord.of("jobs", "later")), Duration.ofHours(1));
+        writer.schemas()
+                .register(
+                        "orders-value",
+                        SchemaDefinition.newBuilder().setText("\"int\"").build());
         run(a, "schema level none");
         run(b, "mirror demote --yes");
         try (var mirror = new Mirror(source, target, MirrorOptions.every(Duration.ofMillis(200)), _ -> {})) {
@@ -121,7 +138,9 @@ class MirrorRightsTest {
             var standby = admin(b);
             assertEquals(
                     List.of(OptionalLong.of(1), OptionalLong.of(0)),
-                    standby.admin().listOffsets("orders", StartAt.earliest()).stream().map(one -> one.offset()).toList());
+                    standby.admin().listOffsets("orders", StartAt.earliest()).stream()
+                            .map(one -> one.offset())
+                            .toList());
             assertEquals(List.of(), standby.schemas().subjects("", false));
             assertEquals("", mirror.progress().problem());
             run(b, "mirror status");
@@ -146,7 +165,9 @@ class MirrorRightsTest {
                         "only the source has the quota requests_per_second=10 for user: \"ann\"",
                         "only the source has the quota partitions=5 for topic_prefix: \"shop-\"",
                         "only the standby has the quota requests_per_second=20 for user: \"ann\""),
-                Rights.differences(source, target).stream().filter(one -> !one.contains("the rule of weirlog acl add")).toList());
+                Rights.differences(source, target).stream()
+                        .filter(one -> !one.contains("the rule of weirlog acl add"))
+                        .toList());
         for (int i = 0; i < 20; i++) {
             access.roles().create("role-" + i);
         }
@@ -157,11 +178,19 @@ class MirrorRightsTest {
 
     private static void awaitCheckpoint(Mirror mirror) {
         long now = Instant.now().toEpochMilli();
-        await(() -> mirror.progress() + " " + mirror.refusal().getNow(""), () -> mirror.progress().recoveryMillis().orElse(0) > now);
+        await(
+                () -> mirror.progress() + " " + mirror.refusal().getNow(""),
+                () -> mirror.progress().recoveryMillis().orElse(0) > now);
     }
 
     private Site login(TestNode node, String user) {
-        return new Site(connect(node, admin(node).admin().access().createToken(user, Duration.ofDays(1), "").text()));
+        return new Site(connect(
+                node,
+                admin(node)
+                        .admin()
+                        .access()
+                        .createToken(user, Duration.ofDays(1), "")
+                        .text()));
     }
 
     private WeirlogClient admin(TestNode node) {
@@ -169,11 +198,16 @@ class MirrorRightsTest {
     }
 
     private WeirlogClient connect(TestNode node, String token) {
-        clients.add(WeirlogClient.builder().bootstrap(node.clientAddress()).token(token).build());
+        clients.add(WeirlogClient.builder()
+                .bootstrap(node.clientAddress())
+                .token(token)
+                .build());
         return clients.getLast();
     }
 
     private static String run(TestNode node, String line) {
-        return Console.run((line + " -b " + node.clientAddress() + " --token " + ADMIN_TOKEN).split(" ")).succeeded().out();
+        return Console.run((line + " -b " + node.clientAddress() + " --token " + ADMIN_TOKEN).split(" "))
+                .succeeded()
+                .out();
     }
 }

@@ -56,8 +56,7 @@ final class RecordComparison {
         lostEnd = Math.min(checked.getCheckedOffset(), end);
         lostFrom = Math.min(present.epochEnd().orElse(lostEnd), lostEnd);
         // The epoch is read before the records, so that the stream notices a truncation in between.
-        boolean isKnown = stored.isPresent() && checked.getCheckedOffset() == end && lostFrom == end;
-        (isKnown ? stored : original.epochBefore(end)).ifPresent(equal::setLeaderEpoch);
+        budget.within(1, _ -> original.epochBefore(end)).ifPresent(equal::setLeaderEpoch);
         long start =
                 Math.max(copied.start(), lostFrom < lostEnd ? Math.min(lostFrom, present.start()) : present.start());
         return lastDifference(start, end)

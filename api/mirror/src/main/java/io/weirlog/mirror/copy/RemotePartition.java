@@ -44,16 +44,19 @@ public final class RemotePartition {
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    private final ServiceCalls calls;
+    private final WeirlogClient client;
     private final PartitionRef partition;
     private final Optional<ByteString> topicId;
+    private ServiceCalls calls;
 
     /// Offsets that a leader has reported after a proof of its leadership.
     ///
     /// @param epochEnd where the epoch of the query ends
     record Bounds(long start, long end, OptionalLong epochEnd) {}
 
-    private RemotePartition(ServiceCalls calls, PartitionRef partition, Optional<ByteString> topicId) {
+    private RemotePartition(
+            WeirlogClient client, ServiceCalls calls, PartitionRef partition, Optional<ByteString> topicId) {
+        this.client = client;
         this.calls = calls;
         this.partition = partition;
         this.topicId = topicId;
@@ -61,13 +64,8 @@ public final class RemotePartition {
 
     /// Reads the committed records in `[from, end)`, except deleted ones.
     public static RecordCursor records(WeirlogClient client, PartitionRef partition, long from, long end) {
-        var leader = client.admin().describeTopic(partition.topic()).partitions().stream()
-                .filter(one -> one.partition() == partition.partition())
-                .flatMap(one -> one.leader().stream())
-                .map(one -> one.address())
-                .findFirst();
-        var calls = new ServiceCalls(client.channel(leader.orElse("")), ATTEMPT_MAX, PATIENCE, () -> false);
-        return new RemotePartition(calls, partition, Optional.empty()).records(from, end, PAGE_BYTES_MAX);
+        var calls = new ServiceCalls(client.channel(), ATTEMPT_MAX, PATIENCE, () -> false);
+        return new RemotePartition(client, calls, partition, Optional.empty()).records(from, end, PAGE_BYTES_MAX);
     }
 
     /// @param patience how long failed calls are repeated
@@ -77,7 +75,8 @@ public final class RemotePartition {
             site.checkCancelled();
             return false;
         });
-        return new RemotePartition(calls, new PartitionRef(topic.name(), number), Optional.of(topic.id()));
+        return new RemotePartition(
+                site.client(), calls, new PartitionRef(topic.name(), number), Optional.of(topic.id()));
     }
 
     Bounds bounds(Isolation isolation, OptionalInt epoch) {
@@ -126,11 +125,14 @@ public final class RemotePartition {
                 .setOffset(from)
                 .setMaxRecords(recordsMax);
         topicId.ifPresent(wanted::setTopicId);
-        return calls.call(
+        var page = calls.call(
                         ConsumerServiceGrpc.getFetchMethod(),
                         request.build(),
                         response -> obstacle(response.getPartitions(0), from).stream())
                 .getPartitions(0);
+        // Any broker answers, but the leader saves a hop.
+        calls = calls.through(client.channel(page.getLeader().getAddress()));
+        return page;
     }
 
     private Optional<Problem> obstacle(FetchedPartition page, long from) {

@@ -8,18 +8,28 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.mirror.copy.Comparisons;
-import io.weirlog.mirror.core.*;
-import io.weirlog.mirror.site.*;
+import io.weirlog.mirror.core.Lane;
+import io.weirlog.mirror.core.LaneEvent;
+import io.weirlog.mirror.site.Catalog;
+import io.weirlog.mirror.site.TopicView;
 import io.weirlog.server.backup.RestoreProblems;
-import io.weirlog.server.fixture.*;
+import io.weirlog.server.fixture.NodeCalls;
+import io.weirlog.server.fixture.SomeRequests;
 import io.weirlog.server.request.ProblemException;
-import io.weirlog.simulation.*;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.storage.v1.MirroredPartition;
-import io.weirlog.v1.*;
+import io.weirlog.v1.ElectLeadersRequest;
+import io.weirlog.v1.ElectionKind;
+import io.weirlog.v1.PartitionRef;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.*;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.*;
 
 /// When a copy counts as equal to its source. Most tests write both logs themselves, so their epochs are equal.
@@ -146,7 +156,8 @@ class MirrorComparisonsTest {
         both("k=1");
         write(sites.a, "k=", "other=2");
         compact(sites.a, 1);
-        assertDiverged("a key at offset 0 that the source has deleted", comparisons().keys(lane(), 1));
+        assertDiverged(
+                "a key at offset 0 that the source has deleted", comparisons().keys(lane(), 1));
         write(sites.b, "k=");
         assertInstanceOf(LaneEvent.KeysEqual.class, comparisons().keys(lane(), 1));
     }
@@ -196,7 +207,8 @@ class MirrorComparisonsTest {
         var checked = checked(2);
         electTheShorterLog();
         write(sites.a, "x", "y");
-        assertEquals(first, assertEqual(1, comparisons().records(lane(), checked)).getLeaderEpoch());
+        assertEquals(
+                first, assertEqual(1, comparisons().records(lane(), checked)).getLeaderEpoch());
 
         // Only the epoch still shows that the source has lost this record, and not merely deleted it.
         write(sites.b, "b");
@@ -239,7 +251,8 @@ class MirrorComparisonsTest {
         await(
                 () -> sites.status(sites.b).toString(),
                 () -> sites.status(sites.b).topics().stream()
-                        .anyMatch(one -> one.state().equals("stopped") && one.reason().contains(reason)));
+                        .anyMatch(one ->
+                                one.state().equals("stopped") && one.reason().contains(reason)));
     }
 
     /// Adds records until compaction has removed all up to this offset.
@@ -265,8 +278,12 @@ class MirrorComparisonsTest {
             for (var text : records) {
                 int equals = text.indexOf('=');
                 var key = equals < 0 ? null : text.substring(0, equals).getBytes(StandardCharsets.UTF_8);
-                var value = text.endsWith("=") ? null : text.substring(equals + 1).getBytes(StandardCharsets.UTF_8);
-                producer.send(ProducerRecord.of(TOPIC, key, value).toPartition(0).at(timeMillis)).join();
+                var value =
+                        text.endsWith("=") ? null : text.substring(equals + 1).getBytes(StandardCharsets.UTF_8);
+                producer.send(ProducerRecord.of(TOPIC, key, value)
+                                .toPartition(0)
+                                .at(timeMillis))
+                        .join();
             }
         }
     }
@@ -292,7 +309,10 @@ class MirrorComparisonsTest {
     /// Returns the offset with the epoch that the source's leader has now.
     private MirroredPartition checked(long offset) {
         int epoch = sites.a.node(1).describe(TOPIC).getPartitions(0).getLeaderEpoch();
-        return MirroredPartition.newBuilder().setCheckedOffset(offset).setLeaderEpoch(epoch).build();
+        return MirroredPartition.newBuilder()
+                .setCheckedOffset(offset)
+                .setLeaderEpoch(epoch)
+                .build();
     }
 
     private LaneEvent compare(MirroredPartition checked) {
@@ -308,18 +328,21 @@ class MirrorComparisonsTest {
     }
 
     private TopicView view(VirtualCluster cluster) {
-        return Objects.requireNonNull(new Catalog(sites.site(cluster), TOPIC::equals).topics().get(TOPIC));
+        return Objects.requireNonNull(
+                new Catalog(sites.site(cluster), TOPIC::equals).topics().get(TOPIC));
     }
 
     private static MirroredPartition assertEqual(long end, LaneEvent result) {
-        var equal = assertInstanceOf(LaneEvent.Equal.class, result, result::toString).end();
+        var equal = assertInstanceOf(LaneEvent.Equal.class, result, result::toString)
+                .end();
         assertEquals(end, equal.getCheckedOffset());
         assertEquals(end > 0, equal.hasLeaderEpoch());
         return equal;
     }
 
     private static void assertDiverged(String reason, LaneEvent result) {
-        var found = assertInstanceOf(LaneEvent.Diverged.class, result, result::toString).reason();
+        var found = assertInstanceOf(LaneEvent.Diverged.class, result, result::toString)
+                .reason();
         assertTrue(found.contains(reason), found);
     }
 }

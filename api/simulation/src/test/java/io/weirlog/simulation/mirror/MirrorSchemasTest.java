@@ -10,16 +10,30 @@ import io.weirlog.client.Schemas;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.mirror.core.MirrorOptions;
-import io.weirlog.mirror.schemas.*;
+import io.weirlog.mirror.schemas.SchemaMirror;
+import io.weirlog.mirror.schemas.StandbySubjects;
 import io.weirlog.mirror.site.Site;
-import io.weirlog.mirror.state.*;
+import io.weirlog.mirror.state.MirrorState;
+import io.weirlog.mirror.state.StateLog;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.request.ProblemException;
-import io.weirlog.simulation.*;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualTime;
 import io.weirlog.storage.v1.MirrorSchemas;
-import io.weirlog.v1.*;
+import io.weirlog.v1.CompatibilityLevel;
+import io.weirlog.v1.ListSchemaVersionsRequest;
+import io.weirlog.v1.SchemaDefinition;
+import io.weirlog.v1.SchemaMetadata;
+import io.weirlog.v1.SchemaMode;
+import io.weirlog.v1.SchemaReference;
+import io.weirlog.v1.SchemaSettings;
+import io.weirlog.v1.SchemaVersion;
 import java.time.Duration;
-import java.util.*;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 import org.junit.jupiter.api.*;
 
 /// How the schema registry follows, and how it is closed and opened.
@@ -66,7 +80,9 @@ class MirrorSchemasTest {
         a.register("a-part", record("Part"));
         a.register("b-whole", referring("Other", "a-part"));
         var metadata = SchemaMetadata.newBuilder().putProperties("owner", "shop");
-        a.register("described", record("Described").toBuilder().setMetadata(metadata).build());
+        a.register(
+                "described",
+                record("Described").toBuilder().setMetadata(metadata).build());
         a.delete("b-whole", OptionalInt.empty(), false);
         a.delete("a-part", OptionalInt.empty(), false);
         a.setLevel("whole", NONE);
@@ -80,7 +96,9 @@ class MirrorSchemasTest {
         assertEquals(Map.of("", SchemaMode.SCHEMA_MODE_UNSPECIFIED, "described", READONLY), entry.getModesMap());
         assertEquals(NONE, b.settings("whole").getOwn().getLevel());
         assertTrue(b.settings("").getOwn().getNormalize());
-        assertEquals(SchemaMode.SCHEMA_MODE_IMPORT, b.settings("described").getEffective().getMode());
+        assertEquals(
+                SchemaMode.SCHEMA_MODE_IMPORT,
+                b.settings("described").getEffective().getMode());
 
         int id = a.get("whole", OptionalInt.empty()).getVersion().getId();
         a.delete("whole", OptionalInt.empty(), false);
@@ -158,7 +176,9 @@ class MirrorSchemasTest {
     @Test
     void oneIdForTwoSchemasIsAConflict() throws Exception {
         start();
-        assertEquals(a.register("s", record("One")).getId(), b.register("s", record("Another")).getId());
+        assertEquals(
+                a.register("s", record("One")).getId(),
+                b.register("s", record("Another")).getId());
         a.register("whole", referring("Whole", "s", "One"));
         var stopped = mirror().checkpoint(MirrorState.EMPTY).getStoppedSubjectsMap();
         assertEquals(Set.of("s", "whole"), stopped.keySet());
@@ -224,7 +244,8 @@ class MirrorSchemasTest {
 
         sites.promote(sites.a, true);
         assertEquals(READONLY, a.settings("frozen").getOwn().getMode());
-        assertEquals(primary.getHighestId() + 1, a.register("new", record("New")).getId());
+        assertEquals(
+                primary.getHighestId() + 1, a.register("new", record("New")).getId());
     }
 
     @Test
@@ -243,8 +264,13 @@ class MirrorSchemasTest {
     void aBrokerWithoutTheRegistryOrWithOldMetadataHidesNoSchema() throws Exception {
         start(new VirtualCluster(2, 1).with(1, NodeKeys.SCHEMAS_PORT, "8081"), withRegistry());
         sites.demote(sites.b);
-        try (var client = WeirlogClient.builder().bootstrap(sites.a.node(2).clientAddress()).build();
-                var writer = WeirlogClient.builder().bootstrap(sites.a.node(1).clientAddress()).bootstrapOnly(true).build()) {
+        try (var client = WeirlogClient.builder()
+                        .bootstrap(sites.a.node(2).clientAddress())
+                        .build();
+                var writer = WeirlogClient.builder()
+                        .bootstrap(sites.a.node(1).clientAddress())
+                        .bootstrapOnly(true)
+                        .build()) {
             var mirror = new SchemaMirror(new Site(client), sites.site(sites.b));
             mirror.copy();
             int id = writer.schemas().register("s", record("S")).getId();
@@ -258,10 +284,21 @@ class MirrorSchemasTest {
         start(new VirtualCluster(3, 3).with(NodeKeys.SCHEMAS_PORT, "8081"), withRegistry());
         a.register("s", record("S"));
         sites.demote(sites.b);
-        int leader = sites.a.node(1).describe("__schemas").getPartitions(0).getLeader().getBrokerId();
+        int leader = sites.a
+                .node(1)
+                .describe("__schemas")
+                .getPartitions(0)
+                .getLeader()
+                .getBrokerId();
         var other = sites.a.node(leader % 3 + 1);
-        try (var client = WeirlogClient.builder().bootstrap(sites.a.node(leader).clientAddress()).bootstrapOnly(true).build();
-                var writer = WeirlogClient.builder().bootstrap(other.clientAddress()).bootstrapOnly(true).build()) {
+        try (var client = WeirlogClient.builder()
+                        .bootstrap(sites.a.node(leader).clientAddress())
+                        .bootstrapOnly(true)
+                        .build();
+                var writer = WeirlogClient.builder()
+                        .bootstrap(other.clientAddress())
+                        .bootstrapOnly(true)
+                        .build()) {
             var mirror = new SchemaMirror(new Site(client), sites.site(sites.b));
             mirror.copy();
             for (int id : List.of(leader % 3 + 1, (leader + 1) % 3 + 1)) {
@@ -279,7 +316,10 @@ class MirrorSchemasTest {
     }
 
     private static List<SchemaVersion> versions(Schemas registry) {
-        return registry.versions(ListSchemaVersionsRequest.newBuilder().setIncludeDeleted(true).setIncludeSchemas(true).build());
+        return registry.versions(ListSchemaVersionsRequest.newBuilder()
+                .setIncludeDeleted(true)
+                .setIncludeSchemas(true)
+                .build());
     }
 
     private static SchemaDefinition record(String name) {
@@ -292,7 +332,10 @@ class MirrorSchemasTest {
 
     private static SchemaDefinition referring(String name, String subject, String type) {
         return avro(name, type)
-                .addReferences(SchemaReference.newBuilder().setName(type).setSubject(subject).setVersion(1))
+                .addReferences(SchemaReference.newBuilder()
+                        .setName(type)
+                        .setSubject(subject)
+                        .setVersion(1))
                 .build();
     }
 
