@@ -57,9 +57,7 @@ final class RecordComparison {
         lostFrom = Math.min(present.epochEnd().orElse(lostEnd), lostEnd);
         // The epoch is read before the records, so that the stream notices a truncation in between.
         budget.within(1, _ -> original.epochBefore(end)).ifPresent(equal::setLeaderEpoch);
-        long start =
-                Math.max(copied.start(), lostFrom < lostEnd ? Math.min(lostFrom, present.start()) : present.start());
-        return lastDifference(start, end)
+        return lastDifference(Math.max(copied.start(), present.start()), end)
                 .map(what -> diverged(what + ", and the copy ends at offset " + end))
                 .orElseGet(() -> new LaneEvent.Equal(lane, equal.build()));
     }

@@ -33,6 +33,7 @@ import java.util.Set;
 import org.junit.jupiter.api.*;
 
 /// When a copy counts as equal to its source. Most tests write both logs themselves, so their epochs are equal.
+@Tag("slow")
 @VirtualTime
 @SuppressWarnings("NullAway.Init") // The clusters exist only in virtual time.
 class MirrorComparisonsTest {
@@ -199,20 +200,18 @@ class MirrorComparisonsTest {
     void aLostEpochCountsOnlyBelowTheEndOfTheCopy() {
         start(new VirtualCluster(3, 1));
         sites.a.node(1).createOn(TOPIC, 2, 3);
-        sites.b.node(1).create(TOPIC, 1);
-        both("a");
-        int first = view(sites.a).leaders().getFirst().getLeaderEpoch();
+        sites.b.node(1).create(TOPIC, 1, COMPACTED);
+        both("k=a");
         sites.a.stop(3);
-        write(sites.a, "b");
+        write(sites.a, "k=b");
         var checked = checked(2);
         electTheShorterLog();
-        write(sites.a, "x", "y");
-        assertEquals(
-                first, assertEqual(1, comparisons().records(lane(), checked)).getLeaderEpoch());
+        abort(sites.a, "x", 1);
+        assertEquals(checked.getLeaderEpoch(), assertEqual(1, compare(checked)).getLeaderEpoch());
 
-        // Only the epoch still shows that the source has lost this record, and not merely deleted it.
-        write(sites.b, "b");
-        var _ = sites.a.node(1).admin().deleteRecords(SomeRequests.deletionRequest(TOPIC, 2));
+        // Only the epoch shows that the source has lost this record, and not compacted it.
+        write(sites.b, "k=b");
+        assertEqual(2, compare(checked(2)));
         assertDiverged("a record at offset 1 only in the copy", compare(checked));
     }
 

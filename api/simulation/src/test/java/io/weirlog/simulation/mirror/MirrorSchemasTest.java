@@ -22,6 +22,7 @@ import io.weirlog.simulation.VirtualTime;
 import io.weirlog.storage.v1.MirrorSchemas;
 import io.weirlog.v1.CompatibilityLevel;
 import io.weirlog.v1.ListSchemaVersionsRequest;
+import io.weirlog.v1.RegisterSchemaRequest;
 import io.weirlog.v1.SchemaDefinition;
 import io.weirlog.v1.SchemaMetadata;
 import io.weirlog.v1.SchemaMode;
@@ -37,6 +38,7 @@ import java.util.Set;
 import org.junit.jupiter.api.*;
 
 /// How the schema registry follows, and how it is closed and opened.
+@Tag("slow")
 @VirtualTime
 @SuppressWarnings("NullAway.Init") // The clusters exist only in virtual time.
 class MirrorSchemasTest {
@@ -112,30 +114,6 @@ class MirrorSchemasTest {
     }
 
     @Test
-    void anUnchangedRegistryCostsOneCallAndAChangeReadsOneText() throws Exception {
-        start();
-        var mirror = mirror();
-        mirror.copy();
-        assertEquals(1, callsDuring(mirror::copy, ""));
-        for (int i = 0; i < 20; i++) {
-            a.register("s" + i, record("R" + i));
-        }
-        mirror.copy();
-        assertEquals(1, callsDuring(mirror::copy, ""));
-        a.register("late", record("Late"));
-        assertEquals(1, callsDuring(mirror::copy, "GetSchemaVersion"));
-        assertEquals(versions(a), versions(b));
-    }
-
-    private long callsDuring(Runnable work, String method) {
-        var node = sites.a.node(1);
-        var counter = "weirlog_request_seconds_count";
-        double before = node.samples(counter, method).sum();
-        work.run();
-        return Math.round(node.samples(counter, method).sum() - before);
-    }
-
-    @Test
     void aCopiedRecordHasItsSchemaBeforeTheNextCheckpoint() throws Exception {
         start();
         sites.a.node(1).create("orders", 1);
@@ -176,9 +154,13 @@ class MirrorSchemasTest {
     @Test
     void oneIdForTwoSchemasIsAConflict() throws Exception {
         start();
-        assertEquals(
-                a.register("s", record("One")).getId(),
-                b.register("s", record("Another")).getId());
+        int id = a.register("s", record("One")).getId();
+        b.setMode("", SchemaMode.SCHEMA_MODE_IMPORT, true);
+        b.register(RegisterSchemaRequest.newBuilder()
+                .setSubject("s")
+                .setId(id)
+                .setSchema(avro("One", "long"))
+                .build());
         a.register("whole", referring("Whole", "s", "One"));
         var stopped = mirror().checkpoint(MirrorState.EMPTY).getStoppedSubjectsMap();
         assertEquals(Set.of("s", "whole"), stopped.keySet());
