@@ -15,11 +15,9 @@ import io.weirlog.mirror.rights.Rights;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.StateLog;
-import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.testing.FreePorts;
 import io.weirlog.v1.SchemaDefinition;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @SuppressWarnings("NullAway.Init") // JUnit starts the clusters.
 class MirrorRightsTest {
-    private static final String ADMIN_TOKEN = "0123456789abcdef0123456789abcdef";
+    private static final String ADMIN_TOKEN = NodeSetup.ADMIN_TOKEN;
     private static final List<String> TOPICS = List.of("orders");
 
     private final List<WeirlogClient> clients = new ArrayList<>();
@@ -66,7 +64,7 @@ class MirrorRightsTest {
         return NodeSetup.in(data)
                 .with(SecurityKeys.AUTH_MODE, "on")
                 .with(SecurityKeys.AUTH_ADMIN_TOKEN_FILE, token.toString())
-                .with(NodeKeys.SCHEMAS_PORT, Integer.toString(FreePorts.next()))
+                .withSchemas()
                 .start();
     }
 

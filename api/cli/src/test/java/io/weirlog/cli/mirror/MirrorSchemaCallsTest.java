@@ -8,7 +8,6 @@ import io.weirlog.mirror.site.Site;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.testing.FreePorts;
 import io.weirlog.v1.SchemaDefinition;
 import io.weirlog.v1.SchemaMode;
 import java.nio.file.Path;
@@ -47,9 +46,7 @@ class MirrorSchemaCallsTest {
     }
 
     private static TestNode node(Path data) throws Exception {
-        return NodeSetup.in(data)
-                .with(NodeKeys.SCHEMAS_PORT, Integer.toString(FreePorts.next()))
-                .start();
+        return NodeSetup.in(data).withSchemas().with(NodeKeys.HTTP_PORT, "0").start();
     }
 
     private static void register(TestNode node, int number) {
