@@ -113,7 +113,10 @@ final class FollowedTopic {
         if (!id.equals(entry.getTopicId()) || entry.getSinceMillis() == 0) {
             close(effects);
             partitions.clear();
-            entry = MirroredTopic.newBuilder().setTopicId(id).setSinceMillis(now.wallMillis());
+            // An earlier process may have created and filled the copy, and ended before it stored the id.
+            boolean wasPending = entry.getTopicId().isEmpty() && entry.getSinceMillis() != 0;
+            long sinceMillis = wasPending ? entry.getSinceMillis() : now.wallMillis();
+            entry = MirroredTopic.newBuilder().setTopicId(id).setSinceMillis(sinceMillis);
             checkpointMillis = 0;
         }
     }
