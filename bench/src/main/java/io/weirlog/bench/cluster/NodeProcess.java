@@ -142,6 +142,11 @@ public final class NodeProcess {
         return process.toHandle().info().totalCpuDuration().orElse(Duration.ZERO);
     }
 
+    /// Returns the part of [#cpu] that the JIT compilers' threads have used. Without Linux's `/proc` it is zero.
+    public Duration compilersCpu() {
+        return Duration.ofNanos(ThreadUse.compilersOf(this).values().stream().mapToLong(nanos -> nanos).sum());
+    }
+
     Path procFolder() {
         return Path.of("/proc", Long.toString(process.pid()));
     }

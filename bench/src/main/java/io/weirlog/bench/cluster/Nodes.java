@@ -154,10 +154,9 @@ public abstract class Nodes implements AutoCloseable {
         return running.values().stream().map(NodeProcess::cpu).reduce(Duration.ZERO, Duration::plus);
     }
 
-    /// Returns the part of [#cpu] that the JIT compilers' threads have used. Without Linux's `/proc` it is zero.
+    /// Returns the part of [#cpu] that the JIT compilers' threads have used.
     public final Duration compilersCpu() {
-        return Duration.ofNanos(
-                compilers().values().stream().mapToLong(nanos -> nanos).sum());
+        return running.values().stream().map(NodeProcess::compilersCpu).reduce(Duration.ZERO, Duration::plus);
     }
 
     /// Lets the compilers run only on an idle processor, so that those of one cluster do not slow another's turn.

@@ -113,6 +113,7 @@ record MirrorCopies(Figures figures, Path folder, int mebibytes) {
             fill(bytes, mebibytes);
             var end = total(source, topic(bytes));
             var cpu = running.cpu();
+            var compilersCpu = running.compilersCpu();
             var nodesCpu = nodesCpu();
             var beganNanos = System.nanoTime();
             running.resume();
@@ -121,18 +122,19 @@ record MirrorCopies(Figures figures, Path folder, int mebibytes) {
             if (counts) {
                 double records = (double) (end - before);
                 add(bytes + " B, records/s", records / seconds);
+                var used = running.cpu().minus(cpu);
+                var compiling = running.compilersCpu().minus(compilersCpu);
                 add(bytes + " B, MiB/s", records * bytes / Side.MEBIBYTE / seconds);
-                add(
-                        bytes + " B, ns of CPU for a record",
-                        running.cpu().minus(cpu).toNanos() / records);
-                add(
-                        bytes + " B, ns of the nodes' CPU",
-                        nodesCpu().minus(nodesCpu).toNanos() / records);
+                add(bytes + " B, ns of CPU for a record", used.toNanos() / records);
+                add(bytes + " B, the same without compilers", used.minus(compiling).toNanos() / records);
+                add(bytes + " B, ns of the nodes without compilers", nodesCpu().minus(nodesCpu).toNanos() / records);
             }
         }
 
         private Duration nodesCpu() {
-            return source.nodes().cpu().plus(target.nodes().cpu());
+            var from = source.nodes();
+            var to = target.nodes();
+            return from.cpu().minus(from.compilersCpu()).plus(to.cpu()).minus(to.compilersCpu());
         }
 
         private void fill(int bytes, int mebibytes) {
