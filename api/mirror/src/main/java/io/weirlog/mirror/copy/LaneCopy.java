@@ -68,8 +68,8 @@ final class LaneCopy {
     private int inFlight;
     /// Each acknowledgement raises it, so a partition that takes nothing holds little of the target's stream.
     private int inFlightMax = 1;
-    /// Whether a message could have been sent at the last tick, and nothing was acknowledged since.
-    private boolean isBlocked;
+    /// Whether the target held a message back at the last tick, and has answered nothing of this lane since.
+    private boolean wasStuck;
 
     private final List<LaneEvent.Missed> gaps = new ArrayList<>();
     private LaneEvent.@Nullable Copied unreported;
@@ -253,7 +253,7 @@ final class LaneCopy {
         }
         inFlight--;
         inFlightMax = Math.min(inFlightMax + 1, IN_FLIGHT_MAX);
-        isBlocked = false;
+        wasStuck = false;
         var refusal = window.answered(result);
         while (!begun.isEmpty() && begun.element().end <= window.acknowledgedEnd()) {
             acknowledged(begun.remove());
@@ -273,14 +273,16 @@ final class LaneCopy {
         onNews.accept(this);
     }
 
-    /// Gives the credit of a partition that the target does not take to the other lanes.
+    /// Gives the credit of a partition that the target does not take to the other lanes. A lane that only waits for
+    /// its turn at a busy broker keeps its messages, or it might lose them before each turn.
     void tick() {
-        if (isBlocked && source.lacksCredit()) {
+        boolean isStuck = mayBegin() && (inFlight > 0 || target.isStalled());
+        if (isStuck && wasStuck && source.lacksCredit()) {
             source.stopReading(this);
             dropWaiting();
             inFlightMax = 1;
         }
-        isBlocked = mayBegin();
+        wasStuck = isStuck;
     }
 
     private void dropWaiting() {

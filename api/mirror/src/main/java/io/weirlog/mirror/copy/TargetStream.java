@@ -35,6 +35,7 @@ final class TargetStream {
     private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration ANSWER_TIMEOUT = APPEND_TIMEOUT.multipliedBy(2);
+    private static final Duration STALL_MIN = Duration.ofSeconds(1);
     private static final int IN_FLIGHT_MAX = 1024;
     /// The broker stores the appends that reach a partition together with one write.
     private static final int BATCHES_A_TURN = 8;
@@ -55,6 +56,7 @@ final class TargetStream {
     private @Nullable ProduceInitialized limits;
     private long inFlightBytes;
     private long lastId;
+    private long answeredNanos = System.nanoTime();
     private long throttledUntilNanos = System.nanoTime();
 
     /// @param number that of the lane's window
@@ -154,6 +156,7 @@ final class TargetStream {
     }
 
     private void answered(AppendResult result) {
+        answeredNanos = System.nanoTime();
         var append = inFlight.remove(result.getCorrelationId());
         if (append != null) {
             inFlightBytes -= append.bytes();
@@ -161,6 +164,10 @@ final class TargetStream {
                     .answered(
                             result.toBuilder().setCorrelationId(append.number()).build());
         }
+    }
+
+    boolean isStalled() {
+        return System.nanoTime() - answeredNanos > STALL_MIN.toNanos();
     }
 
     void tick() {
