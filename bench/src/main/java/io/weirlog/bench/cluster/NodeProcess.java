@@ -144,7 +144,9 @@ public final class NodeProcess {
 
     /// Returns the part of [#cpu] that the JIT compilers' threads have used. Without Linux's `/proc` it is zero.
     public Duration compilersCpu() {
-        return Duration.ofNanos(ThreadUse.compilersOf(this).values().stream().mapToLong(nanos -> nanos).sum());
+        return Duration.ofNanos(ThreadUse.compilersOf(this).values().stream()
+                .mapToLong(nanos -> nanos)
+                .sum());
     }
 
     Path procFolder() {

@@ -47,6 +47,7 @@ record DistantMirror(Figures figures, Path folder, int topics, int rate) {
             for (var topic = 0; topic < topics; topic++) {
                 source.createTopic("topic-" + topic, PARTITIONS_EACH, 1);
             }
+            touch(source.client());
             var writes =
                     CompletableFuture.runAsync(() -> write(source.client(), isOver::get), Thread.ofPlatform()::start);
             var log = folder.resolve("gc.log");
@@ -82,6 +83,21 @@ record DistantMirror(Figures figures, Path folder, int topics, int rate) {
         return nodes;
     }
 
+    /// Returns when the source has opened all its logs.
+    private void touch(WeirlogClient client) {
+        try (var producer = client.producer()) {
+            for (var number = 0; number < topics * PARTITIONS_EACH; number++) {
+                producer.send(recordOf(number, new byte[1]), new Workload.Counted());
+            }
+            producer.flush(FIRST_CHECKPOINT_MAX);
+        }
+    }
+
+    private ProducerRecord recordOf(long number, byte[] value) {
+        return ProducerRecord.of("topic-" + number % topics, value)
+                .toPartition((int) (number / topics % PARTITIONS_EACH));
+    }
+
     /// Writes to all partitions in turn, so that nearly each record is a batch of its own.
     private void write(WeirlogClient client, BooleanSupplier isOver) {
         var value = new byte[RECORD_BYTES];
@@ -91,8 +107,7 @@ record DistantMirror(Figures figures, Path folder, int topics, int rate) {
         try (var producer = client.producer()) {
             for (; !isOver.getAsBoolean(); sent++) {
                 Workload.awaitNanos(beganNanos + TimeUnit.SECONDS.toNanos(sent) / rate);
-                var record = ProducerRecord.of("topic-" + sent % topics, value);
-                producer.send(record.toPartition((int) (sent / topics % PARTITIONS_EACH)), counted);
+                producer.send(recordOf(sent, value), counted);
             }
             producer.flush(Duration.ofMinutes(1));
         }

@@ -126,8 +126,12 @@ record MirrorCopies(Figures figures, Path folder, int mebibytes) {
                 var compiling = running.compilersCpu().minus(compilersCpu);
                 add(bytes + " B, MiB/s", records * bytes / Side.MEBIBYTE / seconds);
                 add(bytes + " B, ns of CPU for a record", used.toNanos() / records);
-                add(bytes + " B, the same without compilers", used.minus(compiling).toNanos() / records);
-                add(bytes + " B, ns of the nodes without compilers", nodesCpu().minus(nodesCpu).toNanos() / records);
+                add(
+                        bytes + " B, the same without compilers",
+                        used.minus(compiling).toNanos() / records);
+                add(
+                        bytes + " B, ns of the nodes without compilers",
+                        nodesCpu().minus(nodesCpu).toNanos() / records);
             }
         }
 
