@@ -9,16 +9,21 @@ import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.state.Changes;
 import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.StateLog;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.MirrorEnds;
 import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.DeleteRecordsPartition;
 import io.weirlog.v1.DeleteRecordsRequest;
 import io.weirlog.v1.DeletedRecords;
+import io.weirlog.v1.Problem;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /// Stores a checkpoint in the target. It blocks.
 ///
 /// A promotion may follow any step. So the ends come before the positions that rest on them, and the recovery point
-/// after those. The starts move last, when no stored position lies before them.
+/// after those. The starts move last, when the results of all work before them are stored.
 record CheckpointWriter(Site target, StateLog log, SchemaMirror schemas) {
     private static final int DELETIONS_PER_REQUEST = 1_000;
 
@@ -52,11 +57,18 @@ record CheckpointWriter(Site target, StateLog log, SchemaMirror schemas) {
                         checkpoint.summary().toBuilder()
                                 .addAllSkippedGroups(skipped)
                                 .build()));
-        for (var some : Lists.partition(checkpoint.deletions(), DELETIONS_PER_REQUEST)) {
-            target.call(
-                    AdminServiceGrpc.getDeleteRecordsMethod(),
-                    DeleteRecordsRequest.newBuilder().addAllPartitions(some).build(),
-                    response -> response.getResultsList().stream().map(DeletedRecords::getProblem));
+        moveStarts(checkpoint.deletions());
+    }
+
+    /// A partition that refuses, as under a hold, fails alone. The next checkpoint asks it again.
+    private void moveStarts(List<DeleteRecordsPartition> deletions) {
+        var refusals = new ArrayList<Problem>();
+        for (var some : Lists.partition(deletions, DELETIONS_PER_REQUEST)) {
+            var request = DeleteRecordsRequest.newBuilder().addAllPartitions(some);
+            target.call(AdminServiceGrpc.getDeleteRecordsMethod(), request.build()).getResultsList().stream()
+                    .filter(DeletedRecords::hasProblem)
+                    .forEach(result -> refusals.add(result.getProblem()));
         }
+        ProblemException.throwIfPresent(refusals.stream().findFirst());
     }
 }

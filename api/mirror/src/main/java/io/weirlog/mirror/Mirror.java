@@ -75,10 +75,9 @@ public final class Mirror implements AutoCloseable {
             return;
         }
         try {
-            var now = now();
-            machine.step(now, event).forEach(this::carryOut);
+            machine.step(now(), event).forEach(this::carryOut);
             if (event instanceof Event.Tick) {
-                progress = machine.progress(now);
+                progress = machine.progress();
                 missesTarget = machine.missesTarget();
             }
         } catch (RuntimeException e) {

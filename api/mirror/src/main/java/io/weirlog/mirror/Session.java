@@ -38,8 +38,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Carries out the machine's effects from one `Leave` to the next. Blocking work runs on virtual threads, and its
-/// events
-/// return to the mirror's thread, on which all methods must be called.
+/// events return to the mirror's thread, on which all methods must be called.
 final class Session implements AutoCloseable {
     private final MirrorOptions options;
     private final ScheduledExecutorService loop;
@@ -202,6 +201,10 @@ final class Session implements AutoCloseable {
                     return;
                 }
                 event = failure.apply(problem(e));
+            } catch (Error e) {
+                // Otherwise the machine would wait for this work for ever, and keep other processes out meanwhile.
+                post(new Event.Refused("the mirror has failed: " + e));
+                throw e;
             }
             post(event);
         });

@@ -32,7 +32,7 @@ public sealed interface Event
     /// @param configs those of the options, without units
     record Claimed(MirrorState state, Map<String, String> configs) implements Event {}
 
-    /// A login lacks a right, or the target refuses an option.
+    /// A login lacks a right, the target refuses an option, or the process cannot go on.
     record Refused(String reason) implements Event {}
 
     /// Another process has written the state, or the claim has failed.

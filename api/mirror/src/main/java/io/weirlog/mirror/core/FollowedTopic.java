@@ -6,7 +6,7 @@ import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.TopicView;
 import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
-import io.weirlog.storage.v1.MirrorEnds;
+import io.weirlog.storage.v1.MirrorCheckpoint;
 import io.weirlog.storage.v1.MirroredPartition;
 import io.weirlog.storage.v1.MirroredTopic;
 import io.weirlog.storage.v1.MirroredTopicState;
@@ -63,9 +63,15 @@ final class FollowedTopic {
         var stored = state.get(Kind.TOPIC, name).orElse(MirroredTopic.getDefaultInstance());
         entry = stored.toBuilder().clearPartitions();
         stored.getPartitionsList().forEach(one -> partitions.add(new FollowedPartition(one)));
+        // The ends of an idle topic keep their time, so only the checkpoint shows that it has included them again.
+        long includedMillis = state.get(Kind.CHECKPOINT)
+                .filter(last -> stored.getState() == MirroredTopicState.MIRRORED_TOPIC_STATE_FOLLOWING
+                        && !last.getStoppedTopicsList().contains(name))
+                .map(MirrorCheckpoint::getRecoveryMillis)
+                .orElse(0L);
         checkpointMillis = state.get(Kind.ENDS, name)
                 .filter(ends -> ends.getTopicId().equals(stored.getTopicId()))
-                .map(MirrorEnds::getMillis)
+                .map(ends -> Math.max(ends.getMillis(), includedMillis))
                 .orElse(0L);
     }
 
@@ -98,7 +104,7 @@ final class FollowedTopic {
         refusedChange = refusedChange.filter(_ -> dueChange.isPresent());
         var original = rules.source().topic(name).filter(_ -> isCopied());
         original.ifPresent(one -> entry.setSourceTopicId(one.id()).setSourceGeneration(one.generation()));
-        if (original.isEmpty() || hasLasted(refusedChange, now)) {
+        if (original.isEmpty() || hasLasted(refusedChange)) {
             close(effects);
             return;
         }
@@ -108,16 +114,18 @@ final class FollowedTopic {
         }
     }
 
-    /// Forgets the progress of a copy that a person has deleted.
+    /// Forgets the progress of a copy that a person has deleted. A copy without an entry may be of any age.
     private void identify(ByteString id, Time now, List<Effect> effects) {
-        if (!id.equals(entry.getTopicId()) || entry.getSinceMillis() == 0) {
+        if (!id.equals(entry.getTopicId())) {
             close(effects);
             partitions.clear();
             // An earlier process may have created and filled the copy, and ended before it stored the id.
-            boolean wasPending = entry.getTopicId().isEmpty() && entry.getSinceMillis() != 0;
-            long sinceMillis = wasPending ? entry.getSinceMillis() : now.wallMillis();
+            long sinceMillis = entry.getPendingConfigsCount() > 0 ? entry.getSinceMillis() : 0;
             entry = MirroredTopic.newBuilder().setTopicId(id).setSinceMillis(sinceMillis);
             checkpointMillis = 0;
+        }
+        if (id.isEmpty() && entry.getSinceMillis() == 0) {
+            entry.setSinceMillis(now.wallMillis());
         }
     }
 
@@ -197,11 +205,11 @@ final class FollowedTopic {
     /// Starts the due change. A creation or a reversal waits until its entry is stored, for a promotion to find.
     ///
     /// @return whether the entry must be stored first
-    boolean applyChange(@Nullable MirroredTopic stored, Time now, List<Effect> effects) {
+    boolean applyChange(@Nullable MirroredTopic stored, List<Effect> effects) {
         if (dueChange.isEmpty()) {
             return false;
         }
-        if (!(verdict instanceof Verdict.Adjust) && !entry(now).equals(stored)) {
+        if (!(verdict instanceof Verdict.Adjust) && !entry().equals(stored)) {
             return true;
         }
         effects.add(new Effect.Apply(name, dueChange.get()));
@@ -245,8 +253,7 @@ final class FollowedTopic {
             case LaneEvent.Missed gap -> entry.setMissedOffsets(entry.getMissedOffsets() + partition.missed(gap));
             case LaneEvent.KeysEqual _ -> partition.keysEqual();
             case LaneEvent.Broken broken -> {
-                long pauseMillisMax =
-                        context.intervalMillis() * (hasLasted(partition.refusal, now) ? REFUSED_INTERVALS : 1);
+                long pauseMillisMax = context.intervalMillis() * (hasLasted(partition.refusal) ? REFUSED_INTERVALS : 1);
                 partition.broken(broken, context.survey(), now, pauseMillisMax, effects);
             }
             case LaneEvent.Diverged diverged -> {
@@ -278,38 +285,43 @@ final class FollowedTopic {
         return entry.getSourceTopicId().equals(original.id());
     }
 
-    MirroredTopicState state(Time now) {
+    MirroredTopicState state() {
         if (verdict instanceof Verdict.Orphan) {
             return MirroredTopicState.MIRRORED_TOPIC_STATE_ORPHANED;
         }
-        return stopReason(now).isPresent()
+        return stopReason().isPresent()
                 ? MirroredTopicState.MIRRORED_TOPIC_STATE_STOPPED
                 : MirroredTopicState.MIRRORED_TOPIC_STATE_FOLLOWING;
     }
 
-    private Optional<String> stopReason(Time now) {
+    private Optional<String> stopReason() {
         return verdict instanceof Verdict.Stop(var reason)
                 ? Optional.of(reason)
                 : refusals()
-                        .filter(one -> hasLasted(Optional.of(one), now))
+                        .filter(one -> hasLasted(Optional.of(one)))
                         .map(Refusal::message)
                         .findFirst();
     }
 
     /// Returns a failure that holds the recovery point back.
-    Optional<String> obstacle(Time now) {
+    Optional<String> obstacle() {
         return refusals()
                 .findFirst()
-                .filter(_ -> state(now) == MirroredTopicState.MIRRORED_TOPIC_STATE_FOLLOWING)
+                .filter(_ -> state() == MirroredTopicState.MIRRORED_TOPIC_STATE_FOLLOWING)
                 .map(refusal -> "topic " + name + ", " + refusal.message());
     }
 
     private Stream<Refusal> refusals() {
-        return Stream.concat(refusedChange.stream(), partitions.stream().flatMap(one -> one.refusal.stream()));
+        return Stream.concat(
+                refusedChange.stream(),
+                partitions.stream()
+                        .map(one -> one.refusal)
+                        .filter(Optional::isPresent)
+                        .map(Optional::get));
     }
 
-    private boolean hasLasted(Optional<Refusal> refusal, Time now) {
-        return refusal.filter(one -> one.hasLasted(REFUSED_INTERVALS * context.intervalMillis(), now))
+    private boolean hasLasted(Optional<Refusal> refusal) {
+        return refusal.filter(one -> one.hasLasted(REFUSED_INTERVALS * context.intervalMillis()))
                 .isPresent();
     }
 
@@ -376,12 +388,12 @@ final class FollowedTopic {
         return new Progress.Offsets(total, lag, entry.getMissedOffsets());
     }
 
-    MirroredTopic entry(Time now) {
+    MirroredTopic entry() {
         var reason = verdict instanceof Verdict.Orphan
                 ? "the source has no such topic, so it stays closed. To remove it, run: weirlog topic delete " + name
-                : stopReason(now).orElse("");
+                : stopReason().orElse("");
         return entry.clone()
-                .setState(state(now))
+                .setState(state())
                 .setReason(reason)
                 .addAllPartitions(
                         partitions.stream().map(FollowedPartition::entry).toList())

@@ -100,17 +100,19 @@ final class Following implements FollowedTopic.Context {
     }
 
     void tick(Time now, List<Effect> effects) {
-        boolean isAwaited = false;
+        // A promotion takes a copy without an entry for an orphan, so no checkpoint may precede the entries.
+        boolean lacksEntry = !written.keySet().containsAll(topics.keySet());
+        boolean isAwaited = lacksEntry;
         for (var topic : topics.entrySet()) {
             var stored = written.get(topic.getKey());
-            isAwaited |= topic.getValue().applyChange(stored, now, effects);
+            isAwaited |= topic.getValue().applyChange(stored, effects);
             isAwaited |= topic.getValue().fillGaps(stored, effects);
         }
         if (writing.isDue(isAwaited && !hasWriteFailed ? 0 : intervalMillis(), now)) {
             write(now, effects);
         }
         // A checkpoint and a reading both change the stored delayed jobs, so they take turns.
-        if (pending.isPresent() && surveyProblem.isEmpty()) {
+        if (pending.isPresent() && surveyProblem.isEmpty() && !lacksEntry) {
             storing = pending.get().reached(topics, now, effects);
             storing.ifPresent(checkpoint -> effects.add(new Effect.Store(checkpoint)));
             pending = pending.filter(_ -> storing.isEmpty());
@@ -165,12 +167,12 @@ final class Following implements FollowedTopic.Context {
         topics.values().removeIf(FollowedTopic::isIgnored);
         pending = pending.filter(reading -> !reading.isVoidAfter(result));
         if (isReadingPositions) {
-            read(result, now);
+            read(result);
         }
     }
 
-    private void read(Survey result, Time now) {
-        readingProblem = Reading.lacking(result, topics, now)
+    private void read(Survey result) {
+        readingProblem = Reading.lacking(result, topics)
                 .map(name -> "a partition of the source's topic " + name + " has no leader that answers")
                 .orElse(result.problem());
         var ignored = new TreeSet<>(result.source().topics().keySet());
@@ -224,13 +226,13 @@ final class Following implements FollowedTopic.Context {
 
     /// Renews the claim, and stores the entries that have changed.
     private void write(Time now, List<Effect> effects) {
-        var problem = problem(now);
+        var problem = problem();
         if (!problem.equals(notedProblem)) {
             effects.add(new Effect.Note(problem.isEmpty() ? "the copying goes on" : problem));
             notedProblem = problem;
         }
         var entries = new TreeMap<String, MirroredTopic>(hasSurveyed ? Map.of() : written);
-        topics.forEach((name, topic) -> entries.put(name, topic.entry(now)));
+        topics.forEach((name, topic) -> entries.put(name, topic.entry()));
         var changes = new Changes();
         entries.forEach((name, entry) -> {
             var former = written.get(name);
@@ -264,10 +266,10 @@ final class Following implements FollowedTopic.Context {
         written = hasWriteFailed ? written : inWrite;
     }
 
-    private String problem(Time now) {
+    private String problem() {
         var problem = Stream.concat(
                         Stream.of(surveyProblem, storeProblem, readingProblem).filter(one -> !one.isEmpty()),
-                        topics.values().stream().flatMap(topic -> topic.obstacle(now).stream()))
+                        topics.values().stream().flatMap(topic -> topic.obstacle().stream()))
                 .findFirst()
                 .orElse("");
         return problem.substring(0, Math.min(problem.length(), PROBLEM_LENGTH_MAX));
@@ -279,13 +281,13 @@ final class Following implements FollowedTopic.Context {
                 .findAny();
     }
 
-    Progress progress(Time now) {
+    Progress progress() {
         var counts = new EnumMap<MirroredTopicState, Integer>(MirroredTopicState.class);
         long total = 0;
         long lag = 0;
         long missed = 0;
         for (var topic : topics.values()) {
-            var state = topic.state(now);
+            var state = topic.state();
             counts.merge(state, 1, Integer::sum);
             var offsets = topic.offsets();
             missed += offsets.missed();
@@ -297,7 +299,7 @@ final class Following implements FollowedTopic.Context {
         return new Progress(
                 true,
                 true,
-                problem(now),
+                problem(),
                 recoveryMillis(lastStored),
                 new Progress.Topics(
                         counts.getOrDefault(MirroredTopicState.MIRRORED_TOPIC_STATE_FOLLOWING, 0),

@@ -172,9 +172,9 @@ public final class MirrorMachine {
                                         .build()));
     }
 
-    public Progress progress(Time now) {
+    public Progress progress() {
         if (following != null) {
-            return following.progress(now);
+            return following.progress();
         }
         boolean isStandby = Admission.mayFollow(targetState);
         return Progress.waiting(

@@ -21,11 +21,11 @@ import java.util.stream.IntStream;
 record Reading(long number, Survey survey, Positions positions, Set<String> ignored) {
 
     /// Returns the first topic that follows, and whose ends the survey lacks.
-    static Optional<String> lacking(Survey survey, Map<String, FollowedTopic> topics, Time now) {
+    static Optional<String> lacking(Survey survey, Map<String, FollowedTopic> topics) {
         return survey.source().topics().keySet().stream()
                 .filter(name -> survey.source().extent(name).isEmpty())
                 .filter(name -> Optional.ofNullable(topics.get(name))
-                        .filter(one -> one.state(now) == MirroredTopicState.MIRRORED_TOPIC_STATE_FOLLOWING)
+                        .filter(one -> one.state() == MirroredTopicState.MIRRORED_TOPIC_STATE_FOLLOWING)
                         .isPresent())
                 .findFirst();
     }
@@ -61,11 +61,13 @@ record Reading(long number, Survey survey, Positions positions, Set<String> igno
             if (topic == null || ignored.contains(name)) {
                 continue;
             }
-            var state = topic.state(now);
             var extent = survey.source().extent(name);
-            if (state == MirroredTopicState.MIRRORED_TOPIC_STATE_STOPPED || extent.isEmpty()) {
+            // A topic that was deleted or created again is named too, so that no planned switch takes this checkpoint.
+            if (topic.state() != MirroredTopicState.MIRRORED_TOPIC_STATE_FOLLOWING
+                    || !topic.isCopyOf(original)
+                    || extent.isEmpty()) {
                 summary.addStoppedTopics(name);
-            } else if (state == MirroredTopicState.MIRRORED_TOPIC_STATE_FOLLOWING && topic.isCopyOf(original)) {
+            } else {
                 var copy = topic.reached(number, original, extent.get(), now, effects);
                 isReached &= copy.isPresent();
                 if (copy.isPresent()) {

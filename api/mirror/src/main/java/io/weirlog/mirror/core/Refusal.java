@@ -7,16 +7,23 @@ import java.util.OptionalLong;
 
 /// The latest of a series of failures.
 ///
-/// @param refusedMillis since when the failures have been of a kind that waiting does not mend
-record Refusal(String message, OptionalLong refusedMillis) {
+/// Only failures that waiting does not mend count as refusals. One of them before an outage must not stop a topic,
+/// because the checkpoints would then go on without it (Y3).
+///
+/// @param firstMillis the time of the first refusal
+/// @param lastedMillis the time from then to the latest one
+record Refusal(String message, OptionalLong firstMillis, long lastedMillis) {
     static Refusal after(Optional<Refusal> former, String what, Problem problem, Time now) {
-        var since = former.map(Refusal::refusedMillis).orElse(OptionalLong.empty());
-        return new Refusal(
-                what + ": " + problem.getMessage(),
-                since.isPresent() || RestoreProblems.isTransient(problem) ? since : OptionalLong.of(now.millis()));
+        var message = what + ": " + problem.getMessage();
+        var series = former.orElse(new Refusal(message, OptionalLong.empty(), 0));
+        if (RestoreProblems.isTransient(problem)) {
+            return new Refusal(message, series.firstMillis, series.lastedMillis);
+        }
+        long firstMillis = series.firstMillis.orElse(now.millis());
+        return new Refusal(message, OptionalLong.of(firstMillis), now.millis() - firstMillis);
     }
 
-    boolean hasLasted(long millis, Time now) {
-        return refusedMillis.isPresent() && now.millis() - refusedMillis.getAsLong() >= millis;
+    boolean hasLasted(long millis) {
+        return lastedMillis >= millis;
     }
 }

@@ -1,6 +1,7 @@
 package io.weirlog.mirror.core;
 
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.TopicView;
 import io.weirlog.mirror.state.Kind;
 import io.weirlog.server.Uuids;
@@ -11,9 +12,13 @@ import io.weirlog.v1.CreatePartitionsRequest;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.wire.MirrorMark;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /// Compares a topic of the source with the target's topic of the same name. No verdict deletes anything (Y7).
 ///
@@ -78,29 +83,44 @@ record TopicRules(ClusterView source, ClusterView target, FollowedConfigs config
     }
 
     private Verdict reverse(TopicView original, TopicView own) {
-        // The target has the fork if it was promoted for a test, and the source has stayed the primary.
-        var fork = fork(source, original, own).or(() -> fork(target, own, original));
-        if (fork.isEmpty()) {
+        // The target has a fork too if it was promoted for a drill. Its copy may have lagged then, for any time.
+        var forks = Stream.concat(
+                        fork(source, original, own).stream(),
+                        fork(target, own, original).stream()
+                                .map(fork -> fork.toBuilder().clearMillis().build()))
+                .toList();
+        if (forks.isEmpty()) {
             return stop(own, "the source's topic is not a copy of this cluster's");
         }
         var extent = target.extent(own.name());
         if (extent.isEmpty()) {
             return new Verdict.Await();
         }
-        var beyond = new ArrayList<String>();
-        for (int partition = 0; partition < own.partitions(); partition++) {
-            long common = partition < fork.get().getOffsetsCount() ? fork.get().getOffsets(partition) : 0;
-            long end = extent.get().ends().get(partition);
-            if (end > common) {
-                beyond.add(common + " to " + (end - 1) + " of partition " + partition);
-            }
-        }
-        if (!beyond.isEmpty()) {
-            return stop(own, "only this cluster has the offsets " + FollowedTopic.some(beyond));
-        }
         var change = alter(
                 own, Map.of(MirrorMark.CONFIG, mark(original, own.generation()).text()));
-        return new Verdict.Reverse(change, fork.get().getMillis(), isHandedOver(own));
+        for (var fork : forks) {
+            if (beyond(fork, extent.get()).isEmpty()) {
+                return new Verdict.Reverse(change, fork.getMillis(), isHandedOver(own));
+            }
+        }
+        var latest = Collections.max(
+                forks,
+                Comparator.comparingLong(fork -> fork.getOffsetsList().stream()
+                        .mapToLong(Long::longValue)
+                        .sum()));
+        return stop(own, "only this cluster has the offsets " + FollowedTopic.some(beyond(latest, extent.get())));
+    }
+
+    private static List<String> beyond(MirrorEnds fork, Extent own) {
+        var ranges = new ArrayList<String>();
+        for (int partition = 0; partition < own.ends().size(); partition++) {
+            long common = partition < fork.getOffsetsCount() ? fork.getOffsets(partition) : 0;
+            long end = own.ends().get(partition);
+            if (end > common) {
+                ranges.add(common + " to " + (end - 1) + " of partition " + partition);
+            }
+        }
+        return ranges;
     }
 
     private static Optional<MirrorEnds> fork(ClusterView promoted, TopicView copy, TopicView original) {

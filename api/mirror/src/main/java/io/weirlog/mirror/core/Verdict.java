@@ -10,7 +10,7 @@ sealed interface Verdict {
 
     /// The target's own topic becomes a copy.
     ///
-    /// @param forkMillis when the source took over
+    /// @param forkMillis when the source took over; 0 if it has stayed the primary
     record Reverse(Change.Alter change, long forkMillis, boolean isHandedOver) implements Verdict {}
 
     /// A partition that decides about a reversal has not answered.

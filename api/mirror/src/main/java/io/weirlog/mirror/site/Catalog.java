@@ -27,15 +27,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
 /// Reads a cluster's topics and their offsets. Its methods block. Not thread-safe.
 public final class Catalog {
-    /// A distant cluster needs many calls at a time.
-    private static final int CONCURRENCY = 64;
-
     private static final int PAGE_SIZE = 5_000;
     private static final int PARTITIONS_PER_REQUEST = 1_000;
 
@@ -52,41 +49,53 @@ public final class Catalog {
 
     /// Returns the selected topics, with every change that was acknowledged before the call.
     public SortedMap<String, TopicView> topics() {
-        var request = ListTopicsRequest.newBuilder().setPageSize(PAGE_SIZE).setNewest(true);
-        var names = new ArrayList<String>();
-        long index = Long.MAX_VALUE;
-        do {
-            var page = site.call(AdminServiceGrpc.getListTopicsMethod(), request.build());
-            page.getTopicsList().stream()
-                    .map(TopicSummary::getName)
-                    .filter(selected)
-                    .forEach(names::add);
-            index = Math.min(index, page.getMetadataIndex());
-            request.setPageToken(page.getNextPageToken());
-        } while (!request.getPageToken().isEmpty());
-        if (index != metadataIndex) {
-            long indexMin = index;
+        var listing = list();
+        if (listing.index() != metadataIndex) {
             var described = new TreeMap<String, TopicView>();
-            names.stream()
-                    .gather(Gatherers.mapConcurrent(CONCURRENCY, name -> site.retry(() -> describe(name, indexMin))))
-                    .flatMap(Optional::stream)
-                    .forEach(topic -> described.put(topic.name(), topic));
-            topics = Collections.unmodifiableSortedMap(described);
-            metadataIndex = index;
+            topics = site.retry(() -> complete(described, listing));
+            metadataIndex = listing.index();
         }
         return topics;
     }
 
-    private Optional<TopicView> describe(String name, long indexMin) {
-        var answer = site.find(
-                AdminServiceGrpc.getDescribeTopicMethod(),
-                DescribeTopicRequest.newBuilder().setName(name).build(),
-                Set.of(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC));
-        if (answer.isPresent() && answer.get().getMetadataIndex() < indexMin) {
+    private record Listing(List<String> names, long index) {}
+
+    private Listing list() {
+        var request = ListTopicsRequest.newBuilder().setPageSize(PAGE_SIZE).setNewest(true);
+        var pages = site.pages(AdminServiceGrpc.getListTopicsMethod(), request.build())
+                .toList();
+        var names = pages.stream()
+                .flatMap(page -> page.getTopicsList().stream())
+                .map(TopicSummary::getName)
+                .filter(selected);
+        return new Listing(names.toList(), pages.getFirst().getMetadataIndex());
+    }
+
+    /// Describes the listed topics that `described` lacks.
+    ///
+    /// A broker that lags does not know a new topic either, so only another listing proves a deletion (Y3).
+    private SortedMap<String, TopicView> complete(SortedMap<String, TopicView> described, Listing listing) {
+        var missing = new TreeSet<>(listing.names());
+        missing.removeAll(described.keySet());
+        for (var found :
+                Site.concurrently(missing, Site.DISTANT_CONCURRENCY, name -> describe(name, listing.index()))) {
+            found.ifPresent(topic -> described.put(topic.name(), topic));
+        }
+        missing.removeAll(described.keySet());
+        if (!missing.isEmpty() && list().names().stream().anyMatch(missing::contains)) {
             throw new ProblemException(ServerProblems.unavailable(
                     ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE, "a broker's metadata lag behind"));
         }
-        return answer.map(one -> view(one.getTopic()));
+        return Collections.unmodifiableSortedMap(described);
+    }
+
+    private Optional<TopicView> describe(String name, long indexMin) {
+        return site.find(
+                        AdminServiceGrpc.getDescribeTopicMethod(),
+                        DescribeTopicRequest.newBuilder().setName(name).build(),
+                        Set.of(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC))
+                .filter(answer -> answer.getMetadataIndex() >= indexMin)
+                .map(answer -> view(answer.getTopic()));
     }
 
     private TopicView view(Topic topic) {

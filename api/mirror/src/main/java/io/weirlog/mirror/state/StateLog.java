@@ -23,6 +23,7 @@ import io.weirlog.v1.Header;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.Record;
 import io.weirlog.v1.RecordList;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,10 +48,13 @@ public final class StateLog {
     private static final Set<ErrorReason> WENT_BACK =
             Set.of(ErrorReason.ERROR_REASON_TRUNCATED, ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE);
 
-    /// A restored cluster has new topics, so an archived state would be wrong there.
+    /// These replace the cluster's defaults. A restored cluster has new topics, so an archived state would be wrong.
     private static final Map<String, String> CONFIGS = Map.of(
             TopicConfigs.CLEANUP_POLICY, "compact",
             TopicConfigs.DURABILITY, "fsync",
+            TopicConfigs.KEY_SCHEMA_REQUIRED, "false",
+            TopicConfigs.VALUE_SCHEMA_REQUIRED, "false",
+            TopicConfigs.DELETE_RETENTION_MS, Long.toString(Duration.ofDays(1).toMillis()),
             TopicConfigs.MAX_MESSAGE_BYTES, Integer.toString(DelayedTopic.BATCH_BYTES_MAX),
             TopicConfigs.REMOTE_STORAGE_ENABLE, "false",
             TopicConfigs.SEGMENT_BYTES, Integer.toString(8 << 20),

@@ -1,0 +1,151 @@
+package io.weirlog.simulation.mirror;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.mirror.core.MirrorOptions;
+import io.weirlog.mirror.site.Catalog;
+import io.weirlog.mirror.site.Site;
+import io.weirlog.server.fixture.SomeRequests;
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
+import io.weirlog.v1.Record;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+/// A mirror after drills, pauses and changed configs.
+@VirtualTime
+class MirrorHistoriesTest {
+    private static final Map<String, String> COMPACTED = Map.of(
+            "cleanup.policy", "compact",
+            "delete.retention.ms", "20000",
+            "min.cleanable.dirty.ratio", "0",
+            "segment.ms", "1000");
+
+    @Test
+    void aDrillAfterTwoSwitchesCopiesNothingAgain() throws Exception {
+        try (var sites = new TwoSites()) {
+            var a = sites.a.node(1);
+            a.create("orders", 1);
+            a.append("orders", 0, "one");
+            var there = sites.follow();
+            var back = sites.run(sites.b, sites.a);
+            sites.awaitCheckpoint(there);
+            sites.demote(sites.a);
+            sites.promote(sites.b, false);
+            sites.awaitCheckpoint(back);
+            sites.demote(sites.b);
+            sites.promote(sites.a, false);
+            a.append("orders", 0, "two");
+            sites.awaitCheckpoint(there);
+
+            sites.promote(sites.b, true);
+            sites.demote(sites.b);
+            a.append("orders", 0, "three");
+            sites.awaitCheckpoint(there);
+
+            assertEquals("", reason(sites));
+            assertEquals(List.of("one", "two", "three"), sites.b.node(1).values("orders", 0));
+        }
+    }
+
+    @Test
+    void aTombstoneThatExpiresBeforeADrillIsNoticed() throws Exception {
+        try (var sites = new TwoSites()) {
+            copyAKeyAndLoseItsTombstone(sites);
+            sites.promote(sites.b, true);
+            sites.demote(sites.b);
+
+            sites.awaitCheckpoint(sites.run(sites.a, sites.b));
+            sites.b.runFor(TwoSites.INTERVAL.multipliedBy(2));
+
+            assertTrue(reason(sites).contains("that the source has deleted"), reason(sites));
+        }
+    }
+
+    @Test
+    void aTombstoneThatExpiresWhileItsTopicIsSkippedIsNoticed() throws Exception {
+        try (var sites = new TwoSites()) {
+            copyAKeyAndLoseItsTombstone(sites);
+            var skipping = new MirrorOptions(_ -> true, OptionalInt.empty(), Map.of(), TwoSites.INTERVAL);
+            try (var mirror = sites.run(sites.a, sites.b, skipping)) {
+                sites.awaitCheckpoint(mirror);
+                sites.awaitCheckpoint(mirror);
+            }
+
+            sites.awaitCheckpoint(sites.run(sites.a, sites.b));
+            sites.b.runFor(TwoSites.INTERVAL.multipliedBy(2));
+
+            assertTrue(reason(sites).contains("that the source has deleted"), reason(sites));
+        }
+    }
+
+    private static void copyAKeyAndLoseItsTombstone(TwoSites sites) throws Exception {
+        var a = sites.a.node(1);
+        a.create("orders", 1, COMPACTED);
+        append(a, key("gone").setValue(ByteString.copyFromUtf8("old")));
+        try (var mirror = sites.follow()) {
+            sites.awaitCheckpoint(mirror);
+        }
+        append(a, key("gone"));
+        for (int round = 0; a.fetch("orders", 0, 0).getRecords().getRecords(0).getOffset() < 2; round++) {
+            assertTrue(round < 30, "compaction keeps the tombstone");
+            sites.a.runFor(Duration.ofSeconds(10));
+            append(a, key("other").setValue(ByteString.copyFromUtf8("new")));
+        }
+    }
+
+    @Test
+    void aBatchIsCopiedAlthoughTheSourceHasLoweredItsLimit() throws Exception {
+        try (var sites = new TwoSites()) {
+            var a = sites.a.node(1);
+            a.create("orders", 1);
+            a.append("orders", 0, "x".repeat(5_000));
+            a.admin().alterTopic(SomeRequests.configRequest("orders", "max.message.bytes", "1000"));
+
+            sites.awaitCheckpoint(sites.follow());
+
+            assertEquals(1, sites.b.node(1).values("orders", 0).size(), reason(sites));
+        }
+    }
+
+    @Test
+    void aBrokerThatLagsHidesNoNewTopic() {
+        var cluster = new VirtualCluster(3, 1).startAll();
+        var addresses = cluster.clientAddresses();
+        try (var client = WeirlogClient.connect(addresses[1], addresses[2])) {
+            cluster.cut(3, 1);
+            cluster.node(1).admin().createTopic(SomeRequests.topicRequestOn("results", 1));
+            var hasListed = new AtomicBoolean();
+            var catalog = new Catalog(new Site(client), name -> {
+                if (!hasListed.getAndSet(true)) {
+                    cluster.kill(2);
+                }
+                return name.equals("results");
+            });
+
+            assertEquals(Set.of("results"), catalog.topics().keySet());
+        }
+    }
+
+    private static Record.Builder key(String key) {
+        return Record.newBuilder().setKey(ByteString.copyFromUtf8(key));
+    }
+
+    private static void append(VirtualNode node, Record.Builder record) {
+        node.producer().append(SomeRequests.appendRequest("orders", 0, SomeRequests.listOf(record)));
+    }
+
+    private static String reason(TwoSites sites) {
+        return Objects.toString(sites.status(sites.b).topics().getFirst().reason(), "");
+    }
+}
