@@ -266,7 +266,7 @@ public final class ProductionChecks {
                 .mapToLong(TopicArchiveStatus::getGivenUpRecords)
                 .sum();
         var others = topics.stream()
-                .filter(topic -> !ArchiveReporter.isArchived(topic))
+                .filter(ArchiveReporter::lacksBackup)
                 .map(TopicImage::name)
                 .toList();
         var lacking = "at most " + FindingTexts.count(atRisk + givenUp, "record");

@@ -17,6 +17,7 @@ import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.store.StoreFailure;
 import io.weirlog.v1.BrokerArchiveStatus;
 import io.weirlog.v1.TopicArchiveStatus;
+import io.weirlog.wire.MirrorMark;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -121,6 +122,11 @@ public final class ArchiveReporter implements AutoCloseable {
 
     public static boolean isArchived(TopicImage topic) {
         return TopicConfigs.effective(topic.configs()).isArchived();
+    }
+
+    /// A mirror's state needs no backup, because it would give a restored cluster the role of the lost one.
+    public static boolean lacksBackup(TopicImage topic) {
+        return !isArchived(topic) && !topic.name().equals(MirrorMark.STATE_TOPIC);
     }
 
     public static Stream<TopicImage> archived(MetadataImage image) {

@@ -144,7 +144,7 @@ class ProductionChecksTest {
         assertTrue(text.contains("These topics have no backup: clicks."), text);
         assertTrue(text.contains("New topics get no backup."), text);
 
-        unarchived = List.of();
+        unarchived = List.of("weirlog-mirror");
         setup(1).putSharedSettings("topic.defaults.remote.storage.enable", "true");
         assertFalse(check("backup").toString().contains("no backup"));
     }

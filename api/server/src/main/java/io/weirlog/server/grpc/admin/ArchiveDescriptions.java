@@ -49,7 +49,7 @@ record ArchiveDescriptions(TopicLookup topics, BrokerReports reports) {
                             .sum();
             long unarchived = image.topics().stream()
                     .filter(topic -> !InternalTopics.isInternal(topic.name(), image.featureLevel()))
-                    .filter(topic -> !ArchiveReporter.isArchived(topic) && rights.seesTopic(topic.name()))
+                    .filter(topic -> ArchiveReporter.lacksBackup(topic) && rights.seesTopic(topic.name()))
                     .count();
             return DescribeArchiveResponse.newBuilder()
                     .setUnarchivedTopics((int) unarchived)
