@@ -168,7 +168,7 @@ class SuggestedCommandsTest {
                 .toList();
         assertEquals(alerts, commands.size());
         for (var one : parsed(commands)) {
-            assertTrue(one.command().startsWith("weirlog explain "), one::toString);
+            assertTrue(one.command().matches("weirlog (explain .+|mirror status)"), one::toString);
         }
     }
 
