@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class Mirror implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Mirror.class);
     private static final long TICK_MILLIS_MAX = 100;
+    private static final long PAUSE_PER_TICK_TIME = 9;
     private static final long FAREWELL_SECONDS = 3;
 
     private final Site source;
@@ -35,6 +36,7 @@ public final class Mirror implements AutoCloseable {
     private final CompletableFuture<String> refusal = new CompletableFuture<>();
     private Session session;
     private boolean hasEnded;
+    private long nextTickMillis = Long.MIN_VALUE;
     private volatile Progress progress = Progress.waiting("", false, OptionalLong.empty());
     private volatile boolean missesTarget;
 
@@ -49,7 +51,7 @@ public final class Mirror implements AutoCloseable {
         machine = new MirrorMachine(options, UUID.randomUUID().toString());
         session = newSession();
         var tick = Duration.ofMillis(Math.clamp(options.interval().toMillis() / 5, 1, TICK_MILLIS_MAX));
-        var _ = Scheduler.nowAndEvery(tick, loop, "mirror", () -> step(new Event.Tick()));
+        var _ = Scheduler.nowAndEvery(tick, loop, "mirror", this::tick);
     }
 
     private Session newSession() {
@@ -68,6 +70,18 @@ public final class Mirror implements AutoCloseable {
     /// Returns whether all looks at the target have failed, so that its role is unknown.
     public boolean missesTarget() {
         return missesTarget;
+    }
+
+    /// A tick visits every partition, on the thread that also copies. So long ticks come less often.
+    private void tick() {
+        long begunMillis = now().millis();
+        if (begunMillis >= nextTickMillis) {
+            step(new Event.Tick());
+            long endedMillis = now().millis();
+            long pauseMillis = PAUSE_PER_TICK_TIME * (endedMillis - begunMillis);
+            nextTickMillis =
+                    endedMillis + Math.min(pauseMillis, options.interval().toMillis() / 5);
+        }
     }
 
     private void step(Event event) {

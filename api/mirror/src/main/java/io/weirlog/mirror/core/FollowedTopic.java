@@ -305,6 +305,9 @@ final class FollowedTopic {
 
     /// Returns a failure that holds the recovery point back.
     Optional<String> obstacle() {
+        if (verdict instanceof Verdict.Await) {
+            return Optional.of("a partition of the target's topic " + name + " has no leader that answers");
+        }
         return refusals()
                 .findFirst()
                 .filter(_ -> state() == MirroredTopicState.MIRRORED_TOPIC_STATE_FOLLOWING)

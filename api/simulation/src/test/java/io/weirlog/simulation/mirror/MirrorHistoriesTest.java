@@ -20,9 +20,11 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A mirror after drills, pauses and changed configs.
+@Tag("slow")
 @VirtualTime
 class MirrorHistoriesTest {
     private static final Map<String, String> COMPACTED = Map.of(
@@ -134,6 +136,51 @@ class MirrorHistoriesTest {
             });
 
             assertEquals(Set.of("results"), catalog.topics().keySet());
+        }
+    }
+
+    @Test
+    void aPartitionWithoutALeaderHoldsOnlyTheRecoveryPointBack() throws Exception {
+        try (var sites = new TwoSites(new VirtualCluster(2, 1), new VirtualCluster(1, 1))) {
+            var a = sites.a.node(1);
+            a.admin().createTopic(SomeRequests.topicRequestOn("orders", 1));
+            a.admin().createTopic(SomeRequests.topicRequestOn("results", 2));
+            sites.a.awaitServing();
+            var mirror = sites.follow();
+            sites.awaitCheckpoint(mirror);
+
+            sites.a.pause(2);
+            long pausedMillis = System.currentTimeMillis();
+            a.append("orders", 0, "one");
+            sites.a.runFor(Duration.ofMinutes(2));
+
+            assertEquals(List.of("one"), sites.b.node(1).values("orders", 0));
+            assertTrue(mirror.progress().recoveryMillis().orElseThrow() <= pausedMillis);
+            assertTrue(
+                    mirror.progress().problem().contains("results"),
+                    mirror.progress().problem());
+            assertEquals(2, mirror.progress().topics().following());
+            assertTrue(sites.notes.size() < 20, sites.notes.toString());
+            sites.a.resume(2);
+            sites.awaitCheckpoint(mirror);
+        }
+    }
+
+    @Test
+    void anIdleMirrorDescribesNoTopicAgain() throws Exception {
+        try (var sites = new TwoSites()) {
+            for (int number = 0; number < 10; number++) {
+                sites.a.node(1).create("topic-" + number, 1);
+            }
+            sites.awaitCheckpoint(sites.follow());
+            sites.a.runFor(Duration.ofSeconds(5));
+            long before = sites.a.calls("DescribeTopic");
+
+            sites.a.runFor(TwoSites.INTERVAL.multipliedBy(30));
+
+            // Each reading asks only for a few internal topics.
+            long calls = sites.a.calls("DescribeTopic") - before;
+            assertTrue(calls <= 3 * 31, calls + " calls");
         }
     }
 
