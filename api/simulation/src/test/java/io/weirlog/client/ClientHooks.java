@@ -11,6 +11,7 @@ import io.weirlog.simulation.runtime.Replaces;
 import io.weirlog.simulation.runtime.SimExecutor;
 import io.weirlog.simulation.runtime.SimProcess;
 import io.weirlog.simulation.runtime.SimThreads;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +44,11 @@ public final class ClientHooks {
                         address.host(),
                         address.port(),
                         List.of(new EndedCallGuard(), MetadataUtils.newAttachHeadersInterceptor(headers)));
+    }
+
+    @Replaces(Collections.class)
+    public static void shuffle(List<?> items) {
+        Collections.shuffle(items, current().random());
     }
 
     @Replaces(Thread.class)

@@ -60,7 +60,7 @@ final class MirrorClients {
     private boolean writes = true;
 
     /// Starts the programs.
-    MirrorClients(MirrorSim sim, MirrorSite site) {
+    MirrorClients(MirrorSim sim, MirrorSite site, boolean withWorkers) {
         this.sim = sim;
         this.site = site;
         this.process = sim.start("clients of " + site);
@@ -73,9 +73,11 @@ final class MirrorClients {
         write(MIRRORED_QUEUE, 2, this::put);
         write(MIRRORED_TRANSACTIONS, 3, this::transact);
         write(MIRRORED_SCHEMAS, 4, this::appendTyped);
-        var workers = new MirrorWorkers(sim, site, random);
-        repeat(MIRRORED_GROUP, 1 + random.nextInt(4), workers::readAsGroup);
-        repeat(MIRRORED_QUEUE, 1 + random.nextInt(4), workers::workJobs);
+        if (withWorkers) {
+            var workers = new MirrorWorkers(sim, site, random);
+            repeat(MIRRORED_GROUP, 1 + random.nextInt(4), workers::readAsGroup);
+            repeat(MIRRORED_QUEUE, 1 + random.nextInt(4), workers::workJobs);
+        }
     }
 
     /// Returns the topics that a run begins with, and their configs.

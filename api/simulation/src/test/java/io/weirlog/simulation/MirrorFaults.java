@@ -12,7 +12,6 @@ import static io.weirlog.simulation.MirrorTrait.SITE_POWER_CUTS;
 import static io.weirlog.simulation.MirrorTrait.SLOW_STREAMS;
 import static io.weirlog.simulation.MirrorTrait.TWO_MIRRORS;
 
-import io.weirlog.metadata.MetadataImage;
 import io.weirlog.mirror.Mirror;
 import io.weirlog.mirror.core.MirrorOptions;
 import java.time.Duration;
@@ -41,6 +40,7 @@ final class MirrorFaults {
 
     private final MirrorSim sim;
     private final Random random;
+    private final MirrorLosses losses;
     private final Duration interval;
     private final long distanceMicros;
     private final List<MirrorProcess> mirrors = new ArrayList<>();
@@ -89,6 +89,7 @@ final class MirrorFaults {
     MirrorFaults(MirrorSim sim) {
         this.sim = sim;
         this.random = sim.world.random("mirror faults");
+        this.losses = new MirrorLosses(sim, random);
         this.interval = Duration.ofMillis(random.nextLong(400, 1_000));
         this.distanceMicros = random.nextBoolean() ? 0 : random.nextLong(20_000);
         var strikes = STRIKES.stream().filter(sim::has).toList();
@@ -112,6 +113,10 @@ final class MirrorFaults {
         return mirrors.stream()
                 .map(one -> one.process + ": " + one.mirror.map(Mirror::progress))
                 .collect(Collectors.joining("; "));
+    }
+
+    boolean isCalm() {
+        return isCalm;
     }
 
     void begin() {
@@ -202,7 +207,7 @@ final class MirrorFaults {
                 repairLater(node::resume);
             }
             case SITE_LINKS -> cutOff(site, node);
-            case SITE_LOSSES -> loseRecords(random.nextInt(4) == 0 ? site : sim.primary());
+            case SITE_LOSSES -> losses.strike(random.nextInt(4) == 0 ? site : sim.primary());
             default -> throw new IllegalArgumentException(fault + " is no strike");
         }
     }
@@ -234,7 +239,7 @@ final class MirrorFaults {
         });
     }
 
-    private void takeDown(MirrorSite site, List<SimNode> nodes, boolean losesPower) {
+    void takeDown(MirrorSite site, List<SimNode> nodes, boolean losesPower) {
         for (var node : nodes) {
             if (node.isRunning()) {
                 end(node, losesPower);
@@ -266,28 +271,6 @@ final class MirrorFaults {
                 repairLater(() -> network.silenceBoth(node.number(), other.number(), false));
             }
         }
-    }
-
-    /// Cuts the power of a site, or lets the frail topic's leader go on alone and then kills it.
-    private void loseRecords(MirrorSite site) {
-        var leader = MetadataImage.of(site.cluster.sim.metadata.latest())
-                .topic(MirrorClients.FRAIL)
-                .flatMap(topic -> topic.partitions().getFirst().leader())
-                .map(id -> site.cluster.sim.node(id.value()));
-        if (leader.isEmpty() || site.nodes().size() == 1 || random.nextBoolean()) {
-            takeDown(site, site.nodes(), true);
-            return;
-        }
-        var network = site.cluster.sim.network;
-        var aloneMicros = 2_000_000;
-        site.nodes()
-                .forEach(node ->
-                        network.stall(leader.get().number(), node.number(), sim.world.nowMicros() + aloneMicros));
-        sim.world.after(aloneMicros - 1_000, () -> {
-            if (!isCalm) {
-                takeDown(site, List.of(leader.get()), false);
-            }
-        });
     }
 
     private void repairLater(Runnable repair) {

@@ -130,6 +130,8 @@ final class MirrorOracle implements MirrorSite.Listener {
             checkWhole(site, entry.getCheckpoint().getRecoveryMillis());
         }
         if (MirrorCommands.advisesDeletion(entry.getTopic())) {
+            var reason = entry.getTopic().getReason();
+            sim.world.count("mirror: stopped, " + reason.split("[.,:]", 2)[0].replaceAll("\\d+", "N"));
             check(
                     mustStop(site, name),
                     "%s in %s is stopped without a cause: %s",

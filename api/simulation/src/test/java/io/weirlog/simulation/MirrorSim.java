@@ -3,11 +3,14 @@ package io.weirlog.simulation;
 import static io.weirlog.simulation.ClusterOracle.check;
 import static io.weirlog.simulation.MirrorTrait.BOTH_DIRECTIONS;
 import static io.weirlog.simulation.MirrorTrait.FAILOVER;
+import static io.weirlog.simulation.MirrorTrait.FORCED_RETURN;
 import static io.weirlog.simulation.MirrorTrait.HASTY_SWITCH;
+import static io.weirlog.simulation.MirrorTrait.IDLE_WORKERS;
 import static io.weirlog.simulation.MirrorTrait.LIVING_PRIMARY;
 import static io.weirlog.simulation.MirrorTrait.MIRRORED_GROUP;
 import static io.weirlog.simulation.MirrorTrait.MIRRORED_QUEUE;
 import static io.weirlog.simulation.MirrorTrait.MIRRORED_SCHEMAS;
+import static io.weirlog.simulation.MirrorTrait.UNDONE_DEMOTION;
 import static io.weirlog.simulation.MirrorTrait.WAY_BACK;
 
 import io.weirlog.client.WeirlogClient;
@@ -117,20 +120,27 @@ final class MirrorSim {
     void play() {
         var users = setUp();
         work(2_000, 5_000);
+        if (has(UNDONE_DEMOTION)) {
+            demoteAndUndo();
+        }
         if (has(FAILOVER)) {
             failOver(users);
         } else {
             switchOver(users);
         }
         if (has(WAY_BACK)) {
-            users = use();
+            users = use(!has(IDLE_WORKERS));
             if (has(FAILOVER)) {
                 work(200, 1_500);
                 demoteLostSite();
             }
             faults.runMirrors(primary);
             work(500, 2_500);
-            switchOver(users);
+            if (has(FORCED_RETURN)) {
+                failOver(users);
+            } else {
+                switchOver(users);
+            }
         }
         finish();
     }
@@ -152,7 +162,7 @@ final class MirrorSim {
                     () -> first.call(QueueServiceGrpc.getCreateQueueMethod(), queue)
                             .isPresent());
         }
-        var users = use();
+        var users = use(true);
         run.spawn(oracle.work::auditGroup);
         run.sleep(random.nextLong(1_000_000));
         commands.insist(() -> commands.demote(second));
@@ -163,8 +173,8 @@ final class MirrorSim {
         return users;
     }
 
-    private Users use() {
-        return new Users(new MirrorClients(this, primary), new MirrorAdmin(this, primary));
+    private Users use(boolean withWorkers) {
+        return new Users(new MirrorClients(this, primary, withWorkers), new MirrorAdmin(this, primary));
     }
 
     /// Leaves the faults in force.
@@ -173,21 +183,30 @@ final class MirrorSim {
         run.sleep(1_000 * random.nextLong(millisMin, millisMax));
     }
 
+    /// The demotion may fail half-way, which the undoing must allow for.
+    private void demoteAndUndo() {
+        commands.demote(primary);
+        run.sleep(random.nextLong(1_500_000));
+        commands.insist(() -> commands.promote(primary, true));
+        work(0, 1_500);
+    }
+
     private void failOver(Users users) {
-        if (second.checkpoint.isEmpty()) {
+        var standby = other(primary);
+        if (standby.checkpoint.isEmpty()) {
             faults.calm();
-            await(() -> "no checkpoint: " + faults.describeMirrors(), () -> second.checkpoint.isPresent());
+            await(() -> "no checkpoint: " + faults.describeMirrors(), () -> standby.checkpoint.isPresent());
             work(0, 2_000);
         }
         users.kill();
         if (!has(LIVING_PRIMARY)) {
-            faults.lose(first);
+            faults.lose(primary);
         }
         oracle.isForced = true;
-        commands.insist(() -> commands.promote(second, true));
-        oracle.work.failedOver(second, second.lastCheckpoint);
+        commands.insist(() -> commands.promote(standby, true));
+        oracle.work.failedOver(standby, standby.lastCheckpoint);
         world.count("mirror: failover");
-        primary = second;
+        primary = standby;
         faults.promoted();
     }
 
@@ -274,7 +293,7 @@ final class MirrorSim {
 
     private void finish() {
         delayMillisMax = 1_000;
-        var users = use();
+        var users = use(true);
         work(500, 1_500);
         faults.calm();
         users.admin().kill();

@@ -50,7 +50,13 @@ enum MirrorTrait implements Ingredient {
     /// The mirrors of both directions run from the start, as the chart deploys them.
     BOTH_DIRECTIONS(30),
     /// A planned switch meets running clients and faults, and `promote` starts before `demote`.
-    HASTY_SWITCH(40);
+    HASTY_SWITCH(40),
+    /// The way back is a failover too.
+    FORCED_RETURN(20),
+    /// The first site is demoted while it has clients, and the demotion is undone.
+    UNDONE_DEMOTION(15),
+    /// The second site has no workers while it is the primary for a time.
+    IDLE_WORKERS(25);
 
     private static final long STREAM = 0x9E3779B97F4A7C15L;
 

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
@@ -207,19 +208,19 @@ final class SimLosses implements Activity {
                 new SimReplica(cluster, copy.node(), replica.id(), String.valueOf(directory.getFileName())));
         Optional<String> done = Optional.empty();
         if (kind == Fault.LOST_FOLDER) {
-            remove(disk, replica);
+            remove(disk, replica.directory());
             done = Optional.of(directory + " is gone");
         } else if (kind == Fault.SHORT_SEGMENT) {
             done = !flipped.isEmpty()
                     ? done
                     : new StoredLog(disk, directory).shortenBefore(saved.get().value(), random);
         } else if (replica.end().isBefore(saved.get())) {
-            replace(disk, replica, copy.disk());
+            replace(disk, replica.directory(), copy.disk());
             done = Optional.of(directory + " is back at offset " + replica.end());
         }
         if (done.isPresent() && disk.exists(directory) && isHidden(directory, before, disk, saved.get())) {
             world.count("loss above the saved watermark taken back");
-            replace(disk, replica, before);
+            replace(disk, replica.directory(), before);
             return Optional.empty();
         }
         done.ifPresent(_ -> harmed.add(new Harmed(copy.node(), replica, before, flipped)));
@@ -236,29 +237,29 @@ final class SimLosses implements Activity {
         return end >= Math.max(saved.value(), log.recordedSyncedEnd()) && end < whole.end();
     }
 
-    private static void remove(FaultyStorage disk, Replica replica) throws IOException {
-        if (disk.exists(replica.directory())) {
-            for (var name : disk.list(replica.directory())) {
-                disk.delete(replica.directory().resolve(name));
+    private static void remove(FaultyStorage disk, Path directory) throws IOException {
+        if (disk.exists(directory)) {
+            for (var name : disk.list(directory)) {
+                disk.delete(directory.resolve(name));
             }
-            disk.syncDirectory(replica.directory());
-            disk.delete(replica.directory());
-            disk.syncDirectory(replica.folder());
+            disk.syncDirectory(directory);
+            disk.delete(directory);
+            disk.syncDirectory(Objects.requireNonNull(directory.getParent()));
         }
     }
 
-    private static void replace(FaultyStorage disk, Replica replica, FaultyStorage source) throws IOException {
-        remove(disk, replica);
-        disk.createDirectories(replica.directory());
-        for (var name : source.list(replica.directory())) {
-            var file = replica.directory().resolve(name);
+    static void replace(FaultyStorage disk, Path directory, FaultyStorage source) throws IOException {
+        remove(disk, directory);
+        disk.createDirectories(directory);
+        for (var name : source.list(directory)) {
+            var file = directory.resolve(name);
             try (var out = disk.openForWrite(file)) {
                 out.write(0, ByteBuffer.wrap(source.content(file)));
                 out.syncData();
             }
         }
-        disk.syncDirectory(replica.directory());
-        disk.syncDirectory(replica.folder());
+        disk.syncDirectory(directory);
+        disk.syncDirectory(Objects.requireNonNull(directory.getParent()));
     }
 
     /// A replica that serves again has got over its loss. The operator's copy is outdated from then on, and later
@@ -299,7 +300,7 @@ final class SimLosses implements Activity {
             try {
                 // A single partition of a crashed node is complete only after a start on the copy.
                 JournalReplay.run(each.before(), each.replica().folder(), false);
-                replace(node.disk(), each.replica(), each.before());
+                replace(node.disk(), each.replica().directory(), each.before());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
