@@ -1,6 +1,7 @@
 package io.weirlog.log;
 
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.memory.FixedPool;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.MalformedBatchException;
@@ -29,8 +30,8 @@ public final class ContiguousBatches {
 
     /// A program other than a node keeps no account of its heap, and ends without heap. So the limit leaves room for
     /// all copies that a rewrite needs.
-    private static final LeasedUnpacking OUTSIDE_A_NODE = new LeasedUnpacking(
-            HeapAccount.unlimited().work(), (int) Math.min(Runtime.getRuntime().maxMemory() / 8, 1 << 30));
+    private static final LeasedUnpacking OUTSIDE_A_NODE =
+            new LeasedUnpacking(HeapAccount.unlimited().work(), (int) Math.min(FixedPool.HEAP_BYTES / 8, 1 << 30));
 
     private final LeasedUnpacking unpacking;
     private final Consumer<ByteBuffer> sink;
