@@ -82,21 +82,17 @@ weirlog_jvm_options() { # sets common_options, the same for all commands, and op
         *) break ;;
         esac
     done
+    # With less inlining the JVM's compiler ends much sooner, and the code is about as fast: on two processors it takes
+    # a third of them for minutes.
+    weirlog_lasting='-XX:MaxInlineLevel=4 -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000'
+    # Netty would take a stack trace for one buffer in 128.
+    weirlog_lasting="$weirlog_lasting -Dio.netty.leakDetection.level=disabled"
     case ${1:-} in
-    # The JVM chooses heap and collector by what the machine or container has. With less inlining its compiler ends
-    # much sooner, and the code is about as fast: on two processors it takes a third of them for minutes.
-    server | dev | quickstart)
-        options='-XX:MaxInlineLevel=4 -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000'
-        # Netty would take a stack trace for one buffer in 128.
-        options="$options -Dio.netty.leakDetection.level=disabled"
-        weirlog_memory_options '' ''
-        ;;
+    # The JVM chooses heap and collector by what the machine or container has.
+    server | dev | quickstart) options=$weirlog_lasting && weirlog_memory_options '' '' ;;
     produce | consume | migrate) options='' && weirlog_memory_options -XX:+UseSerialGC -Xmx512m ;;
     # A mirror runs for months. Without heap it must end, so that its supervisor starts it again.
-    mirror)
-        options='-XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled'
-        weirlog_memory_options -XX:+UseSerialGC -Xmx512m
-        ;;
+    mirror) options="$weirlog_lasting -XX:+ExitOnOutOfMemoryError" && weirlog_memory_options -XX:+UseSerialGC -Xmx512m ;;
     *) options=-XX:TieredStopAtLevel=1 && weirlog_memory_options -XX:+UseSerialGC -Xmx128m ;;
     esac
     # Without a locale, as in cron or a container, the JVM would read arguments as ASCII and change all other characters.
