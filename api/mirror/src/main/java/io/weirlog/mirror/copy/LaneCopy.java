@@ -65,9 +65,9 @@ final class LaneCopy {
     /// The source's leader epoch in the last batch that was parsed.
     private OptionalInt epoch;
 
-    private int inFlight;
-    /// Each acknowledgement raises it, so a partition that takes nothing holds little of the target's stream.
-    private int inFlightMax = 1;
+    /// Whether the lane sends only one batch until its next answer. A partition that takes nothing then holds little of
+    /// the target's stream.
+    private boolean isProbing = true;
     /// Whether the target held a message back at the last tick, and has answered nothing of this lane since.
     private boolean wasStuck;
 
@@ -192,7 +192,7 @@ final class LaneCopy {
 
     /// Returns the next batch to send, if there is one and the lane has room for it.
     Optional<ImportWindow.InFlightBatch> next() {
-        if (isEnded || inFlight >= inFlightMax) {
+        if (isEnded || (isProbing && !window.isEmpty())) {
             return Optional.empty();
         }
         try {
@@ -207,7 +207,6 @@ final class LaneCopy {
         if (ready.isEmpty() || !window.hasRoom(ready.element().remaining())) {
             return Optional.empty();
         }
-        inFlight++;
         return Optional.of(window.add(ready.remove()));
     }
 
@@ -251,8 +250,7 @@ final class LaneCopy {
         if (isEnded) {
             return;
         }
-        inFlight--;
-        inFlightMax = Math.min(inFlightMax + 1, IN_FLIGHT_MAX);
+        isProbing = false;
         wasStuck = false;
         var refusal = window.answered(result);
         while (!begun.isEmpty() && begun.element().end <= window.acknowledgedEnd()) {
@@ -276,11 +274,11 @@ final class LaneCopy {
     /// Gives the credit of a partition that the target does not take to the other lanes. A lane that only waits for
     /// its turn at a busy broker keeps its messages, or it might lose them before each turn.
     void tick() {
-        boolean isStuck = mayBegin() && (inFlight > 0 || target.isStalled());
+        boolean isStuck = mayBegin() && (!window.isEmpty() || target.isStalled());
         if (isStuck && wasStuck && source.lacksCredit()) {
             source.stopReading(this);
             dropWaiting();
-            inFlightMax = 1;
+            isProbing = true;
         }
         wasStuck = isStuck;
     }

@@ -89,7 +89,7 @@ final class LeaderCall<Q, R> {
         fail(ServerProblems.unavailable(ErrorReason.ERROR_REASON_TIMED_OUT, address + " " + predicate));
     }
 
-    void fail(Problem problem) {
+    private void fail(Problem problem) {
         if (!isEnded) {
             cancel();
             onEnd.accept(problem);

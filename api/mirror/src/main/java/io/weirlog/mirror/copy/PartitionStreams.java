@@ -5,6 +5,7 @@ import io.weirlog.mirror.core.Lane;
 import io.weirlog.mirror.core.LaneEvent;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.scheduler.Scheduler;
+import io.weirlog.server.Timers;
 import io.weirlog.storage.v1.MirroredPartition;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -123,11 +123,7 @@ public final class PartitionStreams implements AutoCloseable {
 
     private void requestTurn() {
         if (!isTurnDue.getAndSet(true)) {
-            try {
-                loop.execute(this::turn);
-            } catch (RejectedExecutionException _) {
-                // The mirror has stopped.
-            }
+            Timers.tryExecute(loop, this::turn);
         }
     }
 
@@ -174,10 +170,8 @@ public final class PartitionStreams implements AutoCloseable {
             gate.begin();
         } else if (!awaitsPause) {
             awaitsPause = true;
-            var _ = loop.schedule(
-                    () -> post(() -> awaitsPause = false),
-                    TimeUnit.NANOSECONDS.toMillis(pauseNanos) + 1,
-                    TimeUnit.MILLISECONDS);
+            Timers.trySchedule(
+                    loop, TimeUnit.NANOSECONDS.toMillis(pauseNanos) + 1, () -> post(() -> awaitsPause = false));
         }
     }
 

@@ -37,8 +37,8 @@ final class TargetStream {
     private static final Duration ANSWER_TIMEOUT = APPEND_TIMEOUT.multipliedBy(2);
     private static final Duration STALL_MIN = Duration.ofSeconds(1);
     private static final int IN_FLIGHT_MAX = 1024;
-    /// The broker stores the appends that reach a partition together with one write.
-    private static final int BATCHES_A_TURN = 8;
+    /// A lane's turn may take this part of the appends in flight.
+    private static final int TURNS_IN_FLIGHT_MIN = 8;
     /// The space in a request for the fields other than the batch.
     private static final int REQUEST_OVERHEAD_BYTES = 1024;
 
@@ -94,28 +94,29 @@ final class TargetStream {
                     .setTimeout(ProtoTimes.duration(APPEND_TIMEOUT));
             call.send(Framed.of(ProduceRequest.newBuilder().setInitial(initial).build()));
         }
-        while (!due.isEmpty() && hasRoom(streams)) {
-            var copy = due.removeFirst();
-            for (int sent = 0; ; sent++) {
-                if (sent == BATCHES_A_TURN || !hasRoom(streams)) {
-                    copy.wake();
-                    break;
-                }
-                var batch = copy.next();
-                if (batch.isEmpty()) {
-                    break;
-                }
-                send(copy, batch.get());
-            }
+        if (call == null || limits == null || call.isDraining()) {
+            return;
+        }
+        int appendsMax = Math.min(limits.getMaxInFlightAppends(), IN_FLIGHT_MAX);
+        int turnAppends = Math.ceilDiv(appendsMax, TURNS_IN_FLIGHT_MIN);
+        long bytesMax = limits.getMaxInFlightBytes() / Math.max(2, streams);
+        // The broker stores the appends that reach a partition together with one sync. So a turn waits until all of
+        // it fits. Otherwise each answer would admit one batch of the next lane, and a backlog would need a sync for
+        // each batch.
+        while (!due.isEmpty() && inFlight.size() + turnAppends <= appendsMax && inFlightBytes < bytesMax) {
+            sendTurn(due.removeFirst(), turnAppends, bytesMax);
         }
     }
 
-    private boolean hasRoom(int streams) {
-        return call != null
-                && limits != null
-                && !call.isDraining()
-                && inFlight.size() < Math.min(limits.getMaxInFlightAppends(), IN_FLIGHT_MAX)
-                && inFlightBytes < limits.getMaxInFlightBytes() / Math.max(2, streams);
+    private void sendTurn(LaneCopy copy, int appends, long bytesMax) {
+        for (int sent = 0; sent < appends && inFlightBytes < bytesMax; sent++) {
+            var batch = copy.next();
+            if (batch.isEmpty()) {
+                return;
+            }
+            send(copy, batch.get());
+        }
+        copy.wake();
     }
 
     private void send(LaneCopy copy, ImportWindow.InFlightBatch batch) {
