@@ -98,6 +98,11 @@ class MirrorRightsTest {
                 Rights.missing(source, target, TOPICS).stream()
                         .map(sentence -> sentence.replaceAll(".* lacks DESCRIBE on (.*): remove the deny rule.*", "$1"))
                         .toList());
+        assertEquals(
+                Rights.missing(source, target, TOPICS),
+                Rights.differences(source, target).subList(0, 2),
+                "a running mirror reports what is hidden from it");
+        run(a, "acl remove * --deny --operation describe:topic:secret-* --operation describe:group:hidden");
         checkDifferences();
     }
 
@@ -171,7 +176,7 @@ class MirrorRightsTest {
         }
         var many = Rights.differences(source, target);
         assertEquals(20, many.size());
-        assertEquals("there are 10 more differences", many.getLast());
+        assertEquals("there are 8 more differences", many.getLast());
     }
 
     private static void awaitCheckpoint(Mirror mirror) {

@@ -73,7 +73,8 @@ public final class Rights {
     }
 
     /// Returns a sentence for each of the first differences. The mirror's own logins do not count, because each of
-    /// them is needed in only one cluster.
+    /// them is needed in only one cluster. A new rule that hides a part of the source from the mirror counts too,
+    /// because no call would fail.
     public static List<String> differences(Site source, Site target) {
         var ownUsers = new HashSet<String>();
         for (var site : List.of(source, target)) {
@@ -84,10 +85,12 @@ public final class Rights {
         }
         var theirs = AccessFacts.of(source, ownUsers);
         var ours = AccessFacts.of(target, ownUsers);
-        var sentences = Stream.concat(
-                        Sets.difference(theirs, ours).stream().map(fact -> "only the source has " + fact),
-                        Sets.difference(ours, theirs).stream().map(fact -> "only the standby has " + fact))
-                .map(SafeText::of)
+        var reader = new Login(source, "source");
+        reader.needsToSeeAll();
+        var differences = Stream.concat(
+                Sets.difference(theirs, ours).stream().map(fact -> "only the source has " + fact),
+                Sets.difference(ours, theirs).stream().map(fact -> "only the standby has " + fact));
+        var sentences = Stream.concat(reader.missing().stream(), differences.map(SafeText::of))
                 .toList();
         if (sentences.size() <= SENTENCES_MAX) {
             return sentences;
