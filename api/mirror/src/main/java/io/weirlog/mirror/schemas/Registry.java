@@ -3,8 +3,11 @@ package io.weirlog.mirror.schemas;
 import io.grpc.Channel;
 import io.weirlog.coordinator.schemas.VersionKey;
 import io.weirlog.mirror.site.Site;
+import io.weirlog.server.ListenerNames;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.backup.ServiceCalls;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.AlterSchemaSettingsRequest;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.DeleteSchemasRequest;
@@ -51,6 +54,26 @@ final class Registry {
                         .filter(broker -> !broker.getFenced())
                         .flatMap(broker -> at(site, site.at(broker.getAddress())).stream())
                         .findFirst());
+    }
+
+    /// Works like [#of], but fails while a broker that may have `schemas.port` does not answer. Only a running broker
+    /// reports its ports.
+    static Optional<Registry> ofWholeCluster(Site site) {
+        var registry = of(site);
+        if (registry.isEmpty()) {
+            var request = DescribeClusterRequest.newBuilder().setWithVersions(true);
+            for (var broker : site.call(ClusterServiceGrpc.getDescribeClusterMethod(), request.build())
+                    .getBrokersList()) {
+                if (!broker.getError().isEmpty()
+                        || broker.getListenersList().stream()
+                                .anyMatch(port -> port.getName().equals(ListenerNames.SCHEMAS))) {
+                    throw new ProblemException(ServerProblems.unavailable(
+                            ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,
+                            "no broker serves the source's schemas: start the one at " + broker.getAddress()));
+                }
+            }
+        }
+        return registry;
     }
 
     private static Optional<Registry> at(Site site, Channel channel) {

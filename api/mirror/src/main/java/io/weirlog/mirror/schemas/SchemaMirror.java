@@ -85,7 +85,8 @@ public final class SchemaMirror {
     }
 
     private Versions copyVersions(RegistryLog.End end) {
-        var original = end.equals(RegistryLog.End.ABSENT) ? Optional.<Registry>empty() : Registry.of(source);
+        var original =
+                end.equals(RegistryLog.End.ABSENT) ? Optional.<Registry>empty() : Registry.ofWholeCluster(source);
         var result = original.flatMap(from -> targetFor(from).map(to -> new VersionCopy(from, to).run()));
         versions = new Versions(
                 end,
@@ -105,7 +106,7 @@ public final class SchemaMirror {
     }
 
     private Settings copySettings(List<RegistryLog.End> ends) {
-        var wanted = Registry.of(source).map(Registry::settings).orElseGet(TreeMap::new);
+        var wanted = Registry.ofWholeCluster(source).map(Registry::settings).orElseGet(TreeMap::new);
         var stopped = new TreeMap<String, String>();
         var registry = wanted.isEmpty() ? Optional.<Registry>empty() : Registry.of(target);
         if (registry.isPresent()) {

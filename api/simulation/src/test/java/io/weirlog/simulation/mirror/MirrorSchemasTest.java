@@ -262,6 +262,30 @@ class MirrorSchemasTest {
     }
 
     @Test
+    void recordsWaitWhileTheOnlyBrokerWithTheRegistryIsDown() throws Exception {
+        start(new VirtualCluster(3, 3).with(1, NodeKeys.SCHEMAS_PORT, "8081"), withRegistry());
+        sites.demote(sites.b);
+        int id;
+        try (var writer = WeirlogClient.builder()
+                .bootstrap(sites.a.node(1).clientAddress())
+                .bootstrapOnly(true)
+                .build()) {
+            id = writer.schemas().register("s", record("S")).getId();
+        }
+        sites.a.stop(1);
+        var mirror = new SchemaMirror(new Site(sites.a.node(2).client()), sites.site(sites.b));
+
+        var refusal = assertThrows(ProblemException.class, mirror::copy);
+
+        assertTrue(refusal.getMessage().contains("no broker serves"), refusal::getMessage);
+        sites.a.start(1);
+        sites.a.awaitServing();
+        sites.a.runFor(Duration.ofMinutes(1));
+        mirror.copy();
+        assertTrue(b.get(id).getSchema().getText().contains("\"S\""));
+    }
+
+    @Test
     void aReplacedLeaderOfTheRegistryHidesNoSchema() throws Exception {
         start(new VirtualCluster(3, 3).with(NodeKeys.SCHEMAS_PORT, "8081"), withRegistry());
         a.register("s", record("S"));
