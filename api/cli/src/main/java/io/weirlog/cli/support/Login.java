@@ -68,7 +68,9 @@ record Login(
                 .filter(Console::isTerminal)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "there is no terminal for the password prompt: use " + prefix + "login-password-file FILE"));
-        var password = terminal.readPassword("Password of %s: ", ErrorLines.oneLine(of));
+        // The user may have the same name in both clusters, and must not give one the other's password.
+        var where = prefix.equals(SourceOption.PREFIX) ? " in the source cluster" : "";
+        var password = terminal.readPassword("Password of %s%s: ", ErrorLines.oneLine(of), where);
         return password == null ? new char[0] : password;
     }
 

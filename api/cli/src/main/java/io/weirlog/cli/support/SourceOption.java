@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
 /// The environment's variables and the other options describe the first cluster, so none of them applies here. They
 /// would send that cluster's token to this one.
 public final class SourceOption {
-    private static final String PREFIX = "--from-";
+    static final String PREFIX = "--from-";
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command = CommandSpec.create(); // Replaced by picocli.

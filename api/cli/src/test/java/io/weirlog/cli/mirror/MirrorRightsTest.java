@@ -2,6 +2,7 @@ package io.weirlog.cli.mirror;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.Console;
@@ -12,6 +13,9 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.mirror.Mirror;
 import io.weirlog.mirror.core.MirrorOptions;
 import io.weirlog.mirror.rights.Rights;
+import io.weirlog.mirror.role.Demotion;
+import io.weirlog.mirror.role.Promotion;
+import io.weirlog.mirror.role.RoleChangeFailed;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.StateLog;
@@ -104,6 +108,27 @@ class MirrorRightsTest {
                 "a running mirror reports what is hidden from it");
         run(a, "acl remove * --deny --operation describe:topic:secret-* --operation describe:group:hidden");
         checkDifferences();
+    }
+
+    /// Lists leave out what a login may not see, so the commands would report success without the hidden topic.
+    @Test
+    void aChangeOfRoleNeedsToSeeEverything() throws Exception {
+        run(a, "topic create hidden -p 1");
+        run(a, "acl add reader --operation all:topic:* --operation all:group:* --operation all:cluster");
+        var denial = " reader --deny --operation describe:topic:hidden";
+        var timeout = Duration.ofSeconds(20);
+        run(a, "acl add" + denial);
+        var refusal = assertThrows(RoleChangeFailed.class, () -> new Demotion(source, timeout).run(_ -> {}));
+        assertTrue(
+                String.valueOf(refusal.getMessage()).contains("lacks DESCRIBE on the topic 'hidden'"),
+                refusal::getMessage);
+        assertEquals(0, new StateLog(source).read().end());
+
+        run(a, "mirror demote --yes");
+        assertThrows(RoleChangeFailed.class, () -> new Promotion(source, true, timeout).run(_ -> {}));
+        run(a, "acl remove" + denial);
+        new Promotion(source, true, timeout).run(_ -> {});
+        run(a, "mirror status");
     }
 
     /// Makes a mirror use each kind of call.

@@ -3,6 +3,7 @@ package io.weirlog.mirror.core;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.storage.v1.MirrorPhase;
+import io.weirlog.wire.MirrorMark;
 import java.util.List;
 
 /// Decides whether the target may follow the source.
@@ -49,7 +50,10 @@ sealed interface Admission {
         if (phase != MirrorPhase.MIRROR_PHASE_UNSPECIFIED) {
             return new Wait("neither cluster is a primary. weirlog mirror promote --force undoes a demotion");
         }
-        return target.topics().isEmpty() || hasFollowed(source, target) || hasFollowed(target, source)
+        return target.topics().isEmpty()
+                        || hasFollowed(source, target)
+                        || hasFollowed(target, source)
+                        || hasCopies(target, source)
                 ? new Follow()
                 : new Refuse("the target has topics that are not the source's, such as "
                         + target.topics().firstKey() + ". Delete them, or name them with --skip-topic. If the"
@@ -66,5 +70,12 @@ sealed interface Admission {
 
     private static boolean hasFollowed(ClusterView standby, ClusterView primary) {
         return standby.state().role().getSourceIdentity().equals(primary.identity());
+    }
+
+    /// The marks outlast a state that was deleted, or that a restore has left empty.
+    private static boolean hasCopies(ClusterView standby, ClusterView primary) {
+        return standby.topics().values().stream()
+                .flatMap(topic -> topic.mark().flatMap(MirrorMark::source).stream())
+                .anyMatch(source -> source.clusterIdentity().equals(primary.identity()));
     }
 }

@@ -65,6 +65,28 @@ public final class Rights {
                 .toList();
     }
 
+    /// Returns a sentence for each right that `demote` or `promote` lacks. Hidden topics and queues would cause no
+    /// error, so the command would leave them out and report success.
+    public static List<String> missingToChangeRole(Site site) {
+        var login = new Login(site, "cluster");
+        login.needs(
+                ACL_RESOURCE_TYPE_TOPIC,
+                List.of(Login.EVERY_NAME, MirrorMark.STATE_TOPIC),
+                ACL_OPERATION_CREATE,
+                ACL_OPERATION_ALTER_CONFIGS,
+                ACL_OPERATION_WRITE,
+                ACL_OPERATION_READ);
+        login.needs(
+                ACL_RESOURCE_TYPE_GROUP,
+                List.of(Login.EVERY_NAME),
+                ACL_OPERATION_READ,
+                ACL_OPERATION_ALTER_CONFIGS,
+                ACL_OPERATION_DELETE);
+        login.needsOnCluster(ACL_OPERATION_DESCRIBE, ACL_OPERATION_ALTER, ACL_OPERATION_ALTER_CONFIGS);
+        login.needsToSeeAll();
+        return login.missing();
+    }
+
     private static boolean hasRegistry(Site site) {
         var request = DescribeClusterRequest.newBuilder().setWithVersions(true);
         return site.call(ClusterServiceGrpc.getDescribeClusterMethod(), request.build()).getBrokersList().stream()

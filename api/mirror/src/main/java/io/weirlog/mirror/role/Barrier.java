@@ -1,5 +1,7 @@
 package io.weirlog.mirror.role;
 
+import static io.weirlog.server.MirrorProblems.SEALED_END_OFFSET;
+
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Status;
@@ -8,6 +10,7 @@ import io.grpc.stub.ClientCalls;
 import io.weirlog.log.ContiguousBatches;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.mirror.site.Extent;
+import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.site.TopicView;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ErrorReason;
@@ -38,9 +41,7 @@ import java.util.stream.IntStream;
 final class Barrier {
     private static final long PROBE_OFFSET = Long.MAX_VALUE / 2;
     private static final ByteString PROBE = ByteString.copyFrom(ContiguousBatches.gap(PROBE_OFFSET, PROBE_OFFSET + 1));
-    private static final String SEALED_END = "sealed_end_offset";
     private static final long PROBE_MILLIS = 3_000;
-    private static final int CONCURRENCY = 64;
 
     private final RoleChange change;
     private final Map<String, Extent> passed = new TreeMap<>();
@@ -105,7 +106,8 @@ final class Barrier {
         Set<Integer> silent = ConcurrentHashMap.newKeySet();
         var answers = topics.stream()
                 .flatMap(topic -> IntStream.range(0, topic.partitions()).mapToObj(number -> Map.entry(topic, number)))
-                .gather(Gatherers.mapConcurrent(CONCURRENCY, one -> probe(one.getKey(), one.getValue(), silent)))
+                .gather(Gatherers.mapConcurrent(
+                        Site.DISTANT_CONCURRENCY, one -> probe(one.getKey(), one.getValue(), silent)))
                 .toList()
                 .iterator();
         var sealed = new TreeMap<String, List<Long>>();
@@ -144,8 +146,8 @@ final class Barrier {
                 .setExpectedBaseOffset(PROBE_OFFSET)
                 .setBatch(PROBE);
         var problem = refusal(leader, request.build());
-        if (problem.containsMetadata(SEALED_END)) {
-            return new Probed(OptionalLong.of(Long.parseLong(problem.getMetadataOrThrow(SEALED_END))), "");
+        if (problem.containsMetadata(SEALED_END_OFFSET)) {
+            return new Probed(OptionalLong.of(Long.parseLong(problem.getMetadataOrThrow(SEALED_END_OFFSET))), "");
         }
         if (problem.getCode() == Status.Code.DEADLINE_EXCEEDED.value()) {
             silent.add(leader.getBrokerId());

@@ -14,14 +14,9 @@ import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.site.TopicView;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.storage.v1.MirrorPhase;
-import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.Broker;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.DescribeClusterRequest;
-import io.weirlog.v1.DescribeClusterResponse;
-import io.weirlog.v1.DescribeRecoveryRequest;
-import io.weirlog.v1.ListTopicsRequest;
-import io.weirlog.v1.RecoveryServiceGrpc;
 import io.weirlog.wire.MirrorMark;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,6 +64,7 @@ public final class Demotion {
         var plan = new ArrayList<String>();
         change.require(() -> {
             if (hasWork(change, change.log.read())) {
+                change.requireRights();
                 var open = change.catalog.topics().values().stream()
                         .filter(Demotion::needsClosing)
                         .map(TopicView::name)
@@ -94,12 +90,12 @@ public final class Demotion {
         if (plan(change).isEmpty()) {
             return;
         }
-        change.step(change.log::create);
-        boolean hasWork = change.claim(state -> Optional.of(hasWork(change, state))
-                .filter(Boolean::booleanValue)
-                .map(_ -> state.role().toBuilder()
+        change.createState();
+        boolean hasWork = change.claim(state -> hasWork(change, state)
+                ? Optional.of(state.role().toBuilder()
                         .setPhase(MirrorPhase.MIRROR_PHASE_DEMOTING)
-                        .clearDemotion()));
+                        .clearDemotion())
+                : Optional.empty());
         if (!hasWork) {
             return;
         }
@@ -135,27 +131,22 @@ public final class Demotion {
         return isComplete.get();
     }
 
-    /// Any broker takes a delayed job for a topic that it believes to be open, so the leaders are not enough.
+    /// Any broker takes a delayed job for a topic that it believes to be open, so the leaders are not enough. That
+    /// includes a fenced broker that still answers.
     private static void awaitBrokers(RoleChange change) throws RoleChangeFailed {
         var index = new AtomicLong();
-        change.step(() -> index.set(change.site
-                .call(
-                        AdminServiceGrpc.getListTopicsMethod(),
-                        ListTopicsRequest.newBuilder()
-                                .setPageSize(1)
-                                .setNewest(true)
-                                .build())
-                .getMetadataIndex()));
+        change.step(() -> index.set(change.site.newestIndex()));
         var patience = Collections.min(List.of(UNREACHABLE_MAX, change.timeout.dividedBy(2)));
         var informed = new HashSet<Integer>();
         change.require(() -> {
-            var brokers = describe(change).getBrokersList().stream()
-                    .filter(broker -> !broker.getFenced() && !informed.contains(broker.getBrokerId()))
+            var brokers = change.cluster().getBrokersList().stream()
+                    .filter(broker -> !informed.contains(broker.getBrokerId()))
                     .toList();
             var answers = Site.concurrently(brokers, broker -> metadataIndex(change.site, broker));
             var left = new ArrayList<Integer>();
             for (int i = 0; i < brokers.size(); i++) {
-                if (answers.get(i).orElse(0) >= index.get()) {
+                boolean isDown = answers.get(i).isEmpty() && brokers.get(i).getFenced();
+                if (isDown || answers.get(i).orElse(0) >= index.get()) {
                     informed.add(brokers.get(i).getBrokerId());
                 } else {
                     left.add(brokers.get(i).getBrokerId());
@@ -163,7 +154,8 @@ public final class Demotion {
             }
             boolean lags = answers.stream().anyMatch(one -> one.orElse(Long.MAX_VALUE) < index.get());
             if (!left.isEmpty() && (lags || change.waited().compareTo(patience) < 0)) {
-                return Optional.of(brokers(left) + " to learn that the topics are closed");
+                return Optional.of(brokers(left)
+                        + " to learn that the topics are closed (stop a broker that has lost the controllers)");
             }
             if (!left.isEmpty()) {
                 change.notes.accept(
@@ -190,7 +182,7 @@ public final class Demotion {
     }
 
     private static boolean hasWork(RoleChange change, MirrorState state) throws RoleChangeFailed {
-        int level = describe(change).getFeatureLevel();
+        int level = change.cluster().getFeatureLevel();
         if (!Feature.MIRRORS.isIn(level)) {
             throw new RoleChangeFailed(
                     "a mirror needs feature level " + Feature.MIRRORS.since() + ", but the cluster has level " + level
@@ -204,20 +196,14 @@ public final class Demotion {
             case MIRROR_PHASE_PROMOTING, UNRECOGNIZED ->
                 throw new RoleChangeFailed(RoleChange.unfinished(state.phase()).orElseThrow());
         };
-        if (hasWork) {
-            refuseRecovery(change);
-            refuseFilling(change, topics);
-        }
-        return hasWork;
-    }
-
-    private static void refuseRecovery(RoleChange change) throws RoleChangeFailed {
-        var recovery = change.site.call(
-                RecoveryServiceGrpc.getDescribeRecoveryMethod(), DescribeRecoveryRequest.getDefaultInstance());
-        if (recovery.getOpen()) {
+        if (hasWork && change.hasOpenRecovery()) {
             throw new RoleChangeFailed("the cluster has an open recovery, so its topics may still change:"
                     + " end it first, with the help of `weirlog recovery status`");
         }
+        if (hasWork) {
+            refuseFilling(change, topics);
+        }
+        return hasWork;
     }
 
     private static void refuseFilling(RoleChange change, Collection<TopicView> topics) throws RoleChangeFailed {
@@ -236,13 +222,8 @@ public final class Demotion {
     }
 
     /// A closed copy is an orphan, and stays as it is.
-    private static boolean needsClosing(TopicView topic) {
+    static boolean needsClosing(TopicView topic) {
         return !topic.isClosed()
                 || !(topic.isMarked(MirrorMark.State.DEMOTED) || topic.isMarked(MirrorMark.State.COPY));
-    }
-
-    private static DescribeClusterResponse describe(RoleChange change) {
-        return change.site.call(
-                ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance());
     }
 }

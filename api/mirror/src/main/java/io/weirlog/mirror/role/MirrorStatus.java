@@ -8,6 +8,7 @@ import io.weirlog.mirror.site.Catalog;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.site.TopicView;
 import io.weirlog.mirror.state.Kind;
+import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.mirror.state.StateLog;
 import io.weirlog.server.config.Units;
 import io.weirlog.server.request.ProblemException;
@@ -28,6 +29,8 @@ import java.util.Optional;
 /// @param notes sentences that need no action
 public record MirrorStatus(
         String role, Optional<Instant> recoveryPoint, List<Topic> topics, List<String> problems, List<String> notes) {
+    private static final Duration SKEW_MAX = Duration.ofSeconds(10);
+
     /// @param state `following`, `stopped` or `orphaned`
     public record Topic(String name, String state, String reason, long missedOffsets) {}
 
@@ -53,21 +56,31 @@ public record MirrorStatus(
         var phase = standby.state().phase();
         var orphans = topics.stream()
                 .filter(standby::isOrphaned)
-                .map(topic -> new Topic(topic.name(), "orphaned", "the former source had no such topic", 0))
+                .map(topic -> new Topic(
+                        topic.name(), "orphaned", "the former source had no such topic. " + Standby.ORPHAN_REMEDY, 0))
                 .toList();
         var problems = new ArrayList<String>();
         RoleChange.unfinished(phase).ifPresent(problems::add);
-        var sealed = topics.stream()
-                .filter(standby::isLeftClosed)
-                .map(TopicView::name)
-                .toList();
-        if (phase == MirrorPhase.MIRROR_PHASE_UNSPECIFIED && !sealed.isEmpty()) {
+        var closed = topics.stream().filter(standby::isLeftClosed).toList();
+        if (phase == MirrorPhase.MIRROR_PHASE_UNSPECIFIED && !closed.isEmpty()) {
+            var named = names(closed.stream().map(TopicView::name).toList());
             problems.add(
-                    "a demotion has left " + names(sealed) + " closed: undo it with `weirlog mirror promote --force`");
+                    standby.isLost(closed)
+                            ? "the content of " + MirrorState.TOPIC + " is lost, and these topics are closed: " + named
+                                    + ". To be a standby, run `weirlog mirror demote`. To open them, run `weirlog mirror promote --force`"
+                            : "a demotion has left " + named
+                                    + " closed: undo it with `weirlog mirror promote --force`");
         }
         boolean isDemoted = phase == MirrorPhase.MIRROR_PHASE_DEMOTED;
         if (isDemoted) {
             problems.add("there is no recovery point: no `weirlog mirror run` has found a primary to follow");
+            var open = topics.stream()
+                    .filter(Demotion::needsClosing)
+                    .map(TopicView::name)
+                    .toList();
+            if (!open.isEmpty()) {
+                problems.add("these topics still take records: " + names(open) + ". Repeat `weirlog mirror demote`");
+            }
         }
         return new MirrorStatus(isDemoted ? "demoted" : "primary", Optional.empty(), orphans, problems, List.of());
     }
@@ -80,6 +93,9 @@ public record MirrorStatus(
         var age = standby.recoveryPoint().map(Standby::age);
         if (age.isEmpty()) {
             problems.add("there is no recovery point yet" + cause);
+        } else if (standby.recoveryPoint().orElseThrow().isAfter(Instant.now().plus(SKEW_MAX))) {
+            problems.add(
+                    "the recovery point lies in the future, so its age is unknown: compare the clocks of this machine and of the mirror's");
         } else if (age.get().compareTo(lagMax) > 0) {
             problems.add("the recovery point is " + time(age.get()) + " old, which exceeds "
                     + Units.showDuration(lagMax) + cause);

@@ -34,8 +34,7 @@ import java.util.function.Predicate;
 /// ```
 ///
 /// The role records that a topic is prepared before the topic is opened. A repetition leaves the fork and the readers
-/// of
-/// such a topic alone, because clients may have gone on. An undone demotion has nothing to prepare.
+/// of such a topic alone, because clients may have gone on. An undone demotion has nothing to prepare.
 final class Opening {
     /// The other topics wait no longer than this for one that is not ready.
     private static final Duration TOGETHER_MAX = Duration.ofSeconds(3);
@@ -101,7 +100,7 @@ final class Opening {
     private SortedMap<String, String> openReady(boolean isHurried) throws RoleChangeFailed {
         var left = Marks.changeAll(
                 change,
-                topic -> isClosed(topic) && !topic.isMarked(MirrorMark.State.PROMOTED),
+                topic -> standby.isLeftClosed(topic) && !topic.isMarked(MirrorMark.State.PROMOTED),
                 topic -> Marks.marking(topic, standby.promoted(topic)));
         var _ = change.await(() -> barrier.look(topic -> isSealed(topic) && !isPrepared(topic))
                 .filter(_ -> !isHurried || change.waited().compareTo(TOGETHER_MAX) < 0));
@@ -126,7 +125,7 @@ final class Opening {
 
     /// The write at the end also proves that no other command has taken over since the topics were marked.
     private void prepare() throws RoleChangeFailed {
-        var unprepared = topics(topic -> isClosed(topic) && !isPrepared(topic));
+        var unprepared = topics(topic -> standby.isLeftClosed(topic) && !isPrepared(topic));
         var ready = unprepared.stream()
                 .filter(topic -> barrier.passed().containsKey(topic.name()))
                 .toList();
@@ -176,19 +175,15 @@ final class Opening {
             failures.add("the schema registry is still closed (" + e.getMessage() + ")");
             return;
         }
-        change.record(progress -> progress.setSubjectsOpen(true));
+        change.step(() -> change.write(new Changes(), progress -> progress.setSubjectsOpen(true)));
     }
 
     private List<TopicView> topics(Predicate<TopicView> selected) {
         return change.catalog.topics().values().stream().filter(selected).toList();
     }
 
-    private boolean isClosed(TopicView topic) {
-        return topic.isClosed() && standby.isPromotable(topic);
-    }
-
     private boolean isSealed(TopicView topic) {
-        return isClosed(topic) && topic.isMarked(MirrorMark.State.PROMOTED);
+        return standby.isLeftClosed(topic) && topic.isMarked(MirrorMark.State.PROMOTED);
     }
 
     private boolean isPrepared(TopicView topic) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /// The steps of `weirlog mirror promote`. Its methods block, and may be repeated after a kill.
@@ -35,6 +36,7 @@ public final class Promotion {
         var plan = new ArrayList<String>();
         change.step(() -> {
             if (hasWork(change, change.log.read())) {
+                change.requireRights();
                 plan.addAll(PromotionPlan.of(change, isForced));
             }
         });
@@ -44,7 +46,13 @@ public final class Promotion {
     /// @param notes gets a sentence for each wait and each warning
     public void run(Consumer<String> notes) throws RoleChangeFailed {
         var change = new RoleChange(site, timeout, notes);
-        change.step(change.log::read);
+        var isNeeded = new AtomicBoolean();
+        change.step(() -> isNeeded.set(hasWork(change, change.log.read())));
+        if (!isNeeded.get()) {
+            return;
+        }
+        change.step(change::requireRights);
+        change.createState();
         var finalCheckpoint = new FinalCheckpoint(change);
         if (!isForced) {
             finalCheckpoint.await();
@@ -81,11 +89,9 @@ public final class Promotion {
                 yield true;
             }
             case MIRROR_PHASE_DEMOTING, MIRROR_PHASE_DEMOTED -> mayUndo();
-            // A demotion that was overtaken by its undoing may have closed topics afterwards.
+            // A demotion that was overtaken by its undoing may have closed topics afterwards, or the state was deleted.
             case MIRROR_PHASE_UNSPECIFIED ->
-                state.end() > 0
-                        && change.catalog.topics().values().stream().anyMatch(new Standby(state)::isLeftClosed)
-                        && mayUndo();
+                change.catalog.topics().values().stream().anyMatch(new Standby(state)::isLeftClosed) && mayUndo();
             case UNRECOGNIZED ->
                 throw new RoleChangeFailed(RoleChange.unfinished(state.phase()).orElseThrow());
         };
@@ -94,8 +100,7 @@ public final class Promotion {
     private boolean mayUndo() throws RoleChangeFailed {
         if (!isForced) {
             throw new RoleChangeFailed(
-                    "this cluster was demoted, but is no standby: `weirlog mirror run` has not copied"
-                            + " into it since. Promote the other cluster, or undo the demotion with `weirlog mirror promote --force`");
+                    "this cluster was demoted, but is no standby, so it has no checkpoint to wait for. Promote the other cluster, or undo the demotion with `weirlog mirror promote --force`");
         }
         return true;
     }

@@ -8,6 +8,7 @@ import io.weirlog.mirror.readers.DelayedJobs;
 import io.weirlog.mirror.readers.StandbyReaders;
 import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.TopicView;
+import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.server.backup.RestoreProblems;
 import io.weirlog.server.request.ProblemException;
 import java.time.temporal.ChronoUnit;
@@ -29,13 +30,15 @@ final class PromotionPlan {
         this.change = change;
         this.standby = new Standby(change.log.state());
         this.topics = change.catalog.topics();
-        this.closed = topics.values().stream()
-                .filter(topic -> topic.isClosed() && standby.isPromotable(topic))
-                .toList();
+        this.closed = topics.values().stream().filter(standby::isLeftClosed).toList();
     }
 
     static List<String> of(RoleChange change, boolean isForced) {
         var plan = new PromotionPlan(change);
+        if (change.hasOpenRecovery()) {
+            plan.sentences.add(
+                    "This cluster has an open recovery, so topics may lack records or still change: see `weirlog recovery status`.");
+        }
         switch (change.role().getPhase()) {
             case MIRROR_PHASE_STANDBY -> {
                 plan.addRecoveryPoint(isForced);
@@ -105,13 +108,19 @@ final class PromotionPlan {
     }
 
     private void addTopics() {
-        add(
-                "Orphaned topics stay closed",
-                topics.values().stream()
-                        .filter(standby::isOrphaned)
-                        .map(TopicView::name)
-                        .toList());
-        sentences.add("Opens " + count(closed.size(), "topic") + " and the schema registry, and resumes the queues.");
+        var orphans = topics.values().stream()
+                .filter(standby::isOrphaned)
+                .map(TopicView::name)
+                .toList();
+        if (!orphans.isEmpty()) {
+            sentences.add("Orphaned topics stay closed: " + names(orphans) + ". " + Standby.ORPHAN_REMEDY + ".");
+        }
+        var opens = "Opens " + count(closed.size(), "topic");
+        sentences.add(
+                standby.isLost(closed)
+                        ? opens + " as they are, because the content of " + MirrorState.TOPIC
+                                + " is lost. The source's queues and delayed jobs are not set up. Afterwards, check `weirlog queue list` for paused queues, and `weirlog schema mode`."
+                        : opens + " and the schema registry, and resumes the queues.");
     }
 
     private void add(String heading, Collection<String> things) {

@@ -1,6 +1,8 @@
 package io.weirlog.mirror.role;
 
 import io.weirlog.common.Backoff;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.mirror.rights.Rights;
 import io.weirlog.mirror.site.Catalog;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.site.TopicView;
@@ -14,6 +16,11 @@ import io.weirlog.server.config.Units;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.MirrorPhase;
 import io.weirlog.storage.v1.MirrorRole;
+import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.DescribeClusterRequest;
+import io.weirlog.v1.DescribeClusterResponse;
+import io.weirlog.v1.DescribeRecoveryRequest;
+import io.weirlog.v1.RecoveryServiceGrpc;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -84,6 +91,43 @@ final class RoleChange {
         return log.state().role();
     }
 
+    DescribeClusterResponse cluster() {
+        return site.call(ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance());
+    }
+
+    boolean hasOpenRecovery() {
+        return site.call(RecoveryServiceGrpc.getDescribeRecoveryMethod(), DescribeRecoveryRequest.getDefaultInstance())
+                .getOpen();
+    }
+
+    void requireRights() throws RoleChangeFailed {
+        var missing = Rights.missingToChangeRole(site);
+        if (!missing.isEmpty()) {
+            throw new RoleChangeFailed(
+                    "nothing was changed, because the command needs an administrator's login, such as that of admin.env: "
+                            + missing.getFirst());
+        }
+    }
+
+    /// Creates the state's topic unless the cluster has a role already.
+    void createState() throws RoleChangeFailed {
+        step(() -> {
+            if (log.state().get(Kind.ROLE).isPresent()) {
+                return;
+            }
+            log.create();
+            // A client may have created the topic with the defaults, whose retention would delete the role.
+            var topic = new Catalog(site, MirrorState.TOPIC::equals).topics().get(MirrorState.TOPIC);
+            if (log.read().get(Kind.ROLE).isEmpty()
+                    && topic != null
+                    && !topic.config(TopicConfigs.CLEANUP_POLICY).equals("compact")) {
+                throw new RoleChangeFailed("the mirror needs the name " + MirrorState.TOPIC + ", but the cluster has a"
+                        + " topic of its own with it. Save its records, and run `weirlog topic delete "
+                        + MirrorState.TOPIC + "`");
+            }
+        });
+    }
+
     /// Writes the role that `claim` returns. Unless that continues a standby's promotion, it first discards the
     /// checkpoints of an earlier time as a standby, so that nothing mistakes them for current ones.
     ///
@@ -122,11 +166,6 @@ final class RoleChange {
             }
         }
         return isOvertaken;
-    }
-
-    /// Stores progress in the role.
-    void record(Consumer<MirrorRole.Builder> progress) throws RoleChangeFailed {
-        step(() -> write(new Changes(), progress));
     }
 
     /// Writes the role that ends the command.

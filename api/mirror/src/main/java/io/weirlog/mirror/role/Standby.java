@@ -16,6 +16,7 @@ import io.weirlog.wire.MirrorMark;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,8 @@ import java.util.TreeMap;
 
 /// Answers questions about a cluster's topics from the state that `run` has stored. It makes no calls.
 record Standby(MirrorState state) {
+    static final String ORPHAN_REMEDY = "To open one, run `weirlog topic alter NAME --delete-config importing`";
+
     /// `run` writes once in each interval, and another process takes over after as many silent ones.
     private static final int SILENT_INTERVALS = 3;
 
@@ -34,12 +37,15 @@ record Standby(MirrorState state) {
                         || (entry.getTopicId().isEmpty() && topic.mark().isPresent()));
     }
 
-    /// Returns whether the topic stays closed. A copy without an entry is an orphan of an earlier time.
+    /// Returns whether the topic stays closed. A copy without an entry is an orphan of an earlier time, unless the
+    /// state
+    /// knows of no such time because it was deleted.
     boolean isOrphaned(TopicView topic) {
         return topic.isClosed()
                 && entry(topic)
                         .map(entry -> entry.getState() == MirroredTopicState.MIRRORED_TOPIC_STATE_ORPHANED)
-                        .orElseGet(() -> topic.isMarked(MirrorMark.State.COPY));
+                        .orElseGet(() -> topic.isMarked(MirrorMark.State.COPY)
+                                && !state.role().getSourceIdentity().isEmpty());
     }
 
     /// Returns whether a promotion opens the topic, or has opened it.
@@ -47,9 +53,16 @@ record Standby(MirrorState state) {
         return topic.mark().isPresent() && !isOrphaned(topic);
     }
 
-    /// Returns whether the topic is sealed although a primary should have it open.
+    /// Returns whether the topic is closed although a primary should have it open.
     boolean isLeftClosed(TopicView topic) {
-        return Marks.isSealed(topic) && !isOrphaned(topic);
+        return topic.isClosed() && isPromotable(topic);
+    }
+
+    /// Returns whether the state that belongs to these closed topics is gone, as after a deletion or a restore.
+    boolean isLost(Collection<TopicView> closed) {
+        return state.get(Kind.ROLE).isEmpty()
+                || (state.role().getSourceIdentity().isEmpty()
+                        && closed.stream().anyMatch(topic -> topic.isMarked(MirrorMark.State.COPY)));
     }
 
     Optional<MirrorEnds> checkpointEnds(TopicView topic) {

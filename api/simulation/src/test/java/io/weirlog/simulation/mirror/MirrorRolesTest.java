@@ -373,6 +373,11 @@ class MirrorRolesTest {
         assertEquals(
                 List.of("gone"),
                 status.topics().stream().map(MirrorStatus.Topic::name).toList());
+        assertSays(
+                "--delete-config importing", List.of(status.topics().getFirst().reason()));
+        b.client().admin().alterTopic("gone", Map.of(), Set.of("importing"));
+        b.append("gone", 0, "again");
+        assertEquals(List.of(), sites.status(sites.b).topics());
     }
 
     /// A process that has stored this entry may still send its creation.
@@ -452,6 +457,78 @@ class MirrorRolesTest {
                 List.of(end), state(b).get(Kind.FORK, healthy).orElseThrow().getOffsetsList());
         assertEquals(List.of(end), state(b).get(Kind.FORK, lost).orElseThrow().getOffsetsList());
         assertEquals(List.of(), sites.status(b).problems());
+    }
+
+    @Test
+    void aStandbyWhoseStateIsDeletedFollowsAgainOrOpens() throws Exception {
+        var b = sites.b;
+        sites.a.createTopic(JOBS, 1);
+        sites.a.node(1).append(JOBS, 0, "one");
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+        b.node(1).deleteTopic(MirrorState.TOPIC);
+        assertSays("is lost, and these topics are closed: jobs", sites.status(b).problems());
+
+        sites.demote(b);
+        sites.a.node(1).append(JOBS, 0, "two");
+        sites.awaitCheckpoint(mirror);
+        mirror.close();
+        b.node(1).deleteTopic(MirrorState.TOPIC);
+        assertFails("promote --force", () -> sites.promote(b, false));
+        assertSays("delayed jobs are not set up", new Promotion(sites.site(b), true, LONG).plan());
+        sites.promote(b, true);
+
+        b.node(1).append(JOBS, 0, "three");
+        assertEquals(List.of("one", "two", "three"), b.node(1).values(JOBS, 0));
+        assertEquals(List.of(), sites.status(b).problems());
+    }
+
+    @Test
+    void aDemotionIsUndoneWithoutItsState() throws Exception {
+        sites.a.createTopic(JOBS, 1);
+        sites.demote(sites.a);
+        sites.a.createTopic("late", 1);
+        assertSays("still take records: late", sites.status(sites.a).problems());
+        sites.a.node(1).deleteTopic(MirrorState.TOPIC);
+
+        sites.promote(sites.a, true);
+
+        assertTrue(isOpen(sites.a, JOBS));
+    }
+
+    /// Such a broker still acknowledges delayed jobs, which the last checkpoint would lack.
+    @Test
+    void aDemotionWaitsForAFencedBrokerThatStillAnswers() throws Exception {
+        sites.close();
+        sites = new TwoSites(new VirtualCluster(3, 1), new VirtualCluster(1, 1));
+        var a = sites.a;
+        a.createTopic(JOBS, 1);
+        put(a, "first", Duration.ofHours(1), new ArrayList<>());
+        a.cut(3, 1);
+        a.runFor(Duration.ofSeconds(30));
+
+        assertFails("broker 3 to learn", () -> new Demotion(sites.site(a), SHORT).run(_ -> {}));
+        a.kill(3);
+        sites.demote(a);
+    }
+
+    @Test
+    void aUsersTopicDoesNotBecomeTheState() {
+        sites.a.createTopic(MirrorState.TOPIC, 1);
+        assertFails("weirlog topic delete weirlog-mirror", () -> sites.demote(sites.a));
+        assertEquals(0, end(sites.a, MirrorState.TOPIC));
+    }
+
+    @Test
+    void aRecoveryPointInTheFutureIsAProblem() throws Exception {
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+        mirror.close();
+        var log = new StateLog(sites.site(sites.b));
+        var checkpoint = log.read().get(Kind.CHECKPOINT).orElseThrow().toBuilder();
+        checkpoint.setRecoveryMillis(checkpoint.getRecoveryMillis() + LONG.toMillis());
+        log.write(new Changes().put(Kind.CHECKPOINT, checkpoint.build()));
+        assertSays("compare the clocks", sites.status(sites.b).problems());
     }
 
     /// Lets no call follow the first `calls`, and returns whether the command wanted more.
