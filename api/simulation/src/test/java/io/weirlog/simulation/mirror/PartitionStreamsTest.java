@@ -389,6 +389,30 @@ class PartitionStreamsTest {
     }
 
     @Test
+    void theBatchesOfABacklogShareTheTargetsSyncs() {
+        start();
+        int partitions = 60;
+        int batches = 33;
+        a.create("wide", partitions);
+        b.create("wide", partitions, Map.of("importing", "true", "durability", "fsync"));
+        var all = openAll(partitions);
+        copyTwoRecordsEach(all);
+        all.forEach(lanes::close);
+        for (var lane : all) {
+            IntStream.range(0, batches).forEach(_ -> a.append("wide", lane.partition(), "late"));
+        }
+        int before = sites.b.disk(1).faults().syncs();
+
+        var again = all.stream()
+                .map(lane -> lanes.open(lanes.lane("wide", lane.partition()), at(2)))
+                .toList();
+        again.forEach(lane -> lanes.awaitEnd(lane, 2 + batches));
+
+        int syncs = sites.b.disk(1).faults().syncs() - before;
+        assertTrue(syncs <= 4 * partitions, "syncs: " + syncs);
+    }
+
+    @Test
     void bootstrapBrokersForwardTheStreams() {
         start(new VirtualCluster(2, 1), new VirtualCluster(2, 1));
         a.create("wide", 4);
