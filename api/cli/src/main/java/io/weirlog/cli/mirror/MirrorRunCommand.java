@@ -42,6 +42,8 @@ final class MirrorRunCommand extends BaseCommand {
     private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
     private static final Duration INTERVAL_MAX = Duration.ofHours(1);
     private static final long LOOK_MILLIS = 200;
+    /// A topic's largest batch with its envelope. A message beyond the limit would end the stream of a whole broker.
+    private static final int MESSAGE_BYTES_MAX = 65 << 20;
 
     @Mixin
     private final SourceOption from = new SourceOption();
@@ -114,7 +116,7 @@ final class MirrorRunCommand extends BaseCommand {
 
     /// An address may be redirected to the other site, where the mirror would copy in the wrong direction.
     private static WeirlogClient.Builder configured(WeirlogClient.Builder client) {
-        return client.clientId("weirlog-mirror").sameCluster(true);
+        return client.clientId("weirlog-mirror").sameCluster(true).maxMessageBytes(MESSAGE_BYTES_MAX);
     }
 
     private static Optional<String> awaitRefusal(Mirror mirror) throws InterruptedException {
