@@ -24,7 +24,9 @@ import java.util.Optional;
 ///
 /// A promotion may follow any step. So the ends come before the positions that rest on them, and the recovery point
 /// after those. The starts move last, when the results of all work before them are stored.
-record CheckpointWriter(Site target, StateLog log, SchemaMirror schemas) {
+///
+/// @param delayScan stores the source's new delayed jobs
+record CheckpointWriter(Site target, StateLog log, SchemaMirror schemas, Runnable delayScan) {
     private static final int DELETIONS_PER_REQUEST = 1_000;
 
     void store(Checkpoint checkpoint) {
@@ -37,6 +39,7 @@ record CheckpointWriter(Site target, StateLog log, SchemaMirror schemas) {
             var ends = MirrorEnds.newBuilder()
                     .setTopicId(topic.copy().id())
                     .setSourceTopicId(topic.sourceId())
+                    .setSourceGeneration(topic.sourceGeneration())
                     .addAllOffsets(topic.extent().ends());
             var stored = log.state().get(Kind.ENDS, topic.copy().name());
             if (!stored.map(one -> one.toBuilder().clearMillis().build()).equals(Optional.of(ends.build()))) {
@@ -55,9 +58,14 @@ record CheckpointWriter(Site target, StateLog log, SchemaMirror schemas) {
                 .put(
                         Kind.CHECKPOINT,
                         checkpoint.summary().toBuilder()
-                                .addAllSkippedGroups(skipped)
+                                .addAllSkippedGroups(skipped.withMembers())
+                                .addAllRefusedGroups(skipped.refused())
                                 .build()));
-        moveStarts(checkpoint.deletions());
+        if (!checkpoint.deletions().isEmpty()) {
+            // The starts were read after the checkpoint's scan, so work before them may have delayed more jobs (Y3).
+            delayScan.run();
+            moveStarts(checkpoint.deletions());
+        }
     }
 
     /// A partition that refuses, as under a hold, fails alone. The next checkpoint asks it again.

@@ -11,6 +11,7 @@ import io.weirlog.mirror.core.Event;
 import io.weirlog.mirror.core.Lane;
 import io.weirlog.mirror.core.LaneEvent;
 import io.weirlog.mirror.core.MirrorOptions;
+import io.weirlog.mirror.readers.DelayedJobs;
 import io.weirlog.mirror.rights.Rights;
 import io.weirlog.mirror.schemas.SchemaMirror;
 import io.weirlog.mirror.site.Site;
@@ -169,7 +170,9 @@ final class Session implements AutoCloseable {
 
     void store(Checkpoint checkpoint) {
         attempt(
-                () -> new CheckpointWriter(target, log, schemas).store(checkpoint),
+                () -> new CheckpointWriter(
+                                target, log, schemas, () -> DelayedJobs.copyNew(source, log, options::copies))
+                        .store(checkpoint),
                 failure -> new Event.Stored(log.state(), failure));
     }
 

@@ -8,4 +8,4 @@ import io.weirlog.mirror.site.TopicView;
 ///
 /// @param copy its config `mirror` is the guard of each change
 /// @param extent the source's offsets at the checkpoint. The copy may have more partitions
-public record CopiedTopic(ByteString sourceId, TopicView copy, Extent extent) {}
+public record CopiedTopic(ByteString sourceId, int sourceGeneration, TopicView copy, Extent extent) {}

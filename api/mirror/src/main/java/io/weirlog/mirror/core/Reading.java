@@ -71,7 +71,7 @@ record Reading(long number, Survey survey, Positions positions, Set<String> igno
                 var copy = topic.reached(number, original, extent.get(), now, effects);
                 isReached &= copy.isPresent();
                 if (copy.isPresent()) {
-                    copied.add(new CopiedTopic(original.id(), copy.get(), extent.get()));
+                    copied.add(new CopiedTopic(original.id(), original.generation(), copy.get(), extent.get()));
                     deletions.addAll(topic.deletions(copied.getLast()));
                 }
             }

@@ -38,6 +38,7 @@ final class GroupOffsets {
     /// Offsets expire unless they are committed again.
     private static final Duration RENEWAL = Duration.ofHours(1);
 
+    private static final int NAMED_MAX = 100;
     private static final int PAGE_SIZE = 5_000;
     private static final int DELETIONS_PER_REQUEST = 1_000;
 
@@ -52,20 +53,21 @@ final class GroupOffsets {
     /// Gives the groups the source's offsets, and deletes all others.
     ///
     /// @param wanted returns the positions of one of the source's groups, or none
-    /// @return the groups that have members, and those that were refused, each with the reason
-    List<String> follow(Set<String> groups, Function<String, List<CheckpointPosition>> wanted) {
+    Readers.Skipped follow(Set<String> groups, Function<String, List<CheckpointPosition>> wanted) {
         var members = members();
-        var names = new TreeSet<>(groups);
-        names.addAll(members.keySet());
-        return each(names, name -> {
-            var positions = wanted.apply(name);
-            var present = members.containsKey(name) ? fetch(name) : Map.<Place, CommittedOffset>of();
-            if (members.getOrDefault(name, 0) > 0) {
-                return Optional.of(name).filter(_ -> !positions.isEmpty() || !present.isEmpty());
-            }
-            return ReadTopic.refusal(() -> replace(name, present, positions))
-                    .map(why -> ServerProblems.shortened(name) + " (" + why + ")");
-        });
+        var idle = new TreeSet<>(groups);
+        idle.addAll(members.keySet());
+        idle.removeIf(name -> members.getOrDefault(name, 0) > 0);
+        var refused = each(
+                idle,
+                name -> ReadTopic.refusal(() ->
+                                replace(name, members.containsKey(name) ? fetch(name) : Map.of(), wanted.apply(name)))
+                        .map(why -> ServerProblems.shortened(name) + " (" + why + ")"));
+        var busy = members.keySet().stream()
+                .filter(name -> !idle.contains(name) && !wanted.apply(name).isEmpty())
+                .limit(NAMED_MAX)
+                .map(ServerProblems::shortened);
+        return new Readers.Skipped(busy.toList(), refused);
     }
 
     private void replace(String group, Map<Place, CommittedOffset> present, List<CheckpointPosition> positions) {
@@ -90,7 +92,7 @@ final class GroupOffsets {
 
     /// Moves the offsets that lie outside the extents. A reset policy might skip records from there.
     ///
-    /// @return a sentence for each group that keeps such an offset
+    /// @return sentences about the first groups that keep such an offset
     List<String> confine() {
         return each(members().keySet(), name -> {
             var outside = fetch(name).values().stream()
@@ -107,14 +109,14 @@ final class GroupOffsets {
     }
 
     private boolean isOutside(CommittedOffset offset) {
-        var topic = topic(offset.getTopicId());
-        return topic.hasPartition(offset.getPartition())
-                && topic.clamp(offset.getPartition(), offset.getNextOffset()) != offset.getNextOffset();
+        return topic(offset.getTopicId()).clamp(offset.getPartition(), offset.getNextOffset())
+                != offset.getNextOffset();
     }
 
     private static List<String> each(Set<String> groups, Function<String, Optional<String>> step) {
         return Site.concurrently(groups, Site.DISTANT_CONCURRENCY, step).stream()
                 .flatMap(Optional::stream)
+                .limit(NAMED_MAX)
                 .toList();
     }
 
@@ -131,6 +133,7 @@ final class GroupOffsets {
         return members;
     }
 
+    /// Leaves out the partitions that are newer than the extents. The coordinator's offset 0 there must stay.
     private Map<Place, CommittedOffset> fetch(String group) {
         var request = FetchOffsetsRequest.newBuilder().setGroupId(group).setAnyGroupId(true);
         var offsets = new LinkedHashMap<Place, CommittedOffset>();
@@ -141,7 +144,8 @@ final class GroupOffsets {
                         Set.of(ErrorReason.ERROR_REASON_UNKNOWN_GROUP))
                 .stream()
                 .flatMap(response -> response.getOffsetsList().stream())
-                .filter(one -> topics.containsKey(one.getTopicId()))
+                .filter(one -> topics.containsKey(one.getTopicId())
+                        && topic(one.getTopicId()).hasPartition(one.getPartition()))
                 .forEach(one -> offsets.put(Place.of(one), one));
         return offsets;
     }

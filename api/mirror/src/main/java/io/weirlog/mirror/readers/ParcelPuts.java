@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.weirlog.common.TopicId;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.site.TopicView;
+import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
@@ -14,6 +15,8 @@ import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.DelayParcel;
+import io.weirlog.storage.v1.MirrorEnds;
+import io.weirlog.storage.v1.MirroredTopic;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.PutRequest;
 import io.weirlog.v1.QueueServiceGrpc;
@@ -53,16 +56,19 @@ final class ParcelPuts {
     ParcelPuts(Site site, MirrorState state, Collection<TopicView> topics) {
         this.site = site;
         promotion = state.role().getPromotion();
-        var entries = Readers.topics(state);
         for (var topic : topics) {
-            Optional.ofNullable(entries.get(topic.name()))
-                    .ifPresent(entry -> Uuids.topicId(entry.getSourceTopicId())
-                            .ifPresent(id -> targets.add(new Target(topic, id, entry.getSourceGeneration()))));
+            // An entry may lag behind a checkpoint, and the ends may be those of a deleted copy.
+            var entry = state.get(Kind.TOPIC, topic.name()).orElse(MirroredTopic.getDefaultInstance());
+            var ends = state.get(Kind.ENDS, topic.name())
+                    .filter(one -> one.getTopicId().equals(topic.id()));
+            int generation = ends.map(MirrorEnds::getSourceGeneration).orElse(entry.getSourceGeneration());
+            Uuids.topicId(ends.map(MirrorEnds::getSourceTopicId).orElse(entry.getSourceTopicId()))
+                    .ifPresent(id -> targets.add(new Target(topic, id, generation)));
         }
     }
 
     /// Returns whether the parcel is to be put. One of an earlier generation is void: a promotion has put it again.
-    boolean admit(DelayParcel parcel) {
+    private boolean admit(DelayParcel parcel) {
         var target = target(parcel);
         if (target.isEmpty()) {
             note(new Loss(parcel.getTopic(), parcel.getRecordCount(), "their topic has no promoted copy"));
@@ -75,7 +81,8 @@ final class ParcelPuts {
         return target(parcel).map(one -> one.topic().name()).orElse(parcel.getTopic());
     }
 
-    /// The parcels of a deleted topic follow it to its restore from the trash or the archive.
+    /// The parcels of a deleted topic follow it to its restore from the trash or the archive. Those of a topic from the
+    /// trash also go to the stopped copy of the deleted one.
     private Optional<Target> target(DelayParcel parcel) {
         return byAddress.computeIfAbsent(parcel.getTopicId(), address -> {
             var id = Uuids.topicId(address).orElseThrow();
@@ -83,6 +90,7 @@ final class ParcelPuts {
             return targets.stream()
                     .filter(one -> one.sourceId().equals(id)
                             || RestoredTopics.replaces(one.sourceId(), id)
+                            || RestoredTopics.replaces(id, one.sourceId())
                             || (one.topic().name().equals(parcel.getTopic())
                                     && RestoredTopics.sourceFingerprint(one.sourceId()) == fingerprint))
                     .findFirst();
@@ -91,10 +99,10 @@ final class ParcelPuts {
 
     /// The same arguments give the same requests.
     ///
-    /// @param parcels admitted ones, in the order of their due times
+    /// @param parcels in the order of their due times
     void put(List<DelayParcel> parcels, long nowMillis) {
         var lanes = new LinkedHashMap<Lane, List<DelayParcel>>();
-        for (var parcel : parcels) {
+        for (var parcel : parcels.stream().filter(this::admit).toList()) {
             var target = target(parcel).orElseThrow();
             var lane = new Lane(
                     target,

@@ -100,9 +100,10 @@ final class ParcelRelease {
         return held;
     }
 
-    private boolean admit(DelayParcel parcel) {
+    /// The parcels of a topic that is deleted meanwhile still count, or a repetition would skip others in their place.
+    private boolean isInPass(DelayParcel parcel) {
         var topic = puts.topicOf(parcel);
-        return (only.isEmpty() || only.contains(topic)) && !held.contains(topic) && puts.admit(parcel);
+        return (only.isEmpty() || only.contains(topic)) && !held.contains(topic);
     }
 
     private static Changes storing(MirrorPuts progress) {
@@ -119,7 +120,7 @@ final class ParcelRelease {
         var items = new ArrayList<Item>();
         read(entries.keySet(), (name, parcel) -> {
             lastDueMillis.merge(name, parcel.getDueMillis(), Math::max);
-            if (parcel.getDueMillis() >= progress.getDueMillis() && seen.add(parcel.getId()) && admit(parcel)) {
+            if (parcel.getDueMillis() >= progress.getDueMillis() && seen.add(parcel.getId()) && isInPass(parcel)) {
                 items.add(new Item(parcel.getDueMillis(), parcel.getId(), parcel.getSerializedSize(), name));
             }
         });

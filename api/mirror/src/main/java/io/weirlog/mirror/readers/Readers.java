@@ -31,6 +31,11 @@ import java.util.stream.Stream;
 public final class Readers {
     private Readers() {}
 
+    /// The first of the groups whose offsets do not follow.
+    ///
+    /// @param refused each is followed by the target's reason, in parentheses
+    public record Skipped(List<String> withMembers, List<String> refused) {}
+
     /// Returns all groups and queues, or fails. A queue that only the source's demotion has paused counts as running.
     /// In a demoted source, it awaits the offsets of transactions that are ending.
     public static List<PackedReader> survey(Site source, MirrorState sourceState) {
@@ -57,10 +62,7 @@ public final class Readers {
     }
 
     /// Commits the groups' offsets in these topics, and stores the queues.
-    ///
-    /// @return the groups that were skipped, because they have members in the target. A group that the target has
-    ///     refused is followed by the reason, in parentheses
-    public static List<String> store(Site target, StateLog log, List<PackedReader> readers, List<CopiedTopic> topics) {
+    public static Skipped store(Site target, StateLog log, List<PackedReader> readers, List<CopiedTopic> topics) {
         var copies = ReadTopic.bySourceId(topics);
         var groups = new HashMap<String, PackedReader>();
         var queues = new ArrayList<CheckpointReader>();
@@ -104,7 +106,7 @@ public final class Readers {
     }
 
     /// Returns the topics' entries. Those are written once in an interval, so the ids of a checkpoint fill their gaps.
-    static SortedMap<String, MirroredTopic> topics(MirrorState state) {
+    private static SortedMap<String, MirroredTopic> topics(MirrorState state) {
         var topics = state.all(Kind.TOPIC);
         state.all(Kind.ENDS).forEach((name, ends) -> {
             var entry = topics.getOrDefault(name, MirroredTopic.getDefaultInstance());

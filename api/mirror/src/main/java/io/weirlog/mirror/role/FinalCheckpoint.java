@@ -106,6 +106,8 @@ final class FinalCheckpoint {
             return Optional.of("the copy of " + Marks.describe(stopped));
         }
         var subjects = standby.stoppedSubjects().keySet();
-        return subjects.isEmpty() ? Optional.empty() : Optional.of("the stopped subjects " + names(subjects));
+        return subjects.isEmpty()
+                ? standby.refusedGroups().map(groups -> "the offsets of " + groups)
+                : Optional.of("the stopped subjects " + names(subjects));
     }
 }

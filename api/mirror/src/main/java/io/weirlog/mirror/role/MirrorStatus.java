@@ -107,6 +107,7 @@ public record MirrorStatus(
         state.get(Kind.PROCESS)
                 .ifPresent(process ->
                         process.getDifferentRightsList().forEach(one -> problems.add("the rights differ: " + one)));
+        standby.refusedGroups().ifPresent(groups -> problems.add("this cluster refuses the offsets of " + groups));
         state.get(Kind.CHECKPOINT)
                 .map(MirrorCheckpoint::getSkippedGroupsList)
                 .filter(groups -> !groups.isEmpty())

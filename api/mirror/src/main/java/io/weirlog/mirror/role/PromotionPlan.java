@@ -70,6 +70,7 @@ final class PromotionPlan {
             sentences.add("Stopped, and older than the recovery point: " + Marks.describe(stopped) + ".");
         }
         add("Stopped subjects of the schema registry", standby.stoppedSubjects().keySet());
+        standby.refusedGroups().ifPresent(groups -> sentences.add("This cluster lacks the offsets of " + groups + "."));
         add("These copies have been deleted", standby.deletedCopies(topics));
         var extents = extents();
         add("These partitions end before the checkpoint", standby.shortPartitions(topics, extents));

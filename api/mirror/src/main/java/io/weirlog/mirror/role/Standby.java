@@ -1,5 +1,6 @@
 package io.weirlog.mirror.role;
 
+import static io.weirlog.server.explain.text.FindingTexts.names;
 import static io.weirlog.server.explain.text.FindingTexts.time;
 
 import io.weirlog.mirror.site.Extent;
@@ -88,6 +89,13 @@ record Standby(MirrorState state) {
             }
         });
         return stopped;
+    }
+
+    /// Names the groups whose offsets the last checkpoint could not commit.
+    Optional<String> refusedGroups() {
+        return state.get(Kind.CHECKPOINT)
+                .filter(checkpoint -> checkpoint.getRefusedGroupsCount() > 0)
+                .map(checkpoint -> "the groups " + names(checkpoint.getRefusedGroupsList()));
     }
 
     SortedMap<String, String> stoppedSubjects() {

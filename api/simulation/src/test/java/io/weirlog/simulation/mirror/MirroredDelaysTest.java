@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.TrashRestore;
+import io.weirlog.mirror.core.MirrorOptions;
 import io.weirlog.mirror.readers.DelayedJobs;
 import io.weirlog.mirror.site.Catalog;
 import io.weirlog.mirror.site.Site;
@@ -19,7 +20,10 @@ import io.weirlog.server.request.ProblemException;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
+import io.weirlog.storage.v1.MirrorDelays;
+import io.weirlog.storage.v1.MirrorEnds;
 import io.weirlog.storage.v1.MirrorParcels;
+import io.weirlog.storage.v1.MirrorPuts;
 import io.weirlog.storage.v1.MirroredTopic;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.RecordList;
@@ -28,8 +32,10 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntToLongFunction;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -124,6 +130,70 @@ class MirroredDelaysTest {
 
         assertEquals(List.of("restored"), delivered(b));
         assertEquals(List.of(), b.committedValues("other", 0));
+    }
+
+    @Test
+    void jobsOfATopicFromTheTrashGoToTheStoppedCopy() throws Exception {
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+        a.deleteTopic("mail");
+        a.client().trash().restore(TrashRestore.of("mail"), Duration.ofMinutes(1), _ -> {});
+        put(a, 30, "new");
+        sites.awaitCheckpoint(mirror);
+
+        sites.promote(sites.b, true);
+        sites.b.runFor(Duration.ofSeconds(40));
+
+        assertEquals(List.of("new"), delivered(b));
+    }
+
+    @Test
+    void aStartNeverPassesAJobWhoseDelayedResultIsNotStored() throws Exception {
+        a.write("mail", 0, 0, 2);
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+        mirror.close();
+        a.create("trigger", 1);
+        put(a, "trigger", Instant.now().plusSeconds(3_000), "trigger");
+        var listings = new AtomicInteger();
+        // The options are asked about each scanned parcel and each listed topic. So the worker ends after a scan.
+        Predicate<String> working = topic -> {
+            if (topic.equals("mail") && stored().contains("trigger") && listings.getAndIncrement() == 0) {
+                put(a, 3_000, "result");
+                a.admin().deleteRecords(SomeRequests.deletionRequest("mail", 1));
+            }
+            return false;
+        };
+        sites.run(sites.a, sites.b, new MirrorOptions(working, OptionalInt.empty(), Map.of(), TwoSites.INTERVAL));
+        var catalog = new Catalog(sites.site(sites.b), "mail"::equals);
+
+        await(() -> catalog.extents(catalog.topics().values()).values().stream()
+                .anyMatch(one -> one.starts().getFirst() == 1));
+
+        assertEquals(List.of("result", "trigger"), stored());
+    }
+
+    @Test
+    void aRepetitionSkipsNoJobInPlaceOfThoseOfADeletedTopic() {
+        var log = promotedWith(List.of("put", "left"), _ -> 5);
+        var entry =
+                log.state().get(Kind.PARCELS, "00/1").orElseThrow().toBuilder().addAllParcels(log.parcels("00/1"));
+        entry.getParcelsBuilder(0)
+                .getParcelBuilder()
+                .setTopic("gone")
+                .setTopicId(b.describe("mail").getTopicId());
+        var progress = MirrorPuts.newBuilder().setDueMillis(5).setCount(1).setNowMillis(9);
+        log.write(new Changes()
+                .put(Kind.PARCELS, "00/1", entry.build())
+                .put(
+                        Kind.DELAYS,
+                        "put",
+                        MirrorDelays.newBuilder().setPuts(progress).build()));
+        var site = sites.site(sites.b);
+
+        DelayedJobs.putAll(site, log, new Catalog(site, "mail"::equals).topics().values());
+
+        assertEquals(List.of("left"), delivered(b));
     }
 
     @Test
@@ -255,10 +325,16 @@ class MirroredDelaysTest {
         log().create();
         var log = log();
         log.write(new Changes()
+                // The topic's entry lags behind the checkpoint.
                 .put(
                         Kind.TOPIC,
                         "mail",
-                        MirroredTopic.newBuilder()
+                        MirroredTopic.newBuilder().setSourceTopicId(id).build())
+                .put(
+                        Kind.ENDS,
+                        "mail",
+                        MirrorEnds.newBuilder()
+                                .setTopicId(b.describe("mail").getTopicId())
                                 .setSourceTopicId(id)
                                 .setSourceGeneration(1)
                                 .build())

@@ -2,6 +2,7 @@ package io.weirlog.simulation.mirror;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.CallOptions;
@@ -10,8 +11,10 @@ import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.weirlog.mirror.core.CopiedTopic;
 import io.weirlog.mirror.readers.Readers;
+import io.weirlog.mirror.role.RoleChangeFailed;
 import io.weirlog.mirror.site.Catalog;
 import io.weirlog.mirror.site.Site;
+import io.weirlog.mirror.state.Changes;
 import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.mirror.state.StateLog;
@@ -183,8 +186,47 @@ class MirroredGroupsTest {
 
         var skipped = Readers.store(site, log(site), List.of(PackedReader.of(bad), PackedReader.of(good)), topics);
 
-        assertEquals(List.of("bad (offset metadata has at most 4096 bytes: shorten it from 5000)"), skipped);
+        assertEquals(List.of("bad (offset metadata has at most 4096 bytes: shorten it from 5000)"), skipped.refused());
         assertEquals(List.of(3L), offsets(b, "good"));
+    }
+
+    @Test
+    void aRefusedGroupIsAProblemAndStopsAPlannedSwitch() throws Exception {
+        var mirror = sites.follow();
+        sites.demote(sites.a);
+        sites.awaitCheckpoint(mirror);
+        mirror.close();
+        var log = log(sites.site(sites.b));
+        var checkpoint = log.state().get(Kind.CHECKPOINT).orElseThrow().toBuilder()
+                .setBegunOffset(Long.MAX_VALUE)
+                .addRefusedGroups("bad (full)");
+        log.write(new Changes().put(Kind.CHECKPOINT, checkpoint.build()));
+
+        var failure = assertThrows(RoleChangeFailed.class, () -> sites.promote(sites.b, false));
+
+        assertTrue(failure.toString().contains("bad (full)"), failure::toString);
+        assertTrue(sites.status(sites.b).problems().toString().contains("bad (full)"));
+    }
+
+    @Test
+    void aCheckpointFromBeforeAGrowthKeepsTheOffsetsInTheAddedPartitions() throws Exception {
+        commit(a, "billing", 2);
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+        var topics = copied();
+        var readers = Readers.survey(sites.site(sites.a), MirrorState.EMPTY);
+        a.admin().createPartitions(SomeRequests.partitionsRequest("orders", 2));
+        sites.a.awaitServing();
+        sites.awaitCheckpoint(mirror);
+        mirror.close();
+        var added = SomeRequests.commitRequest("billing", "orders", 0).toBuilder();
+        added.getOffsetsBuilder(0).setPartition(1);
+        b.groups().commitOffsets(added.build());
+        var site = sites.site(sites.b);
+
+        Readers.store(site, log(site), readers, topics);
+
+        assertEquals(List.of(2L, 0L), offsets(b, "billing"));
     }
 
     @Test
@@ -256,11 +298,12 @@ class MirroredGroupsTest {
         var catalog = new Catalog(sites.site(sites.b), "orders"::equals);
         var copy = catalog.topics().firstEntry().getValue();
         var extent = catalog.extents(List.of(copy)).values().iterator().next();
-        return List.of(new CopiedTopic(a.describe("orders").getTopicId(), copy, extent));
+        return List.of(new CopiedTopic(a.describe("orders").getTopicId(), 0, copy, extent));
     }
 
     private List<String> store(Site target, List<CopiedTopic> topics) {
-        return Readers.store(target, log(target), Readers.survey(sites.site(sites.a), MirrorState.EMPTY), topics);
+        return Readers.store(target, log(target), Readers.survey(sites.site(sites.a), MirrorState.EMPTY), topics)
+                .refused();
     }
 
     private static StateLog log(Site site) {
