@@ -69,7 +69,7 @@ final class Registry {
                                 .anyMatch(port -> port.getName().equals(ListenerNames.SCHEMAS))) {
                     throw new ProblemException(ServerProblems.unavailable(
                             ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,
-                            "no broker serves the source's schemas: start the one at " + broker.getAddress()));
+                            "no broker serves the schemas: start the one at " + broker.getAddress()));
                 }
             }
         }

@@ -22,7 +22,7 @@ public final class StandbySubjects {
 
     /// Records the modes, and then lets all subjects take only imports.
     public void close() {
-        Registry.of(site).ifPresent(registry -> {
+        registry().ifPresent(registry -> {
             var present = Registry.modes(registry.settings());
             var recorded = log.state().get(Kind.OWN_SCHEMAS);
             // An earlier attempt may have changed some modes already.
@@ -51,7 +51,7 @@ public final class StandbySubjects {
         var own = state.get(Kind.OWN_SCHEMAS);
         // An undone demotion may still have the entry of an earlier time as a standby.
         var copied = state.get(Kind.SCHEMAS).filter(entry -> state.role().getWasStandby() && entry.getModesCount() > 0);
-        Registry.of(site).ifPresent(registry -> {
+        registry().ifPresent(registry -> {
             // Clients get no new id while the registry is closed, so a repetition reserves the same ids.
             if (skipsIds && registry.isClosed()) {
                 int highestId = Math.max(
@@ -65,5 +65,13 @@ public final class StandbySubjects {
         if (own.isPresent()) {
             var _ = log.write(new Changes().remove(Kind.OWN_SCHEMAS, ""));
         }
+    }
+
+    /// Fails if the cluster has used a registry whose brokers are down. It would return with its former mode.
+    private Optional<Registry> registry() {
+        return Registry.of(site)
+                .or(() -> new RegistryLog(site).end().equals(RegistryLog.End.ABSENT)
+                        ? Optional.empty()
+                        : Registry.ofWholeCluster(site));
     }
 }

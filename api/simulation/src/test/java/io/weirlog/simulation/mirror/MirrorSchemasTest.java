@@ -10,6 +10,7 @@ import io.weirlog.client.Schemas;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.mirror.core.MirrorOptions;
+import io.weirlog.mirror.role.RoleChangeFailed;
 import io.weirlog.mirror.schemas.SchemaMirror;
 import io.weirlog.mirror.schemas.StandbySubjects;
 import io.weirlog.mirror.site.Site;
@@ -258,6 +259,25 @@ class MirrorSchemasTest {
             int id = writer.schemas().register("s", record("S")).getId();
             mirror.copy();
             assertTrue(b.get(id).getSchema().getText().contains("\"S\""));
+        }
+    }
+
+    @Test
+    void aPromotionIsUnfinishedWhileTheOnlyBrokerWithTheRegistryIsDown() throws Exception {
+        start(withRegistry(), new VirtualCluster(3, 3).with(3, NodeKeys.SCHEMAS_PORT, "8081"));
+        sites.demote(sites.b);
+        sites.b.stop(3);
+
+        var failure = assertThrows(RoleChangeFailed.class, () -> sites.promote(sites.b, true));
+
+        assertTrue(failure.getMessage().contains("the schema registry is still closed"), failure::getMessage);
+        sites.b.start(3);
+        sites.promote(sites.b, true);
+        try (var writer = WeirlogClient.builder()
+                .bootstrap(sites.b.node(3).clientAddress())
+                .bootstrapOnly(true)
+                .build()) {
+            assertTrue(writer.schemas().register("s", record("S")).getId() > 0);
         }
     }
 
