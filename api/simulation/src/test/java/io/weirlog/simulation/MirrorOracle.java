@@ -50,6 +50,7 @@ final class MirrorOracle implements MirrorSite.Listener {
                 continue;
             }
             if (closed.remove(topic.id) && topic.is(MirrorMark.State.PROMOTED)) {
+                topic.logs.forEach(log -> log.openedStart = isForced ? log.start : Long.MAX_VALUE);
                 forks.put(topic.id, topic.logs.stream().map(log -> log.end).toList());
             }
             check(isForced || !isOpenElsewhere(topic), "Y6: %s is open in both sites", topic.name);
@@ -208,18 +209,20 @@ final class MirrorOracle implements MirrorSite.Listener {
         var source = theirs.get();
         var isRelated = copy.isCopy()
                 ? source.id.equals(sources.get(copy.id))
-                : copy.id.equals(sources.get(source.id)) && !endsBeyondFork(copy, source);
+                : copy.id.equals(sources.get(source.id)) && !differsFromFork(copy, source);
         return !isRelated
                 || source.hasLostSince(0)
                 || (!copy.isCopy() && copy.hasLostSince(0))
                 || hasMissedTombstone(copy, source);
     }
 
-    private boolean endsBeyondFork(WatchedTopic former, WatchedTopic promoted) {
+    private boolean differsFromFork(WatchedTopic former, WatchedTopic promoted) {
         var fork = forks.getOrDefault(promoted.id, List.of());
         return work.wasLeftOut(promoted)
                 || former.logs.stream()
-                        .anyMatch(log -> log.partition >= fork.size() || log.end > fork.get(log.partition));
+                        .anyMatch(log -> log.partition >= fork.size()
+                                || log.end > fork.get(log.partition)
+                                || log.start > promoted.logs.get(log.partition).openedStart);
     }
 
     private static boolean hasMissedTombstone(WatchedTopic copy, WatchedTopic source) {

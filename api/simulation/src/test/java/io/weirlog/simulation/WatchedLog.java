@@ -34,6 +34,8 @@ final class WatchedLog {
     long end;
     /// The end when the topic last became a copy.
     long copiedFrom;
+    /// The start when a forced promotion opened the topic. After a planned one, no start is too late.
+    long openedStart = Long.MAX_VALUE;
     /// When a leader last began without some committed offsets; 0 if none has.
     long lostMillis;
 

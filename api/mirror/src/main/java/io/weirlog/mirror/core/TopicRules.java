@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Compares a topic of the source with the target's topic of the same name. No verdict deletes anything (Y7).
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
 /// | being restored or migrated | none | ignore |
 /// | any other | none | create |
 /// | any | its copy | adjust, or follow |
-/// | promoted from it | demoted, and not beyond the fork | reverse |
+/// | promoted from it | demoted, not beyond the fork, and with all its records | reverse |
 /// | any | any other | stop |
 record TopicRules(ClusterView source, ClusterView target, FollowedConfigs configs, OptionalInt replicas) {
 
@@ -96,11 +97,9 @@ record TopicRules(ClusterView source, ClusterView target, FollowedConfigs config
         if (extent.isEmpty()) {
             return new Verdict.Await();
         }
-        var change = alter(
-                own, Map.of(MirrorMark.CONFIG, mark(original, own.generation()).text()));
         for (var fork : forks) {
             if (beyond(fork, extent.get()).isEmpty()) {
-                return new Verdict.Reverse(change, fork.getMillis(), isHandedOver(own));
+                return reverseIfWhole(original, own, extent.get(), fork);
             }
         }
         var latest = Collections.max(
@@ -109,6 +108,26 @@ record TopicRules(ClusterView source, ClusterView target, FollowedConfigs config
                         .mapToLong(Long::longValue)
                         .sum()));
         return stop(own, "only this cluster has the offsets " + FollowedTopic.some(beyond(latest, extent.get())));
+    }
+
+    /// After a forced promotion, this cluster may have deleted inputs whose results the source never got. The source's
+    /// readers may still need them, so a copy without them would skip their work (Y3).
+    private Verdict reverseIfWhole(TopicView original, TopicView own, Extent extent, MirrorEnds fork) {
+        var theirs = source.extent(own.name());
+        boolean isHandedOver = isHandedOver(own);
+        if (!isHandedOver && theirs.isEmpty()) {
+            return new Verdict.Await();
+        }
+        var starts = isHandedOver ? List.<Long>of() : theirs.orElseThrow().starts();
+        var deleted = IntStream.range(0, Math.min(starts.size(), own.partitions()))
+                .filter(one -> starts.get(one) < extent.starts().get(one))
+                .mapToObj(one -> starts.get(one) + " to " + (extent.starts().get(one) - 1) + " of partition " + one)
+                .toList();
+        if (!deleted.isEmpty()) {
+            return stop(own, "only this cluster has deleted the offsets " + FollowedTopic.some(deleted));
+        }
+        var mark = mark(original, own.generation()).text();
+        return new Verdict.Reverse(alter(own, Map.of(MirrorMark.CONFIG, mark)), fork.getMillis(), isHandedOver);
     }
 
     private static List<String> beyond(MirrorEnds fork, Extent own) {

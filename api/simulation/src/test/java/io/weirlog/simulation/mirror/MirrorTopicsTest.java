@@ -135,6 +135,25 @@ class MirrorTopicsTest {
     }
 
     @Test
+    void aFormerPrimaryThatHasDeletedMoreThanTheSourceStopsUntilTheSourceHasToo() throws Exception {
+        a.create("input", 1);
+        a.append("input", 0, "one", "two");
+        try (var mirror = sites.follow()) {
+            sites.awaitCheckpoint(mirror);
+        }
+        var _ = a.admin().deleteRecords(SomeRequests.deletionRequest("input", 2));
+        sites.promote(sites.b, true);
+
+        sites.demote(sites.a);
+        sites.awaitCheckpoint(sites.run(sites.b, sites.a));
+        var reason = topic(sites.a, "input").orElseThrow().reason();
+        assertTrue(reason.contains("has deleted the offsets 0 to 1 of partition 0"), reason);
+
+        var _ = b.admin().deleteRecords(SomeRequests.deletionRequest("input", 2));
+        await(() -> topic(sites.a, "input").orElseThrow().state().equals("following"));
+    }
+
+    @Test
     void nothingIsWrittenToAPrimary() {
         a.create("orders", 1);
         var mirror = sites.run(sites.a, sites.b);
