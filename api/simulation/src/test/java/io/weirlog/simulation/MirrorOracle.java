@@ -7,6 +7,7 @@ import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.simulation.WatchedLog.Entry;
 import io.weirlog.storage.v1.MirrorEntry;
+import io.weirlog.storage.v1.MirrorPhase;
 import io.weirlog.storage.v1.MirroredTopic;
 import io.weirlog.wire.MirrorMark;
 import java.util.HashMap;
@@ -16,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /// Judges the topics of both sites by Y1, Y2 and Y5 to Y7, after each event. [MirrorWorkOracle] adds Y3 and Y4.
 final class MirrorOracle implements MirrorSite.Listener {
@@ -130,6 +133,9 @@ final class MirrorOracle implements MirrorSite.Listener {
             sim.world.count("mirror: checkpoint");
             checkWhole(site, entry.getCheckpoint().getRecoveryMillis());
         }
+        if (entry.getRole().getPhase() == MirrorPhase.MIRROR_PHASE_PROMOTING && site.checkpoint.isPresent()) {
+            checkGaps(site);
+        }
         if (MirrorCommands.advisesDeletion(entry.getTopic())) {
             var reason = entry.getTopic().getReason();
             sim.world.count("mirror: stopped, " + reason.split("[.,:]", 2)[0].replaceAll("\\d+", "N"));
@@ -155,30 +161,44 @@ final class MirrorOracle implements MirrorSite.Listener {
             if (copy.isPresent() && copy.get().hasLostSince(millis)) {
                 continue;
             }
-            var missed = source.logs.stream()
-                    .mapToLong(log -> missed(log, copy.flatMap(own -> own.log(log.partition)), millis))
-                    .sum();
-            var counted = standby.mirrored
-                    .getOrDefault(source.name, MirroredTopic.getDefaultInstance())
-                    .getMissedOffsets();
-            check(
-                    missed <= counted,
-                    "Y2: %s has missed %s records of %s, and counts %s",
+            checkCounted(
                     standby,
-                    missed,
                     source,
-                    counted);
-            if (missed > 0) {
-                sim.world.count("mirror: checkpoint with missed records");
-            }
+                    log -> missed(log, copy.flatMap(own -> own.log(log.partition)), entry -> entry.millis() < millis));
+        }
+    }
+
+    /// A forced promotion also opens what was copied after the checkpoint, so the gaps in that must be counted too.
+    private void checkGaps(MirrorSite standby) {
+        for (var copy : standby.living()
+                .filter(topic -> topic.isCopy() && !topic.isFrail())
+                .toList()) {
+            sourceOf(copy)
+                    .ifPresent(source -> checkCounted(
+                            standby,
+                            source,
+                            log -> copy.log(log.partition)
+                                    .map(own -> missed(log, Optional.of(own), entry -> entry.offset() < own.end))
+                                    .orElse(0L)));
+        }
+    }
+
+    private void checkCounted(MirrorSite standby, WatchedTopic source, ToLongFunction<WatchedLog> missing) {
+        var missed = source.logs.stream().mapToLong(missing).sum();
+        var counted = standby.mirrored
+                .getOrDefault(source.name, MirroredTopic.getDefaultInstance())
+                .getMissedOffsets();
+        check(missed <= counted, "Y2: %s has missed %s records of %s, and counts %s", standby, missed, source, counted);
+        if (missed > 0) {
+            sim.world.count("mirror: missed records counted");
         }
     }
 
     /// Returns how many records the source has deleted before they were copied. The start of an empty copy is no gap.
-    private long missed(WatchedLog source, Optional<WatchedLog> copy, long millis) {
+    private long missed(WatchedLog source, Optional<WatchedLog> copy, Predicate<Entry> isDue) {
         var missed = 0L;
         for (var entry : source.committed.values()) {
-            if (entry.millis() >= millis
+            if (!isDue.test(entry)
                     || copy.filter(own -> own.has(entry) || entry.offset() < own.copiedFrom)
                             .isPresent()
                     || source.isCompactable(entry)) {
@@ -186,7 +206,7 @@ final class MirrorOracle implements MirrorSite.Listener {
             }
             check(
                     entry.offset() < source.start,
-                    "Y2: %s has committed %s before the recovery point, but the standby lacks it",
+                    "Y2: %s has committed %s, which the standby should have by now",
                     source,
                     entry);
             missed += copy.filter(own -> own.committed.lowerKey(entry.offset()) != null)
@@ -281,7 +301,7 @@ final class MirrorOracle implements MirrorSite.Listener {
             var copy = own.logs.get(log.partition);
             check(!isForked(copy), "Y1: %s was opened with records that its source has lost", copy);
             check(copy.end >= log.end, "a planned switch ends %s at %s instead of %s", copy, copy.end, log.end);
-            var _ = missed(log, Optional.of(copy), Long.MAX_VALUE);
+            var _ = missed(log, Optional.of(copy), _ -> true);
             check(
                     !source.wasCompacted || copy.table().equals(log.table()),
                     "Y1: %s has the keys %s, but its source has %s, or other values",

@@ -194,17 +194,16 @@ class MirrorTopicsTest {
         a.create("orders", 1);
         sites.demote(sites.b);
         var target = sites.site(sites.b);
-        try (var first = new Mirror(sites.site(sites.a), target, MirrorOptions.every(TwoSites.INTERVAL), _ -> {})) {
-            sites.awaitCheckpoint(first);
-            var second = sites.run(sites.a, sites.b);
-            sites.b.runFor(TwoSites.INTERVAL.multipliedBy(10));
-            assertFalse(second.progress().isCopying());
+        var first = new Mirror(sites.site(sites.a), target, MirrorOptions.every(TwoSites.INTERVAL), _ -> {});
+        sites.awaitCheckpoint(first);
+        var second = sites.run(sites.a, sites.b);
+        sites.b.runFor(TwoSites.INTERVAL.multipliedBy(10));
+        assertFalse(second.progress().isCopying());
 
-            first.close();
-            a.append("orders", 0, "one");
-            sites.awaitCheckpoint(second);
-            assertEquals(List.of("one"), b.values("orders", 0));
-        }
+        first.close();
+        a.append("orders", 0, "one");
+        sites.awaitCheckpoint(second);
+        assertEquals(List.of("one"), b.values("orders", 0));
     }
 
     private MirrorStatus.Topic awaitState(String name, String state) {
