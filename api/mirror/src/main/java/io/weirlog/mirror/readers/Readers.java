@@ -11,6 +11,7 @@ import io.weirlog.server.backup.PackedReader;
 import io.weirlog.server.backup.ReaderSurvey;
 import io.weirlog.storage.v1.CheckpointPosition;
 import io.weirlog.storage.v1.CheckpointReader;
+import io.weirlog.storage.v1.MirrorEnds;
 import io.weirlog.storage.v1.MirrorPhase;
 import io.weirlog.storage.v1.MirroredTopic;
 import java.util.ArrayList;
@@ -21,8 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /// Copies the positions of groups and queues. Its methods block.
 ///
@@ -86,8 +86,7 @@ public final class Readers {
 
     private static Changes changes(
             MirrorState state, List<CheckpointReader> queues, Map<ByteString, ReadTopic> copies) {
-        var leftOut = topics(state);
-        copies.values().forEach(copy -> leftOut.remove(copy.name()));
+        var copied = copies.values().stream().map(ReadTopic::name).collect(Collectors.toSet());
         var stored = state.all(Kind.QUEUE);
         var changes = new Changes();
         for (var queue : queues) {
@@ -95,8 +94,8 @@ public final class Readers {
                     Objects.requireNonNullElse(stored.remove(queue.getName()), CheckpointReader.getDefaultInstance());
             var next = queue.toBuilder().clearPositions().addAllPositions(ReadTopic.translate(queue, copies));
             QueueSetup.allTopics(queue)
-                    .flatMap(name -> Stream.ofNullable(leftOut.get(name)))
-                    .forEach(topic -> next.addAllPositions(positionsIn(topic, queue, earlier)));
+                    .filter(name -> !copied.contains(name))
+                    .forEach(name -> next.addAllPositions(positionsIn(state, name, queue, earlier)));
             if (!next.build().equals(earlier)) {
                 changes.put(Kind.QUEUE, queue.getName(), next.build());
             }
@@ -105,29 +104,15 @@ public final class Readers {
         return changes;
     }
 
-    /// Returns the topics' entries. Those are written once in an interval, so the ids of a checkpoint fill their gaps.
-    private static SortedMap<String, MirroredTopic> topics(MirrorState state) {
-        var topics = state.all(Kind.TOPIC);
-        state.all(Kind.ENDS).forEach((name, ends) -> {
-            var entry = topics.getOrDefault(name, MirroredTopic.getDefaultInstance());
-            if (entry.getTopicId().isEmpty()) {
-                topics.put(
-                        name,
-                        entry.toBuilder()
-                                .setTopicId(ends.getTopicId())
-                                .setSourceTopicId(ends.getSourceTopicId())
-                                .build());
-            }
-        });
-        return topics;
-    }
-
     /// Returns the positions in a topic that the checkpoint leaves out. They stay as they were, because the results of
     /// later work may be missing. A queue that had none gets the offsets at which it began in the source.
     private static List<CheckpointPosition> positionsIn(
-            MirroredTopic topic, CheckpointReader queue, CheckpointReader earlier) {
+            MirrorState state, String name, CheckpointReader queue, CheckpointReader earlier) {
+        var topic = state.get(Kind.TOPIC, name).orElse(MirroredTopic.getDefaultInstance());
+        // An entry may lack the id that a checkpoint has already stored.
+        var id = state.get(Kind.ENDS, name).map(MirrorEnds::getTopicId).orElse(topic.getTopicId());
         var kept = earlier.getPositionsList().stream()
-                .filter(one -> one.getTopicId().equals(topic.getTopicId()))
+                .filter(one -> one.getTopicId().equals(id))
                 .toList();
         if (!kept.isEmpty() || topic.getDiverged()) {
             return kept;

@@ -12,6 +12,7 @@ import io.weirlog.server.backup.ReaderSurvey;
 import io.weirlog.storage.v1.CheckpointPosition;
 import io.weirlog.storage.v1.CheckpointReader;
 import io.weirlog.storage.v1.MirrorPause;
+import io.weirlog.storage.v1.MirroredTopic;
 import io.weirlog.v1.ControlQueueRequest;
 import io.weirlog.v1.DeleteQueueRequest;
 import io.weirlog.v1.ErrorReason;
@@ -96,8 +97,10 @@ public final class StandbyReaders {
         return notes;
     }
 
-    /// Deletes the queues that the source has deleted, since one that was to start again would skip jobs here. A queue
-    /// stays if the checkpoint lacks one of its topics: it may have the only positions in that.
+    /// Deletes the queues that the source has deleted, since one that was to start again would skip jobs here.
+    ///
+    /// A queue stays unless a planned switch has handed its topics over, because the source may never have had it.
+    /// It also stays if the checkpoint lacks one of them.
     private List<String> deleteSurplus(MirrorState state) {
         var checkpoint = state.get(Kind.CHECKPOINT);
         if (checkpoint.isEmpty()) {
@@ -105,6 +108,8 @@ public final class StandbyReaders {
         }
         var copied = state.all(Kind.ENDS).keySet();
         checkpoint.get().getStoppedTopicsList().forEach(copied::remove);
+        copied.removeIf(name ->
+                !state.get(Kind.TOPIC, name).map(MirroredTopic::getHandedOver).orElse(false));
         var surplus = queues().stream()
                 .filter(queue -> state.get(Kind.QUEUE, queue.getName()).isEmpty()
                         && QueueSetup.allTopics(queue).allMatch(copied::contains))

@@ -93,6 +93,24 @@ class MirroredDelaysTest {
     }
 
     @Test
+    void threeSwitchesNeitherLoseNorDoubleAJob() throws Exception {
+        var forth = sites.follow();
+        var back = sites.run(sites.b, sites.a);
+        var due = Instant.now().plusSeconds(100);
+        for (int round = 0; round < 3; round++) {
+            var primary = round == 1 ? sites.b : sites.a;
+            put(primary.node(1), "mail", due.plusSeconds(5L * round), "job " + round);
+            sites.awaitCheckpoint(round == 1 ? back : forth);
+            sites.demote(primary);
+            sites.promote(round == 1 ? sites.a : sites.b, false);
+        }
+
+        sites.b.runFor(Duration.between(Instant.now(), due.plusSeconds(15)));
+
+        assertEquals(List.of("job 0", "job 1", "job 2"), delivered(b));
+    }
+
+    @Test
     void aFailoverDeliversOverdueJobsInOrderAndNoneEarly() throws Exception {
         var mirror = sites.follow();
         put(a, 1, "copied");

@@ -155,6 +155,22 @@ class MirroredQueuesTest {
     }
 
     @Test
+    void aQueueThatAFailoverHasLeftBehindSurvivesTheFailback() throws Exception {
+        a.append("mail", 0, "one");
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+        mirror.close();
+        queues(a).createQueue(creation("q", QueueSettings.newBuilder()).build());
+        sites.promote(sites.b, true);
+        sites.demote(sites.a);
+        sites.run(sites.b, sites.a);
+
+        switchTo(sites.a, sites.b);
+
+        assertEquals(List.of("one"), finishAll(a));
+    }
+
+    @Test
     void aForcedPromotionRepeatsWorkAndReadsLaterPartitionsFromTheirStart() throws Exception {
         queues(a)
                 .createQueue(creation("q", QueueSettings.newBuilder().setStart(Positions.LATEST))
