@@ -1,6 +1,7 @@
 package io.weirlog.wire;
 
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -8,21 +9,23 @@ import java.util.regex.Pattern;
 /// The value of the topic config `mirror`. It is internal to Weirlog.
 ///
 /// ```
-/// demoted/0                      the cluster's own topic, closed by a demotion
-/// copy/0/<identity>/<topic id>   the copy of that cluster's topic
-/// promoted/1                     the cluster's own topic again
+/// demoted/0                             the cluster's own topic, closed by a demotion
+/// copy/0/<identity>/<topic id>/<term>   the copy of that cluster's topic
+/// promoted/1                            the cluster's own topic again
 /// ```
 ///
 /// @param generation rises when a promotion replaces the topic's delayed records. Those of earlier ones are void
 /// @param source present exactly for a copy
-public record MirrorMark(State state, int generation, Optional<Source> source) {
+/// @param term differs each time that the topic becomes a copy, so that a guard of an earlier time fails. May be empty
+public record MirrorMark(State state, int generation, Optional<Source> source, String term) {
     public static final String CONFIG = "mirror";
 
     /// The topic in which a mirror keeps its state.
     public static final String STATE_TOPIC = "weirlog-mirror";
 
     private static final Pattern TEXT = Pattern.compile("(?:(demoted|promoted)/(\\d{1,9}))"
-            + "|(?:copy/(\\d{1,9})/([^/]{1,100})/(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}))");
+            + "|(?:copy/(\\d{1,9})/([^/]{1,100})/(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})"
+            + "(?:/(\\p{XDigit}{1,8}))?)");
 
     public enum State {
         DEMOTED,
@@ -33,15 +36,15 @@ public record MirrorMark(State state, int generation, Optional<Source> source) {
     public record Source(String clusterIdentity, UUID topicId) {}
 
     public static MirrorMark demoted(int generation) {
-        return new MirrorMark(State.DEMOTED, generation, Optional.empty());
+        return new MirrorMark(State.DEMOTED, generation, Optional.empty(), "");
     }
 
-    public static MirrorMark copy(int generation, Source source) {
-        return new MirrorMark(State.COPY, generation, Optional.of(source));
+    public static MirrorMark copy(int generation, Source source, String term) {
+        return new MirrorMark(State.COPY, generation, Optional.of(source), term);
     }
 
     public static MirrorMark promoted(int generation) {
-        return new MirrorMark(State.PROMOTED, generation, Optional.empty());
+        return new MirrorMark(State.PROMOTED, generation, Optional.empty(), "");
     }
 
     /// Returns empty if the text is no mark.
@@ -52,7 +55,8 @@ public record MirrorMark(State state, int generation, Optional<Source> source) {
         }
         if (parts.group(1) == null) {
             var source = new Source(parts.group(4), UUID.fromString(parts.group(5)));
-            return Optional.of(copy(Integer.parseInt(parts.group(3)), source));
+            return Optional.of(
+                    copy(Integer.parseInt(parts.group(3)), source, Objects.requireNonNullElse(parts.group(6), "")));
         }
         int generation = Integer.parseInt(parts.group(2));
         return Optional.of(parts.group(1).equals("demoted") ? demoted(generation) : promoted(generation));
@@ -61,6 +65,6 @@ public record MirrorMark(State state, int generation, Optional<Source> source) {
     public String text() {
         return state.name().toLowerCase(Locale.ROOT) + "/" + generation
                 + source.map(one -> "/" + one.clusterIdentity() + "/" + one.topicId())
-                        .orElse("");
+                        .orElse("") + (term.isEmpty() ? "" : "/" + term);
     }
 }

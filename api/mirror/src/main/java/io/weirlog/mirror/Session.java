@@ -87,6 +87,12 @@ final class Session implements AutoCloseable {
         if (!missing.isEmpty()) {
             return new Event.Refused(String.join("\n", missing));
         }
+        var own = claim.isFirst() ? schemas.ownSubject() : Optional.<String>empty();
+        if (own.isPresent()) {
+            return new Event.Refused("the target has schemas that are not the source's, such as in the subject '"
+                    + own.get() + "'. Their ids stay taken even after a deletion, so set the target up again as an"
+                    + " empty cluster. If the direction is wrong, weirlog mirror promote --force opens it again");
+        }
         var trial = CreateTopicRequest.newBuilder()
                 .setName(MirrorState.TOPIC + "-" + UUID.randomUUID())
                 .putAllConfigs(options.configs())
@@ -161,7 +167,11 @@ final class Session implements AutoCloseable {
     }
 
     void compareKeys(Lane lane, long end) {
-        run(() -> comparisons.keys(lane, end), problem -> new LaneEvent.Broken(lane, problem));
+        run(
+                () -> comparisons.keys(lane, end),
+                problem -> RestoreProblems.isTransient(problem)
+                        ? new LaneEvent.Broken(lane, problem)
+                        : new LaneEvent.KeysRefused(lane, problem));
     }
 
     PartitionStreams streams() {

@@ -14,6 +14,7 @@ import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.site.TopicView;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.mirror.state.StateLog;
+import io.weirlog.server.backup.RestoreProblems;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.MirrorPhase;
 import io.weirlog.v1.ClusterServiceGrpc;
@@ -34,6 +35,9 @@ final class Surveyor {
 
     private final class Side {
         final String name;
+        /// The client tries its brokers in turn. One address for all of them keeps the log from repeating itself.
+        final String address;
+
         final Site site;
         final StateLog log;
         final Catalog catalog;
@@ -41,6 +45,7 @@ final class Surveyor {
 
         Side(String name, Site site, StateLog log) {
             this.name = name;
+            this.address = site.services().authority();
             this.site = site;
             this.log = log;
             this.catalog = new Catalog(site, options::copies);
@@ -66,8 +71,9 @@ final class Surveyor {
             try {
                 return calls.get();
             } catch (ProblemException e) {
+                var place = RestoreProblems.isTransient(e.problem()) ? " at " + address : "";
                 throw new ProblemException(e.problem().toBuilder()
-                        .setMessage("the " + name + ": " + e.problem().getMessage())
+                        .setMessage("the " + name + place + ": " + e.problem().getMessage())
                         .build());
             }
         }

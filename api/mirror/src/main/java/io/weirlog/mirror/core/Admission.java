@@ -50,10 +50,7 @@ sealed interface Admission {
         if (phase != MirrorPhase.MIRROR_PHASE_UNSPECIFIED) {
             return new Wait("neither cluster is a primary. weirlog mirror promote --force undoes a demotion");
         }
-        return target.topics().isEmpty()
-                        || hasFollowed(source, target)
-                        || hasFollowed(target, source)
-                        || hasCopies(target, source)
+        return target.topics().isEmpty() || areRelated(source, target)
                 ? new Follow()
                 : new Refuse("the target has topics that are not the source's, such as "
                         + target.topics().firstKey() + ". Delete them, or name them with --skip-topic. If the"
@@ -66,6 +63,10 @@ sealed interface Admission {
 
     static boolean follows(ClusterView target, ClusterView source) {
         return target.state().phase() == MirrorPhase.MIRROR_PHASE_STANDBY && hasFollowed(target, source);
+    }
+
+    static boolean areRelated(ClusterView source, ClusterView target) {
+        return hasFollowed(source, target) || hasFollowed(target, source) || hasCopies(target, source);
     }
 
     private static boolean hasFollowed(ClusterView standby, ClusterView primary) {

@@ -10,7 +10,9 @@ public sealed interface Effect {
     record Look() implements Effect {}
 
     /// Checks the rights and the options, and only then writes: `Claimed`, `Refused` or `Lost`.
-    record Claim(Changes changes, Set<String> topics) implements Effect {}
+    ///
+    /// @param isFirst whether neither cluster has followed the other
+    record Claim(Changes changes, Set<String> topics, boolean isFirst) implements Effect {}
 
     /// Cancels all work. No event of an earlier effect follows.
     record Leave() implements Effect {}
@@ -38,7 +40,7 @@ public sealed interface Effect {
     /// Lets a lane fill its gaps before `end`, which the stored state counts.
     record Fill(Lane lane, long end) implements Effect {}
 
-    /// `KeysEqual`, `Diverged` or `Broken`.
+    /// `KeysEqual`, `KeysRefused`, `Diverged` or `Broken`.
     record CompareKeys(Lane lane, long end) implements Effect {}
 
     record Close(Lane lane) implements Effect {}

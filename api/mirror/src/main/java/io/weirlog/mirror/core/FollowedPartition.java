@@ -41,6 +41,9 @@ final class FollowedPartition {
     private boolean isComparingKeys;
     private long keysComparedFor;
 
+    /// Only a key check that passes ends the refusal of one. Each lane tries, as no reading asks a stopped topic.
+    private boolean areKeysRefused;
+
     /// The topic's entry counts the gaps before this offset.
     private long countedEnd;
     /// The lane may fill the gaps before this offset.
@@ -113,6 +116,10 @@ final class FollowedPartition {
         checked = equal.end();
         isCopying = true;
         effects.add(new Effect.Copy(equal.lane(), checked));
+        if (areKeysRefused) {
+            isComparingKeys = true;
+            effects.add(new Effect.CompareKeys(equal.lane(), checked.getCheckedOffset()));
+        }
     }
 
     void copied(LaneEvent.Copied copied) {
@@ -122,8 +129,10 @@ final class FollowedPartition {
     }
 
     void works() {
-        refusal = Optional.empty();
-        failures = 0;
+        if (!areKeysRefused) {
+            refusal = Optional.empty();
+            failures = 0;
+        }
     }
 
     void broken(LaneEvent.Broken broken, long survey, Time now, long pauseMillisMax, List<Effect> effects) {
@@ -165,7 +174,16 @@ final class FollowedPartition {
         return !isComparingKeys;
     }
 
+    boolean isComparingKeys() {
+        return isComparingKeys;
+    }
+
+    void keysRefused() {
+        areKeysRefused = true;
+    }
+
     void keysEqual() {
+        areKeysRefused = false;
         isComparingKeys = false;
     }
 }

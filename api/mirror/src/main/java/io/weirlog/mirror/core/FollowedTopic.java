@@ -252,6 +252,10 @@ final class FollowedTopic {
             case LaneEvent.Copied copied -> partition.copied(copied);
             case LaneEvent.Missed gap -> entry.setMissedOffsets(entry.getMissedOffsets() + partition.missed(gap));
             case LaneEvent.KeysEqual _ -> partition.keysEqual();
+            case LaneEvent.KeysRefused(var lane, var problem) -> {
+                partition.keysRefused();
+                on(new LaneEvent.Broken(lane, problem), now, effects);
+            }
             case LaneEvent.Broken broken -> {
                 long pauseMillisMax = context.intervalMillis() * (hasLasted(partition.refusal) ? REFUSED_INTERVALS : 1);
                 partition.broken(broken, context.survey(), now, pauseMillisMax, effects);
@@ -346,6 +350,24 @@ final class FollowedTopic {
             isWhole &= partition.hasNoDeletedKeys(reading, isOverdue, effects);
         }
         return isWhole ? copy : Optional.empty();
+    }
+
+    /// Returns the partitions whose copies end before this extent.
+    IntStream behind(Extent extent) {
+        return IntStream.range(0, extent.ends().size())
+                .filter(number -> number >= partitions.size()
+                        || partitions.get(number).checked.getCheckedOffset()
+                                < extent.ends().get(number));
+    }
+
+    /// Returns what a reading with this extent waits for.
+    Optional<String> awaited(Extent extent) {
+        return behind(extent)
+                .mapToObj(number -> "offset " + (extent.ends().get(number) - 1) + " of partition " + number
+                        + " of topic " + name + ": the copy lags, or a transaction is open at the source")
+                .findFirst()
+                .or(() -> Optional.of("the key check of topic " + name)
+                        .filter(_ -> partitions.stream().anyMatch(FollowedPartition::isComparingKeys)));
     }
 
     /// Returns the deletions that move the copy's starts to those of a checkpoint.

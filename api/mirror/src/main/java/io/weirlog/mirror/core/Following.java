@@ -29,6 +29,11 @@ final class Following implements FollowedTopic.Context {
     private static final long DEMOTED_INTERVAL_MILLIS = 500;
 
     private static final int RIGHTS_INTERVALS = 12;
+
+    /// A reading counts as a problem after so many intervals.
+    private static final int PENDING_INTERVALS = 6;
+
+    private static final String WAITS = "the next checkpoint waits for ";
     private static final int PROBLEM_LENGTH_MAX = 2_000;
 
     private final MirrorOptions options;
@@ -46,6 +51,7 @@ final class Following implements FollowedTopic.Context {
     private long readMillis = Long.MIN_VALUE / 2;
     private String surveyProblem = "";
     private String readingProblem = "";
+    private String waitProblem = "";
 
     private Optional<Reading> pending = Optional.empty();
     private Optional<Checkpoint> storing = Optional.empty();
@@ -165,7 +171,7 @@ final class Following implements FollowedTopic.Context {
                 .forEach(name -> topics.computeIfAbsent(name, _ -> new FollowedTopic(name, known, this)));
         topics.values().forEach(topic -> topic.surveyed(rules, now, effects));
         topics.values().removeIf(FollowedTopic::isIgnored);
-        pending = pending.filter(reading -> !reading.isVoidAfter(result));
+        pending = pending.filter(reading -> !reading.isVoidAfter(result, topics));
         if (isReadingPositions) {
             read(result);
         }
@@ -226,8 +232,13 @@ final class Following implements FollowedTopic.Context {
 
     /// Renews the claim, and stores the entries that have changed.
     private void write(Time now, List<Effect> effects) {
+        waitProblem = pending.filter(_ -> now.millis() - readMillis >= PENDING_INTERVALS * intervalMillis())
+                .flatMap(reading -> reading.awaited(topics))
+                .map(WAITS::concat)
+                .orElse("");
         var problem = problem();
-        if (!problem.equals(notedProblem)) {
+        // The log names only the first of the partitions that a reading waits for.
+        if (!problem.equals(notedProblem) && !(problem.startsWith(WAITS) && notedProblem.startsWith(WAITS))) {
             effects.add(new Effect.Note(problem.isEmpty() ? "the copying goes on" : problem));
             notedProblem = problem;
         }
@@ -271,7 +282,7 @@ final class Following implements FollowedTopic.Context {
                         Stream.of(surveyProblem, storeProblem, readingProblem).filter(one -> !one.isEmpty()),
                         topics.values().stream().flatMap(topic -> topic.obstacle().stream()))
                 .findFirst()
-                .orElse("");
+                .orElse(pending.isPresent() ? waitProblem : "");
         return problem.substring(0, Math.min(problem.length(), PROBLEM_LENGTH_MAX));
     }
 

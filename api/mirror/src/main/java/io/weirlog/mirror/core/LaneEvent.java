@@ -22,6 +22,9 @@ public sealed interface LaneEvent extends Event {
     /// The copy has no key that the source has deleted.
     record KeysEqual(Lane lane) implements LaneEvent {}
 
+    /// A key check has failed for a cause that waiting does not mend, and the attempt has ended.
+    record KeysRefused(Lane lane, Problem problem) implements LaneEvent {}
+
     /// The copy has records that the source lacks.
     ///
     /// @param reason a clause that names the partition and the offsets

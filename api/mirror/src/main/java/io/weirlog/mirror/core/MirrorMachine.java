@@ -133,7 +133,7 @@ public final class MirrorMachine {
                         .setPhase(MirrorPhase.MIRROR_PHASE_STANDBY)
                         .setSourceIdentity(source.identity())
                         .build());
-        return new Effect.Claim(changes, source.topics().keySet());
+        return new Effect.Claim(changes, source.topics().keySet(), !Admission.areRelated(source, target));
     }
 
     private void surveyed(Survey survey, Time now, List<Effect> effects) {

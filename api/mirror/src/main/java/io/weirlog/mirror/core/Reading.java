@@ -1,5 +1,6 @@
 package io.weirlog.mirror.core;
 
+import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.TopicView;
 import io.weirlog.storage.v1.MirrorCheckpoint;
 import io.weirlog.storage.v1.MirroredTopicState;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// The positions and ends of one survey, which become a checkpoint when the copy has reached these ends.
 ///
@@ -30,8 +32,46 @@ record Reading(long number, Survey survey, Positions positions, Set<String> igno
                 .findFirst();
     }
 
-    /// Returns whether the source has lost records of this reading, so that no copy may ever reach it.
-    boolean isVoidAfter(Survey later) {
+    /// Returns whether the source may have lost records of this reading.
+    ///
+    /// A source that came back from a snapshot may have grown again. So a new leader counts too, unless
+    /// the copy has the records already. A copy that gains on its source reaches each new reading sooner.
+    boolean isVoidAfter(Survey later, Map<String, FollowedTopic> topics) {
+        return isShorter(later)
+                || awaitedTopics(topics)
+                        .anyMatch(then -> later.source()
+                                .topic(then.view.name())
+                                .filter(now -> then.topic
+                                        .behind(then.extent)
+                                        .anyMatch(one -> one >= now.partitions()
+                                                || now.leaders().get(one).getLeaderEpoch()
+                                                        != then.view
+                                                                .leaders()
+                                                                .get(one)
+                                                                .getLeaderEpoch()))
+                                .isPresent());
+    }
+
+    /// Returns the first thing that keeps this reading from becoming a checkpoint.
+    Optional<String> awaited(Map<String, FollowedTopic> topics) {
+        return awaitedTopics(topics)
+                .flatMap(one -> one.topic.awaited(one.extent).stream())
+                .findFirst();
+    }
+
+    private record Awaited(TopicView view, Extent extent, FollowedTopic topic) {}
+
+    private Stream<Awaited> awaitedTopics(Map<String, FollowedTopic> topics) {
+        return survey.source().topics().values().stream()
+                .filter(view -> !ignored.contains(view.name()))
+                .flatMap(view -> Stream.ofNullable(topics.get(view.name()))
+                        .filter(topic -> topic.state() == MirroredTopicState.MIRRORED_TOPIC_STATE_FOLLOWING
+                                && topic.isCopyOf(view))
+                        .flatMap(topic -> survey.source().extent(view.name()).stream()
+                                .map(extent -> new Awaited(view, extent, topic))));
+    }
+
+    private boolean isShorter(Survey later) {
         return survey.source().extents().entrySet().stream()
                 .anyMatch(then -> later.source()
                         .extent(then.getKey())

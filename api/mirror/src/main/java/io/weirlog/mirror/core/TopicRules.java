@@ -165,7 +165,8 @@ record TopicRules(ClusterView source, ClusterView target, FollowedConfigs config
         return MirrorMark.copy(
                 generation,
                 new MirrorMark.Source(
-                        source.identity(), Uuids.uuid(original.id()).orElseThrow()));
+                        source.identity(), Uuids.uuid(original.id()).orElseThrow()),
+                Integer.toHexString(target.state().role().getDemotion().hashCode()));
     }
 
     private static Change.Alter alter(TopicView copy, Map<String, String> configs) {

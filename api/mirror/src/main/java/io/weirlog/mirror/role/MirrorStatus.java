@@ -31,7 +31,7 @@ public record MirrorStatus(
         String role, Optional<Instant> recoveryPoint, List<Topic> topics, List<String> problems, List<String> notes) {
     private static final Duration SKEW_MAX = Duration.ofSeconds(10);
 
-    /// @param state `following`, `stopped` or `orphaned`
+    /// @param state `pending` until the copy exists, `following`, `stopped` or `orphaned`
     public record Topic(String name, String state, String reason, long missedOffsets) {}
 
     /// Blocks.
@@ -102,7 +102,7 @@ public record MirrorStatus(
         } else {
             standby.hindrance().ifPresent(notes::add);
         }
-        standby.stopped().forEach((name, why) -> problems.add("topic '" + name + "' is stopped: " + why));
+        standby.stopped().keySet().forEach(name -> problems.add("topic '" + name + "' is stopped"));
         standby.stoppedSubjects().forEach((name, why) -> problems.add("subject '" + name + "' is stopped: " + why));
         state.get(Kind.PROCESS)
                 .ifPresent(process ->
@@ -125,7 +125,7 @@ public record MirrorStatus(
 
     private static Topic topic(String name, MirroredTopic entry) {
         var state = switch (entry.getState()) {
-            case MIRRORED_TOPIC_STATE_FOLLOWING -> "following";
+            case MIRRORED_TOPIC_STATE_FOLLOWING -> entry.getTopicId().isEmpty() ? "pending" : "following";
             case MIRRORED_TOPIC_STATE_ORPHANED -> "orphaned";
             case MIRRORED_TOPIC_STATE_STOPPED, MIRRORED_TOPIC_STATE_UNSPECIFIED, UNRECOGNIZED -> "stopped";
         };

@@ -1,5 +1,6 @@
 package io.weirlog.mirror.schemas;
 
+import io.weirlog.coordinator.schemas.VersionKey;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
@@ -55,6 +56,22 @@ public final class SchemaMirror {
         if (!versions.end().includes(end)) {
             var _ = inTurn(versionsTurn, () -> versions.end().includes(end) ? versions : copyVersions(end));
         }
+    }
+
+    /// Returns a subject of which the target has a version that the source lacks, or has with another id or text.
+    public Optional<String> ownSubject() {
+        return Registry.of(target)
+                .flatMap(own -> own.versions().keySet().stream()
+                        .filter(key ->
+                                !content(own, key).equals(Registry.of(source).flatMap(one -> content(one, key))))
+                        .map(VersionKey::subject)
+                        .findFirst());
+    }
+
+    private static Optional<List<Object>> content(Registry registry, VersionKey key) {
+        return registry.version(key)
+                .map(found ->
+                        List.of(found.getVersion().getId(), found.getVersion().getSchema()));
     }
 
     /// Works like [#copy], and returns the entry for a checkpoint. It also repairs what the target has lost.

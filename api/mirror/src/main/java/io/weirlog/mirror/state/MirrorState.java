@@ -1,5 +1,6 @@
 package io.weirlog.mirror.state;
 
+import com.google.protobuf.ByteString;
 import io.weirlog.storage.v1.MirrorEntry;
 import io.weirlog.storage.v1.MirrorPhase;
 import io.weirlog.storage.v1.MirrorRole;
@@ -14,14 +15,18 @@ import org.pcollections.TreePMap;
 /// The content of a cluster's topic `weirlog-mirror`. Immutable.
 public final class MirrorState {
     public static final String TOPIC = MirrorMark.STATE_TOPIC;
-    public static final MirrorState EMPTY = new MirrorState(0, TreePMap.empty());
+    public static final MirrorState EMPTY = new MirrorState(ByteString.EMPTY, 0, TreePMap.empty());
+
+    /// Empty until a read has asked for it.
+    final ByteString topicId;
 
     private final long end;
     private final PSortedMap<String, Stored> entries;
 
     private record Stored(long offset, MirrorEntry entry) {}
 
-    private MirrorState(long end, PSortedMap<String, Stored> entries) {
+    private MirrorState(ByteString topicId, long end, PSortedMap<String, Stored> entries) {
+        this.topicId = topicId;
         this.end = end;
         this.entries = entries;
     }
@@ -77,13 +82,18 @@ public final class MirrorState {
 
     MirrorState with(long offset, String key, Optional<MirrorEntry> entry) {
         return new MirrorState(
+                topicId,
                 offset + 1,
                 entry.map(one -> entries.plus(key, new Stored(offset, withoutParcels(one))))
                         .orElseGet(() -> entries.minus(key)));
     }
 
     MirrorState endingAt(long offset) {
-        return new MirrorState(offset, entries);
+        return new MirrorState(topicId, offset, entries);
+    }
+
+    MirrorState inTopic(ByteString id) {
+        return new MirrorState(id, end, entries);
     }
 
     Optional<Long> offsetOf(Kind<?> kind, String name) {

@@ -3,6 +3,6 @@ package io.weirlog.mirror.state;
 /// Another process has written to `weirlog-mirror` since this one has read it.
 public final class StateConflict extends RuntimeException {
     StateConflict() {
-        super("another process has changed the mirror's state");
+        super("a promotion, a demotion or another mirror has taken over");
     }
 }

@@ -16,6 +16,7 @@ import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.FetchedPartition;
@@ -43,8 +44,10 @@ public final class StateLog {
     /// Changes up to this size are atomic. Larger ones are written in their order.
     private static final int BATCH_BYTES = 1 << 20;
 
+    private static final Duration TOMBSTONE_RETENTION = Duration.ofDays(1);
     private static final String WRITE_HEADER = "write";
-    private static final Set<ErrorReason> ABSENT = Set.of(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC);
+    private static final Set<ErrorReason> ABSENT =
+            Set.of(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC, ErrorReason.ERROR_REASON_TOPIC_ID_MISMATCH);
     private static final Set<ErrorReason> WENT_BACK =
             Set.of(ErrorReason.ERROR_REASON_TRUNCATED, ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE);
 
@@ -54,7 +57,7 @@ public final class StateLog {
             TopicConfigs.DURABILITY, "fsync",
             TopicConfigs.KEY_SCHEMA_REQUIRED, "false",
             TopicConfigs.VALUE_SCHEMA_REQUIRED, "false",
-            TopicConfigs.DELETE_RETENTION_MS, Long.toString(Duration.ofDays(1).toMillis()),
+            TopicConfigs.DELETE_RETENTION_MS, Long.toString(TOMBSTONE_RETENTION.toMillis()),
             TopicConfigs.MAX_MESSAGE_BYTES, Integer.toString(DelayedTopic.BATCH_BYTES_MAX),
             TopicConfigs.REMOTE_STORAGE_ENABLE, "false",
             TopicConfigs.SEGMENT_BYTES, Integer.toString(8 << 20),
@@ -64,6 +67,7 @@ public final class StateLog {
     private final Semaphore turn = new Semaphore(1, true);
     private volatile MirrorState state;
     private OptionalInt leaderEpoch = OptionalInt.empty();
+    private long fetchedMillis = System.currentTimeMillis();
 
     public StateLog(Site site) {
         this(site, MirrorState.EMPTY);
@@ -106,10 +110,21 @@ public final class StateLog {
     private boolean readPage() {
         var page = fetch(state.end(), leaderEpoch);
         var reason = page.getProblem().getReason();
-        if (ABSENT.contains(reason) || (WENT_BACK.contains(reason) && state.end() > 0)) {
+        // Compaction may have removed tombstones since the last fetch. Half of the time allows for the brokers' clocks.
+        boolean isStale = System.currentTimeMillis() - fetchedMillis > TOMBSTONE_RETENTION.toMillis() / 2;
+        fetchedMillis = System.currentTimeMillis();
+        if (ABSENT.contains(reason) || ((WENT_BACK.contains(reason) || isStale) && state.end() > 0)) {
+            // The name may have a new topic.
+            boolean isAbsent = ABSENT.contains(reason) && state.topicId.isEmpty();
             state = MirrorState.EMPTY;
             leaderEpoch = OptionalInt.empty();
-            return ABSENT.contains(reason);
+            return isAbsent;
+        }
+        if (state.topicId.isEmpty()) {
+            var request = DescribeTopicRequest.newBuilder().setName(MirrorState.TOPIC);
+            var found = site.call(AdminServiceGrpc.getDescribeTopicMethod(), request.build());
+            state = state.inTopic(found.getTopic().getTopicId());
+            return false;
         }
         if (page.hasProblem()) {
             throw RestoreProblems.refused("the first records of " + MirrorState.TOPIC + " were deleted");
@@ -180,11 +195,11 @@ public final class StateLog {
                 .setPartition(0)
                 .setExpectedBaseOffset(state.end())
                 .setFailIfAnyFails(true)
-                .setRecords(batch)
-                .build();
+                .setRecords(batch);
+        topicId().ifPresent(request::setTopicId);
         leaderEpoch = OptionalInt.empty();
         try {
-            site.call(ProducerServiceGrpc.getAppendMethod(), request);
+            site.call(ProducerServiceGrpc.getAppendMethod(), request.build());
         } catch (ProblemException e) {
             if (ABSENT.contains(e.problem().getReason())) {
                 throw new StateConflict();
@@ -198,6 +213,10 @@ public final class StateLog {
             }
         }
         state = next;
+    }
+
+    private Optional<ByteString> topicId() {
+        return Optional.of(state.topicId).filter(id -> !id.isEmpty());
     }
 
     private boolean isCommitted(Header header) {
@@ -228,6 +247,7 @@ public final class StateLog {
                 .setOffset(offset)
                 .setMaxRecords(recordsMax);
         epoch.ifPresent(partition::setLastLeaderEpoch);
+        topicId().ifPresent(partition::setTopicId);
         return site.call(
                         ConsumerServiceGrpc.getFetchMethod(),
                         request.build(),

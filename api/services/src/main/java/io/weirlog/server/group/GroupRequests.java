@@ -14,6 +14,7 @@ import io.weirlog.coordinator.group.MemberMetadata;
 import io.weirlog.coordinator.group.Subscription;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.MirrorProblems;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
@@ -35,6 +36,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Converts protobuf messages to requests for the group state machine, which validates them. Only messages that cannot
 /// be converted are refused here.
@@ -116,12 +119,27 @@ public final class GroupRequests {
 
     static Read<GroupRequest> commit(CommitOffsetsRequest request, MetadataImage image) {
         return wrongRequestId(request.getRequestId())
-                .or(() -> mismatched(request.getIfMirrorMap(), image))
+                .or(() -> mismatched(
+                        request.getIfMirrorMap(),
+                        request.getOffsetsList().stream().map(one -> name(one.getTopic(), one.getTopicId(), image)),
+                        image))
                 .orElseGet(() -> commitRead(request, image));
     }
 
-    private static Optional<Read<GroupRequest>> mismatched(Map<String, String> ifMirror, MetadataImage image) {
-        return MirrorProblems.mismatch(image, ifMirror).map(Read.Mismatched::new);
+    /// Checks only the request's own topics, because the caller may have no right to others.
+    private static Optional<Read<GroupRequest>> mismatched(
+            Map<String, String> ifMirror, Stream<String> topics, MetadataImage image) {
+        if (ifMirror.isEmpty()) {
+            return Optional.empty();
+        }
+        var own = new TreeMap<String, String>();
+        topics.forEach(topic -> Optional.ofNullable(ifMirror.get(topic)).ifPresent(mark -> own.put(topic, mark)));
+        return MirrorProblems.mismatch(image, own).map(Read.Mismatched::new);
+    }
+
+    /// A known id decides, whatever name comes with it.
+    private static String name(String topic, ByteString id, MetadataImage image) {
+        return Uuids.topicId(id).flatMap(image::topic).map(TopicImage::name).orElse(topic);
     }
 
     private static Read<GroupRequest> commitRead(CommitOffsetsRequest request, MetadataImage image) {
@@ -186,7 +204,10 @@ public final class GroupRequests {
     }
 
     static Read<GroupRequest> deleteOffsets(DeleteOffsetsRequest request, MetadataImage image) {
-        return mismatched(request.getIfMirrorMap(), image)
+        var topics = request.getPartitionsList().stream()
+                .filter(one -> one.getPartitionsCount() > 0)
+                .map(one -> name(one.getTopic(), one.getTopicId(), image));
+        return mismatched(request.getIfMirrorMap(), topics, image)
                 .orElseGet(() -> read(new GroupRequest.DeleteOffsets(
                         new GroupId(request.getGroupId()),
                         partitions(request.getPartitionsList(), image),

@@ -150,6 +150,7 @@ class MirrorGuardTest extends MarkedTopic {
         return node.groups()
                 .commitOffsets(commitRequest("group", TOPIC, 5).toBuilder()
                         .putIfMirror(TOPIC, ifMirror)
+                        .putIfMirror("untouched", COPY)
                         .build())
                 .getResults(0);
     }

@@ -1,6 +1,7 @@
 package io.weirlog.simulation.mirror;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -8,10 +9,16 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.mirror.core.MirrorOptions;
 import io.weirlog.mirror.site.Catalog;
 import io.weirlog.mirror.site.Site;
+import io.weirlog.mirror.state.Changes;
+import io.weirlog.mirror.state.Kind;
+import io.weirlog.mirror.state.MirrorState;
+import io.weirlog.mirror.state.StateLog;
+import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.server.fixture.SomeRequests;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
+import io.weirlog.storage.v1.MirrorPause;
 import io.weirlog.v1.Record;
 import java.time.Duration;
 import java.util.List;
@@ -50,11 +57,13 @@ class MirrorHistoriesTest {
             a.append("orders", 0, "two");
             sites.awaitCheckpoint(there);
 
+            var mark = mark(sites);
             sites.promote(sites.b, true);
             sites.demote(sites.b);
             a.append("orders", 0, "three");
             sites.awaitCheckpoint(there);
 
+            assertNotEquals(mark, mark(sites));
             assertEquals("", reason(sites));
             assertEquals(List.of("one", "two", "three"), sites.b.node(1).values("orders", 0));
         }
@@ -182,6 +191,58 @@ class MirrorHistoriesTest {
             long calls = sites.a.calls("DescribeTopic") - before;
             assertTrue(calls <= 3 * 31, calls + " calls");
         }
+    }
+
+    @Test
+    void aReadingNamesThePartitionThatItWaitsFor() throws Exception {
+        try (var sites = new TwoSites()) {
+            var a = sites.a.node(1);
+            a.create("orders", 1);
+            var mirror = sites.follow();
+            sites.awaitCheckpoint(mirror);
+            var producer = a.transactions().initTransactions(SomeRequests.initRequest("payer"));
+            a.producer()
+                    .append(SomeRequests.transactionalAppend("orders", NodeCalls.records("paid"), "payer", producer));
+            sites.notes.clear();
+
+            sites.a.runFor(TwoSites.INTERVAL.multipliedBy(20));
+
+            assertTrue(
+                    mirror.progress().problem().contains("offset 0 of partition 0 of topic orders"),
+                    sites.notes::toString);
+            assertEquals(List.of(mirror.progress().problem()), sites.notes);
+        }
+    }
+
+    @Test
+    void aReaderNoticesANewStateTopicWithALongerLog() {
+        try (var sites = new TwoSites()) {
+            var reader = new StateLog(sites.site(sites.b));
+            writePauses(sites, "old");
+            assertEquals(Set.of("old"), reader.read().all(Kind.PAUSE).keySet());
+
+            sites.b.node(1).deleteTopic(MirrorState.TOPIC);
+            writePauses(sites, "first", "second");
+
+            assertEquals(
+                    Set.of("first", "second"), reader.read().all(Kind.PAUSE).keySet());
+        }
+    }
+
+    private static void writePauses(TwoSites sites, String... queues) {
+        var log = new StateLog(sites.site(sites.b));
+        log.create();
+        for (var queue : queues) {
+            log.write(new Changes().put(Kind.PAUSE, queue, MirrorPause.getDefaultInstance()));
+        }
+    }
+
+    private static String mark(TwoSites sites) {
+        return new Catalog(sites.site(sites.b), "orders"::equals)
+                .topics()
+                .firstEntry()
+                .getValue()
+                .config("mirror");
     }
 
     private static Record.Builder key(String key) {

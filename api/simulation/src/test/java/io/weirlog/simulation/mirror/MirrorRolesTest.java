@@ -306,18 +306,11 @@ class MirrorRolesTest {
         log.write(new Changes()
                 .put(Kind.ENDS, JOBS, ends.toBuilder().setOffsets(0, 5).build()));
         var checkpoint = log.state().get(Kind.CHECKPOINT).orElseThrow().toBuilder();
-        var calls = new AtomicInteger();
-        var site = hooked(b, () -> {
-            if (calls.incrementAndGet() == 3) {
-                log.write(new Changes()
-                        .put(
-                                Kind.CHECKPOINT,
-                                checkpoint.setBegunOffset(log.state().end() + 1).build()));
-            }
-            return false;
-        });
+        // Each promotion takes this checkpoint for a new one.
+        log.write(new Changes()
+                .put(Kind.CHECKPOINT, checkpoint.setBegunOffset(Long.MAX_VALUE).build()));
 
-        assertFails("jobs-0 (at 2 instead of 5)", () -> new Promotion(site, false, SHORT).run(_ -> {}));
+        assertFails("jobs-0 (at 2 instead of 5)", () -> new Promotion(sites.site(b), false, SHORT).run(_ -> {}));
 
         assertEquals(MirrorPhase.MIRROR_PHASE_STANDBY, state(b).phase());
         assertSays(

@@ -75,6 +75,20 @@ class MirrorSchemasTest {
     }
 
     @Test
+    void aTargetWithSchemasOfItsOwnIsRefused() throws Exception {
+        start();
+        a.register("same", record("Same"));
+        a.register("unequal", record("First"));
+        b.register("unequal", record("Second"));
+        mirror().copy();
+
+        var refusal = sites.run(sites.a, sites.b).refusal().join();
+
+        assertTrue(refusal.contains("subject 'unequal'"), refusal);
+        assertEquals("demoted", sites.status(sites.b).role());
+    }
+
+    @Test
     void versionsReferencesDeletionsAndSettingsFollow() throws Exception {
         start();
         var mirror = mirror();
