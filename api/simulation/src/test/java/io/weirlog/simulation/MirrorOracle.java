@@ -230,10 +230,9 @@ final class MirrorOracle implements MirrorSite.Listener {
         var isRelated = copy.isCopy()
                 ? source.id.equals(sources.get(copy.id))
                 : copy.id.equals(sources.get(source.id)) && !differsFromFork(copy, source);
-        return !isRelated
-                || source.hasLostSince(0)
-                || (!copy.isCopy() && copy.hasLostSince(0))
-                || hasMissedTombstone(copy, source);
+        // A former primary may have lost records that the other site had copied.
+        var hasLostCopied = copy.id.equals(sources.get(source.id)) && copy.hasLostSince(0);
+        return !isRelated || source.hasLostSince(0) || hasLostCopied || hasMissedTombstone(copy, source);
     }
 
     private boolean differsFromFork(WatchedTopic former, WatchedTopic promoted) {
