@@ -11,7 +11,6 @@ import io.weirlog.server.Positions;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.backup.ServiceCalls;
-import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.ErrorReason;
@@ -30,7 +29,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/// Reads one partition of a cluster with unary calls. Its methods block, and fail with a [ProblemException]. Not
+/// Reads one partition of a cluster with unary calls. Its methods block, and fail with a `ProblemException`. Not
 /// thread-safe.
 public final class RemotePartition {
     static final int PAGE_BYTES_MAX = 1 << 20;

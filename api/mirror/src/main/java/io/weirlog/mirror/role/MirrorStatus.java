@@ -11,7 +11,6 @@ import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.mirror.state.StateLog;
 import io.weirlog.server.config.Units;
-import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.MirrorCheckpoint;
 import io.weirlog.storage.v1.MirrorPhase;
 import io.weirlog.storage.v1.MirroredTopic;
@@ -36,7 +35,7 @@ public record MirrorStatus(
 
     /// Blocks.
     ///
-    /// @throws ProblemException if the cluster does not answer
+    /// @throws io.weirlog.server.request.ProblemException if the cluster does not answer
     public static MirrorStatus read(Site site, Duration lagMax) {
         var standby = new Standby(new StateLog(site).read());
         return switch (standby.state().phase()) {
