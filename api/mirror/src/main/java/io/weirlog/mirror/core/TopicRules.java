@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /// | being restored or migrated | none | ignore |
 /// | any other | none | create |
 /// | any | its copy | adjust, or follow |
-/// | promoted from it | demoted, not beyond the fork, and with all its records | reverse |
+/// | promoted from it | demoted, not beyond the fork, with all its records and no more partitions | reverse |
 /// | any | any other | stop |
 record TopicRules(ClusterView source, ClusterView target, FollowedConfigs configs, OptionalInt replicas) {
 
@@ -99,7 +99,9 @@ record TopicRules(ClusterView source, ClusterView target, FollowedConfigs config
         }
         for (var fork : forks) {
             if (beyond(fork, extent.get()).isEmpty()) {
-                return reverseIfWhole(original, own, extent.get(), fork);
+                return own.partitions() > original.partitions()
+                        ? stopWider(original, own)
+                        : reverseIfWhole(original, own, extent.get(), fork);
             }
         }
         var latest = Collections.max(
@@ -108,6 +110,15 @@ record TopicRules(ClusterView source, ClusterView target, FollowedConfigs config
                         .mapToLong(Long::longValue)
                         .sum()));
         return stop(own, "only this cluster has the offsets " + FollowedTopic.some(beyond(latest, extent.get())));
+    }
+
+    /// The added partitions are empty, but no topic can shrink. The topic stays demoted until the source has grown.
+    private static Verdict stopWider(TopicView original, TopicView own) {
+        return stop(
+                own,
+                "this cluster's topic has " + own.partitions() + " partitions, and the source's "
+                        + original.partitions()
+                        + ". It follows once the source's has as many. Otherwise it must be copied again");
     }
 
     /// After a forced promotion, this cluster may have deleted inputs whose results the source never got. The source's

@@ -19,6 +19,7 @@ import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.storage.v1.MirrorPause;
+import io.weirlog.testing.Await;
 import io.weirlog.v1.Record;
 import java.time.Duration;
 import java.util.List;
@@ -66,6 +67,31 @@ class MirrorHistoriesTest {
             assertNotEquals(mark, mark(sites));
             assertEquals("", reason(sites));
             assertEquals(List.of("one", "two", "three"), sites.b.node(1).values("orders", 0));
+        }
+    }
+
+    @Test
+    void aFormerPrimaryWithMorePartitionsFollowsOnceTheSourceHasGrown() throws Exception {
+        try (var sites = new TwoSites()) {
+            var a = sites.a.node(1);
+            var b = sites.b.node(1);
+            a.create("orders", 1);
+            a.append("orders", 0, "one");
+            sites.awaitCheckpoint(sites.follow());
+            sites.promote(sites.b, true);
+            a.admin().createPartitions(SomeRequests.partitionsRequest("orders", 2));
+            b.append("orders", 0, "two");
+            sites.demote(sites.a);
+
+            var back = sites.run(sites.b, sites.a);
+            sites.awaitCheckpoint(back);
+            sites.a.runFor(TwoSites.INTERVAL.multipliedBy(2));
+            var reason =
+                    String.valueOf(sites.status(sites.a).topics().getFirst().reason());
+            assertTrue(reason.contains("It follows once the source's has as many"), reason);
+
+            b.admin().createPartitions(SomeRequests.partitionsRequest("orders", 2));
+            Await.await("the topic follows", () -> a.values("orders", 0).equals(List.of("one", "two")));
         }
     }
 
