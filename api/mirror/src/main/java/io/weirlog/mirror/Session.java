@@ -89,6 +89,10 @@ final class Session implements AutoCloseable {
         }
         var own = claim.isFirst() ? schemas.ownSubject() : Optional.<String>empty();
         if (own.isPresent()) {
+            // A promotion since the look has opened the registry, and then its schemas are rightly its own.
+            if (log.state().end() != log.read().end()) {
+                throw new StateConflict();
+            }
             return new Event.Refused("the target has schemas that are not the source's, such as in the subject '"
                     + own.get() + "'. Their ids stay taken even after a deletion, so set the target up again as an"
                     + " empty cluster. If the direction is wrong, weirlog mirror promote --force opens it again");

@@ -36,6 +36,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.*;
 
 /// How the schema registry follows, and how it is closed and opened.
@@ -86,6 +88,28 @@ class MirrorSchemasTest {
 
         assertTrue(refusal.contains("subject 'unequal'"), refusal);
         assertEquals("demoted", sites.status(sites.b).role());
+    }
+
+    @Test
+    void aMirrorWaitsIfItsTargetIsPromotedBeforeTheFirstClaim() throws Exception {
+        start();
+        sites.a.node(1).create("orders", 1);
+        sites.demote(sites.b);
+        var hasPromoted = new AtomicBoolean();
+        // The mirror lists the source's topics after it has read the target's role.
+        Predicate<String> skipped = _ -> {
+            if (!hasPromoted.getAndSet(true)) {
+                Assertions.assertDoesNotThrow(() -> sites.promote(sites.b, true));
+                b.register("own", record("Own"));
+            }
+            return false;
+        };
+
+        var mirror = sites.run(
+                sites.a, sites.b, new MirrorOptions(skipped, OptionalInt.empty(), Map.of(), TwoSites.INTERVAL));
+
+        await(() -> mirror.progress().problem().contains("the target is a primary"));
+        Assertions.assertFalse(mirror.refusal().isDone());
     }
 
     @Test
