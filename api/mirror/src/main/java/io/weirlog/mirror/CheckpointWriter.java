@@ -8,6 +8,7 @@ import io.weirlog.mirror.schemas.SchemaMirror;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.state.Changes;
 import io.weirlog.mirror.state.Kind;
+import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.mirror.state.StateLog;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.MirrorEnds;
@@ -29,7 +30,8 @@ import java.util.Optional;
 record CheckpointWriter(Site target, StateLog log, SchemaMirror schemas, Runnable delayScan) {
     private static final int DELETIONS_PER_REQUEST = 1_000;
 
-    void store(Checkpoint checkpoint) {
+    /// @param decided the target's state when the copy had reached the checkpoint
+    void store(Checkpoint checkpoint, MirrorState decided) {
         var changes = new Changes();
         var registry = schemas.checkpoint(checkpoint.sourceState());
         if (!log.state().get(Kind.SCHEMAS).equals(Optional.of(registry))) {
@@ -41,8 +43,8 @@ record CheckpointWriter(Site target, StateLog log, SchemaMirror schemas, Runnabl
                     .setSourceTopicId(topic.sourceId())
                     .setSourceGeneration(topic.sourceGeneration())
                     .addAllOffsets(topic.extent().ends());
-            var stored = log.state().get(Kind.ENDS, topic.copy().name());
-            if (!stored.map(one -> one.toBuilder().clearMillis().build()).equals(Optional.of(ends.build()))) {
+            var former = log.state().get(Kind.ENDS, topic.copy().name());
+            if (!former.map(one -> one.toBuilder().clearMillis().build()).equals(Optional.of(ends.build()))) {
                 changes.put(
                         Kind.ENDS,
                         topic.copy().name(),
@@ -54,17 +56,22 @@ record CheckpointWriter(Site target, StateLog log, SchemaMirror schemas, Runnabl
         log.write(changes);
         var skipped = Readers.store(target, log, checkpoint.positions().readers(), checkpoint.topics());
         DelayedJobs.settle(log, checkpoint.positions().delays());
-        log.write(new Changes()
+        var stored = log.update(state -> new Changes()
                 .put(
                         Kind.CHECKPOINT,
                         checkpoint.summary().toBuilder()
+                                .addAllStoppedTopics(checkpoint.stoppedBetween(decided, state))
                                 .addAllSkippedGroups(skipped.withMembers())
                                 .addAllRefusedGroups(skipped.refused())
                                 .build()));
-        if (!checkpoint.deletions().isEmpty()) {
+        var stopped = checkpoint.stoppedBetween(decided, stored);
+        var deletions = checkpoint.deletions().stream()
+                .filter(one -> !stopped.contains(one.getTopic()))
+                .toList();
+        if (!deletions.isEmpty()) {
             // The starts were read after the checkpoint's scan, so work before them may have delayed more jobs (Y3).
             delayScan.run();
-            moveStarts(checkpoint.deletions());
+            moveStarts(deletions);
         }
     }
 

@@ -183,10 +183,11 @@ final class Session implements AutoCloseable {
     }
 
     void store(Checkpoint checkpoint) {
+        var decided = log.state();
         attempt(
                 () -> new CheckpointWriter(
                                 target, log, schemas, () -> DelayedJobs.copyNew(source, log, options::copies))
-                        .store(checkpoint),
+                        .store(checkpoint, decided),
                 failure -> new Event.Stored(log.state(), failure));
     }
 

@@ -1,9 +1,13 @@
 package io.weirlog.mirror.core;
 
+import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.storage.v1.MirrorCheckpoint;
+import io.weirlog.storage.v1.MirroredTopic;
 import io.weirlog.v1.DeleteRecordsPartition;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /// A reading of the source that the copy has reached.
 ///
@@ -13,4 +17,25 @@ public record Checkpoint(
         Positions positions,
         MirrorState sourceState,
         List<CopiedTopic> topics,
-        List<DeleteRecordsPartition> deletions) {}
+        List<DeleteRecordsPartition> deletions) {
+
+    /// Returns the checkpoint's topics that have stopped, or got a new copy, between two states of the target.
+    ///
+    /// Storing a checkpoint may wait long for the source. A person may delete a stopped copy meanwhile, so the
+    /// checkpoint must not vouch for it (Y2).
+    public SortedSet<String> stoppedBetween(MirrorState before, MirrorState after) {
+        var stopped = new TreeSet<String>();
+        for (var topic : topics) {
+            var name = topic.copy().name();
+            var then = before.get(Kind.TOPIC, name).orElse(MirroredTopic.getDefaultInstance());
+            var now = after.get(Kind.TOPIC, name).orElse(MirroredTopic.getDefaultInstance());
+            // Entries follow the machine late, so an unchanged reason may be one that has ended.
+            boolean hasNewReason =
+                    !now.getReason().isEmpty() && !now.getReason().equals(then.getReason());
+            if (hasNewReason || now.getSinceMillis() != then.getSinceMillis()) {
+                stopped.add(name);
+            }
+        }
+        return stopped;
+    }
+}

@@ -6,11 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.TopicView;
+import io.weirlog.mirror.state.Changes;
+import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
+import io.weirlog.storage.v1.MirrorCheckpoint;
 import io.weirlog.storage.v1.MirrorDelays;
 import io.weirlog.storage.v1.MirroredPartition;
+import io.weirlog.storage.v1.MirroredTopic;
 import io.weirlog.storage.v1.MirroredTopicState;
 import io.weirlog.v1.Leader;
 import java.util.ArrayList;
@@ -58,6 +62,28 @@ class FollowedTopicTest implements FollowedTopic.Context {
         assertTrue(reading.isVoidAfter(surveyIn(2), topics));
         topic.on(new LaneEvent.Copied(lane, at(10), false), now(), effects);
         assertFalse(reading.isVoidAfter(surveyIn(2), topics));
+    }
+
+    @Test
+    void aCheckpointNamesATopicThatStopsOrBeginsAgainWhileItIsStored() {
+        var copy = surveyIn(1).source().topic("orders").orElseThrow();
+        var checkpoint = new Checkpoint(
+                MirrorCheckpoint.getDefaultInstance(),
+                new Positions(List.of(), MirrorDelays.getDefaultInstance()),
+                MirrorState.EMPTY,
+                List.of(new CopiedTopic(copy.id(), 0, copy, EXTENT)),
+                List.of());
+
+        assertEquals(Set.of("orders"), checkpoint.stoppedBetween(state(1, ""), state(1, "diverged")));
+        assertEquals(Set.of("orders"), checkpoint.stoppedBetween(state(1, ""), state(2, "")));
+        assertEquals(Set.of(), checkpoint.stoppedBetween(state(1, ""), state(1, "")));
+        assertEquals(Set.of(), checkpoint.stoppedBetween(state(1, "refused"), state(1, "refused")));
+        assertEquals(Set.of(), checkpoint.stoppedBetween(state(1, "refused"), state(1, "")));
+    }
+
+    private static MirrorState state(long sinceMillis, String reason) {
+        var entry = MirroredTopic.newBuilder().setSinceMillis(sinceMillis).setReason(reason);
+        return MirrorState.EMPTY.with(new Changes().put(Kind.TOPIC, "orders", entry.build()));
     }
 
     private Lane openAt(long end) {
