@@ -79,7 +79,10 @@ final class MirrorOracle implements MirrorSite.Listener {
             return;
         }
         var source = sourceOf(log);
-        var isCopied = source.isPresent() && source.get().ever.contains(entry.record());
+        // After a failover, both sites may deliver a delayed job as equal records. No import is in a transaction.
+        var isCopied = source.isPresent()
+                && source.get().ever.contains(entry.record())
+                && (log.topic.isCopy() || !entry.isTransactional());
         if (log.topic.isCopy()) {
             check(isCopied, "Y1: %s has %s, which its source has not committed", log, entry);
             checkBefore(log, source.orElseThrow(), entry);

@@ -47,7 +47,7 @@ final class WatchedLog {
     private int epoch = -1;
 
     /// @param millis when the high watermark passed the record or its transaction's marker
-    record Entry(Record record, long millis) {
+    record Entry(Record record, long millis, boolean isTransactional) {
         long offset() {
             return record.offset();
         }
@@ -139,7 +139,7 @@ final class WatchedLog {
         return !topic.isFrail()
                 ? limit
                 : read(life, view, limit).stream()
-                        .filter(record -> !has(new Entry(record, 0)))
+                        .filter(record -> !has(new Entry(record, 0, false)))
                         .mapToLong(Record::offset)
                         .findFirst()
                         .orElse(limit);
@@ -160,7 +160,7 @@ final class WatchedLog {
         if (batch.isControl()) {
             var ended = open.remove(batch.producerId());
             if (ended != null && commits(batch)) {
-                ended.forEach(this::commit);
+                ended.forEach(record -> commit(record, true));
             }
             return;
         }
@@ -171,13 +171,13 @@ final class WatchedLog {
             if (batch.isTransactional()) {
                 open.computeIfAbsent(batch.producerId(), _ -> new ArrayList<>()).add(record);
             } else {
-                commit(record);
+                commit(record, false);
             }
         }
     }
 
-    private void commit(Record record) {
-        var entry = new Entry(record, topic.site.nowMillis());
+    private void commit(Record record, boolean isTransactional) {
+        var entry = new Entry(record, topic.site.nowMillis(), isTransactional);
         committed.put(record.offset(), entry);
         if (ever.add(record)) {
             topic.site.committed(this, entry);
