@@ -97,6 +97,10 @@ record Reading(long number, Survey survey, Positions positions, Set<String> igno
             if (survey.sourceDemotion().isPresent() && !isSealed(original)) {
                 summary.addOpenTopics(name);
             }
+            // The standby lacks a topic that is being filled (Y2). An orphan of the source is owed to nobody.
+            if (ignored.contains(name) && original.mark().isEmpty()) {
+                summary.addStoppedTopics(name);
+            }
             var topic = topics.get(name);
             if (topic == null || ignored.contains(name)) {
                 continue;

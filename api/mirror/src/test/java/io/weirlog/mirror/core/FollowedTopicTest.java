@@ -81,6 +81,23 @@ class FollowedTopicTest implements FollowedTopic.Context {
         assertEquals(Set.of(), checkpoint.stoppedBetween(state(1, "refused"), state(1, "")));
     }
 
+    @Test
+    void aCheckpointNamesATopicThatIsBeingFilledButNoOrphanOfTheSource() {
+        assertEquals(List.of("orders"), leftOut(Map.of("importing", "true")));
+        assertEquals(List.of(), leftOut(Map.of("importing", "true", "mirror", "copy/0/west/" + ID)));
+    }
+
+    private List<String> leftOut(Map<String, String> configs) {
+        var sites = new Survey.Sites(cluster("east", 1, configs), surveyIn(1).target());
+        var positions = new Positions(List.of(), MirrorDelays.getDefaultInstance());
+        return new Reading(
+                        1, new Survey(0, 0, Optional.empty(), Optional.empty(), "", sites), positions, Set.of("orders"))
+                .reached(Map.of(), now(), effects)
+                .orElseThrow()
+                .summary()
+                .getStoppedTopicsList();
+    }
+
     private static MirrorState state(long sinceMillis, String reason) {
         var entry = MirroredTopic.newBuilder().setSinceMillis(sinceMillis).setReason(reason);
         return MirrorState.EMPTY.with(new Changes().put(Kind.TOPIC, "orders", entry.build()));
