@@ -29,6 +29,9 @@ final class PartitionTruth {
     /// The end of the last unclean leader's log at its election.
     long takenOverEnd;
 
+    /// The end of another history's archive head, at which a leader has begun with an empty log.
+    long takenHeadEnd;
+
     long deletedUpTo;
     /// The highest watermark with which a leader lost its log or its life. It may have risen in that very event.
     /// The oracle then reads the records from the first replica that shows them as committed.

@@ -6,6 +6,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.replication.HostPort;
@@ -228,6 +229,9 @@ final class ReplicaOracle {
     private void commit(Copy copy, PartitionLog log, PartitionTruth truth, long end) {
         if (end > truth.committed.size()) {
             cluster.world.note("watermark", copy.life().number(), copy.id().partition(), end);
+            if (log.logStartOffset().value() == end && isArchiveEndAfterRecovery(copy.id(), end)) {
+                truth.takenHeadEnd = end;
+            }
             // Some may have been deleted in the same event.
             while (truth.committed.size() < Math.min(end, log.logStartOffset().value())) {
                 truth.committed.add(Entry.UNKNOWN);
@@ -244,6 +248,15 @@ final class ReplicaOracle {
         }
     }
 
+    private boolean isArchiveEndAfterRecovery(TopicPartition id, long offset) {
+        var image = MetadataImage.of(cluster.metadata.latest());
+        return image.history().hasHadRecovery()
+                && image.topic(id.topicId())
+                        .flatMap(topic -> topic.archiveHead(id.partition()))
+                        .filter(head -> head.end().value() == offset)
+                        .isPresent();
+    }
+
     /// An unclean leader may have compacted records of its own history before its election.
     private void fillGap(PartitionTruth truth, long upTo) {
         while (cluster.plan.compacted() && truth.committed.size() < Math.min(upTo, truth.takenOverEnd)) {
@@ -258,6 +271,11 @@ final class ReplicaOracle {
     /// R2 for all that could be elected cleanly.
     void checkInSync(TopicPartition id) {
         cluster.comparisons.forgetCompared();
+        // Only the archive has the records of a taken head. Any replica begins at its end when it is elected (A5).
+        if (truth(id).takenHeadEnd > 0
+                && truth(id).takenHeadEnd == truth(id).committed.size()) {
+            return;
+        }
         var brokers = cluster.metadata.latest().brokers();
         var image = cluster.latestPartition(id);
         for (var replica : image.replicas()) {
