@@ -53,7 +53,12 @@ record RiskyCut(Offset from, Risk risk) {
                 assignment.isComplete(self) || assignment.logConfig().held() ? Offset.ZERO : evidence.commonEnd();
         var from = Collections.max(List.of(cut, log.start(), commonEnd));
         if (!from.isBefore(log.end())) {
-            return (isOverruled || assignment.logConfig().held()) && from.isAfter(log.end())
+            // A replica that has led since, even without an append, had these records in the surviving history.
+            var hasLedSince = elections
+                    .cleanSince()
+                    .flatMap(since -> log.latestEpoch().filter(latest -> !since.isAfter(latest)))
+                    .isPresent();
+            return ((isOverruled && !hasLedSince) || assignment.logConfig().held()) && from.isAfter(log.end())
                     ? Optional.of(new RiskyCut(log.start(), Risk.UNSURE))
                     : Optional.empty();
         }

@@ -14,6 +14,8 @@ public final class PlainLog implements LogOutline {
     long synced = Long.MAX_VALUE;
     int reads;
     public boolean isAnswered;
+    /// A later one stands for an epoch that has begun without records.
+    public LeaderEpoch latestEpoch = EPOCH;
 
     @Override
     public boolean hasAnsweredBatch(Offset from) {
@@ -48,7 +50,7 @@ public final class PlainLog implements LogOutline {
 
     @Override
     public Optional<LeaderEpoch> latestEpoch() {
-        return Optional.of(EPOCH);
+        return Optional.of(latestEpoch);
     }
 
     @Override

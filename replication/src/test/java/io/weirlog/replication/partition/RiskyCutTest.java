@@ -94,6 +94,26 @@ class RiskyCutTest {
         assertEquals(Optional.ofNullable(risk), cut.map(RiskyCut::risk));
     }
 
+    @ParameterizedTest
+    @CsvSource({"3, UNSURE", "4,"})
+    void aReplicaThatHasLedSinceAnUncleanElectionKeepsNoDeletedRecords(int latestEpoch, @Nullable Risk risk) {
+        var log = new PlainLog();
+        log.latestEpoch = new LeaderEpoch(latestEpoch);
+        var plain = assignment("3", false);
+        var elections = new PartitionAssignment.Elections(Set.of(), false, Optional.of(new LeaderEpoch(4)));
+        var assignment = new PartitionAssignment(
+                plain.id(),
+                plain.topic(),
+                plain.leader(),
+                plain.metadata(),
+                Set.of(),
+                elections,
+                plain.logConfig(),
+                Optional.empty());
+        var cut = RiskyCut.of(assignment, new BrokerId(1), log, log.end(), new Offset(200), CutEvidence.NONE);
+        assertEquals(Optional.ofNullable(risk), cut.map(RiskyCut::risk));
+    }
+
     private static PartitionAssignment assignment(String eligible, boolean compacted) {
         var metadata = new PartitionMetadata(new LeaderEpoch(5), 9, brokers("123"), brokers("2"), 2, Map.of());
         return assignment(metadata, eligible, compacted);
