@@ -73,10 +73,13 @@ final class TrashRule {
         var view = state.view();
         var from = Math.max(view.logStartOffset(), ordinary.end().value());
         var head = servingHead().orElse(null);
-        if (ordinary.trustsArchive() && head != null && head.start().value() <= from) {
-            from = Math.max(from, head.end().value());
-        }
         try {
+            if (ordinary.trustsArchive()
+                    && head != null
+                    && head.start().value() <= from
+                    && !leavesArchiveToo(view, ordinary, newStart, timestamps)) {
+                from = Math.max(from, head.end().value());
+            }
             if (from < newStart && view.endOffset(0) <= newStart) {
                 from = Math.max(from, expiredEnd(view, ordinary, newStart, timestamps));
             }
@@ -89,9 +92,22 @@ final class TrashRule {
         return Math.min(from, newStart);
     }
 
+    /// Whether the topic's whole retention has expired all these records. The archive's start then passes them soon.
+    private boolean leavesArchiveToo(
+            LogView view, LogTrash.Ordinary ordinary, long newStart, LatestTimestamps timestamps) throws IOException {
+        var total = new RetentionPolicy(context.config(), Optional.empty());
+        return expiredEnd(total, view, ordinary, newStart, timestamps) >= newStart;
+    }
+
     private long expiredEnd(LogView view, LogTrash.Ordinary ordinary, long endMax, LatestTimestamps timestamps)
             throws IOException {
         var policy = RetentionPolicy.of(ordinary.retentionMillis(), ordinary.retentionBytes(), graceMillis(ordinary));
+        return expiredEnd(policy, view, ordinary, endMax, timestamps);
+    }
+
+    private long expiredEnd(
+            RetentionPolicy policy, LogView view, LogTrash.Ordinary ordinary, long endMax, LatestTimestamps timestamps)
+            throws IOException {
         var expired = policy.expiredSegments(
                 LogRetention.extents(view),
                 timestamps,
