@@ -39,8 +39,7 @@ record Standby(MirrorState state) {
     }
 
     /// Returns whether the topic stays closed. A copy without an entry is an orphan of an earlier time, unless the
-    /// state
-    /// knows of no such time because it was deleted.
+    /// state knows of no such time because it was deleted.
     boolean isOrphaned(TopicView topic) {
         return topic.isClosed()
                 && entry(topic)

@@ -165,8 +165,7 @@ public final class QueuePositions {
     }
 
     /// Adds the starts of the logs to a seek, so that the queue can tell deleted jobs from skipped ones. A restore's
-    /// seek
-    /// needs none. Fails unless all offsets are found.
+    /// seek needs none. Fails unless all offsets are found.
     CompletableFuture<ChangeQueueRequest> withLogStarts(List<Found> targets, ChangeQueueRequest.Builder change) {
         var queries = targets.stream()
                 .filter(_ -> !change.getRestores())
