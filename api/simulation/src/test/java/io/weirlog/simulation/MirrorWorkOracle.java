@@ -40,6 +40,9 @@ final class MirrorWorkOracle {
     /// The topics that were stopped at some time since the standby's last checkpoint.
     private final Set<String> stopped = new TreeSet<>();
 
+    /// The values of the records whose schemas a forced promotion has lacked, in subjects that it named as stopped.
+    private final Set<String> withoutSchema = new HashSet<>();
+
     private boolean hasFailedOver;
     private boolean areOffsetsNew;
 
@@ -184,6 +187,7 @@ final class MirrorWorkOracle {
 
     /// Takes the checkpoint with which a forced promotion has begun, and forgives the work that it need not have.
     void failedOver(MirrorSite primary, MirrorCheckpoint checkpoint) {
+        forgiveStoppedSubjects(primary);
         hasFailedOver = true;
         var named = checkpoint.getStoppedTopicsList();
         primary.living()
@@ -208,6 +212,18 @@ final class MirrorWorkOracle {
                         && (input.getValue() >= checkpoint.getRecoveryMillis() || deleted.contains(input.getKey())));
     }
 
+    /// Y4 does not cover a stopped subject, and only a planned switch waits until none is stopped.
+    private void forgiveStoppedSubjects(MirrorSite primary) {
+        primary.topic(MirrorClients.TYPED).stream()
+                .flatMap(WatchedTopic::entries)
+                .filter(entry -> mayConflict(entry) && primary.registry.containsStoppedSubjects(entry.key()))
+                .map(Entry::value)
+                .filter(value -> SCHEMA.matcher(value)
+                        .results()
+                        .anyMatch(found -> !schemasOf(primary).contains(found.group())))
+                .forEach(withoutSchema::add);
+    }
+
     boolean wasLeftOut(WatchedTopic topic) {
         return leftOut.contains(topic.id);
     }
@@ -223,6 +239,7 @@ final class MirrorWorkOracle {
         var names = new TreeMap<Integer, Set<String>>();
         primary.topic(MirrorClients.TYPED).stream()
                 .flatMap(WatchedTopic::entries)
+                .filter(entry -> !withoutSchema.contains(entry.value()))
                 .forEach(entry -> {
                     var id = ByteBuffer.wrap(entry.value().getBytes(StandardCharsets.ISO_8859_1))
                             .getInt(1);
