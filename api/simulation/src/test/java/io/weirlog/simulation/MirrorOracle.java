@@ -81,7 +81,7 @@ final class MirrorOracle implements MirrorSite.Listener {
         var source = sourceOf(log);
         // After a failover, both sites may deliver a delayed job as equal records. No import is in a transaction.
         var isCopied = source.isPresent()
-                && source.get().ever.contains(entry.record())
+                && source.get().hasOffered(entry.record())
                 && (log.topic.isCopy() || !entry.isTransactional());
         if (log.topic.isCopy()) {
             check(isCopied, "Y1: %s has %s, which its source has not committed", log, entry);

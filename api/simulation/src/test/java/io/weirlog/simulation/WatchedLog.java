@@ -43,8 +43,13 @@ final class WatchedLog {
     /// The records of the open transactions, by their producers.
     private final Map<Long, List<Record>> open = new TreeMap<>();
 
+    /// The records whose commit marker a leader has had above its high watermark.
+    private final Set<Record> decided = new HashSet<>();
+
     private @Nullable SimLife leader;
     private int epoch = -1;
+    /// The leader's log end at the last search for such markers; -1 if [#open] may have changed since.
+    private long searchedEnd = -1;
 
     /// @param millis when the high watermark passed the record or its transaction's marker
     record Entry(Record record, long millis, boolean isTransactional) {
@@ -85,6 +90,11 @@ final class WatchedLog {
         return own != null && own.record().equals(entry.record());
     }
 
+    /// Whether a reader of committed records may have got the record.
+    boolean hasOffered(Record record) {
+        return ever.contains(record) || decided.contains(record);
+    }
+
     /// Whether this log has lost the record, or has another one at its offset.
     boolean contradicts(Entry entry) {
         return !has(entry) && (ever.contains(entry.record()) || committed.containsKey(entry.offset()));
@@ -120,18 +130,40 @@ final class WatchedLog {
         if (view.epoch().value() > epoch || (view.epoch().value() == epoch && !life.equals(leader))) {
             epoch = view.epoch().value();
             leader = life;
+            searchedEnd = -1;
             cutTo(commonEnd(life, view));
         }
         if (watermark > end) {
             var from = Math.max(end, view.start().value());
             end = watermark;
+            searchedEnd = -1;
             life.forEachBatch(view.log(), from, watermark, batch -> add(batch, from));
         }
+        findDecided(life, view);
         if (view.start().value() > start) {
             var former = start;
             start = view.start().value();
             topic.site.listener.startMoved(this, former);
         }
+    }
+
+    /// A leader offers a transaction's records as soon as it has appended the marker, because the coordinator's
+    /// decision is final by then. Only a producer's first marker ends its open transaction.
+    private void findDecided(SimLife life, PartitionView.Leading view) {
+        var logEnd = view.log().logEndOffset().value();
+        if (open.isEmpty()
+                || logEnd <= end
+                || logEnd == searchedEnd
+                || view.epoch().value() != epoch) {
+            return;
+        }
+        searchedEnd = logEnd;
+        var ended = new HashSet<Long>();
+        life.forEachBatch(view.log(), Math.max(end, view.start().value()), logEnd, batch -> {
+            if (batch.isControl() && ended.add(batch.producerId()) && commits(batch)) {
+                decided.addAll(open.getOrDefault(batch.producerId(), List.of()));
+            }
+        });
     }
 
     private long commonEnd(SimLife life, PartitionView.Leading view) {
