@@ -1,5 +1,6 @@
 package io.weirlog.kafka.migrate;
 
+import io.weirlog.record.DecompressedTooLargeException;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
@@ -67,8 +68,16 @@ public final class SourceBatches implements AutoCloseable {
             return CommittedBatches.of(from, records.batches(), aborted == null ? List.of() : aborted);
         } catch (IOException | MalformedBatchException | RuntimeException e) {
             // Kafka's classes report corrupt data with unchecked exceptions.
-            throw SourceException.of("the log of " + partition + " is damaged near offset " + from, e);
+            throw unreadable(partition, from, e);
         }
+    }
+
+    static SourceException unreadable(TopicPartition partition, long from, Exception failure) {
+        return failure instanceof DecompressedTooLargeException
+                ? new SourceException("a batch of " + partition + " near offset " + from + " is too large to rewrite: "
+                        + failure.getMessage() + ". The limit is an eighth of this command's heap, up to 1 GiB, so"
+                        + " repeat the command with a larger one, as in WEIRLOG_JAVA_OPTS=-Xmx8g")
+                : SourceException.of("the log of " + partition + " is damaged near offset " + from, failure);
     }
 
     /// Returns whether Kafka still has a record or a marker at each of these offsets; false if it is stopped first.
