@@ -39,9 +39,9 @@
     <maven.compiler.release>25</maven.compiler.release>
 
     <!-- The runtime's libraries. -->
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <!-- The one that Netty asks for. -->
-    <tcnative.version>2.0.85.Final</tcnative.version>
+    <tcnative.version>2.0.86.Final</tcnative.version>
     <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
     <common-protos.version>2.64.1</common-protos.version>

@@ -19,8 +19,8 @@
     <sources>${project.build.directory}/sources</sources>
     <generated>${project.build.directory}/generated-sources/protobuf</generated>
     <grpc.version>1.85.1</grpc.version>
-    <netty.version>4.2.21.Final</netty.version>
-    <tcnative.version>2.0.85.Final</tcnative.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <tcnative.version>2.0.86.Final</tcnative.version>
     <protobuf.version>4.36.2</protobuf.version>
     <common-protos.version>2.64.1</common-protos.version>
     <slf4j.version>2.0.20</slf4j.version>

@@ -18,10 +18,9 @@ import java.nio.channels.spi.SelectorProvider;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Netty's handler for Java's sockets, with cheaper wake-ups. Each answer that waited for a sync needs one.
+/// Netty's handler for Java's sockets, with cheap wake-ups. Each answer that waited for a sync needs one.
 ///
-/// Netty's own wake-up raises a flag, and a loop that finds the flag raised wakes its selector a second time. That
-/// costs three system calls. This class wakes the selector directly, and not at all while the loop runs its tasks.
+/// This class wakes the selector directly, and not at all while the loop runs its tasks.
 ///
 /// No wake-up is lost. A sender queues its task before it reads `selecting`. The loop sets `selecting` before it looks
 /// for tasks, and looks again whenever the selector returns.
