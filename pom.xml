@@ -47,7 +47,7 @@
     <common-protos.version>2.64.1</common-protos.version>
     <ratis.version>3.3.0</ratis.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.1</progressbar.version>
     <gson.version>2.15.0</gson.version>
@@ -60,11 +60,11 @@
     <!-- Version 1.6 makes critical foreign calls: a collection then stops all threads until a batch is compressed. -->
     <zstd-jni.version>1.5.7-17</zstd-jni.version>
     <lz4-java.version>1.14.1</lz4-java.version>
-    <snappy-java.version>1.1.10.12</snappy-java.version>
+    <snappy-java.version>1.1.10.13</snappy-java.version>
     <jctools.version>4.0.7</jctools.version>
     <pcollections.version>5.0.0</pcollections.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.17.4</micrometer.version>
     <!-- The one that Micrometer asks for. -->
     <prometheus.version>1.7.0</prometheus.version>
     <opentelemetry.version>1.66.0</opentelemetry.version>

@@ -24,11 +24,11 @@
     <protobuf.version>4.36.2</protobuf.version>
     <common-protos.version>2.64.1</common-protos.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.17.4</micrometer.version>
     <opentelemetry.version>1.66.0</opentelemetry.version>
     <zstd-jni.version>1.5.7-17</zstd-jni.version>
     <lz4-java.version>1.14.1</lz4-java.version>
-    <snappy-java.version>1.1.10.12</snappy-java.version>
+    <snappy-java.version>1.1.10.13</snappy-java.version>
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone-annotations.version>2.52.0</errorprone-annotations.version>
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
