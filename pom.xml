@@ -54,10 +54,11 @@
     <!-- gRPC alone would bring the flavour for Android. -->
     <guava.version>33.8.0-jre</guava.version>
     <!-- What the console's pages are made of. -->
+    <!-- The later webjars up to 10.28.0 let JSON pass for elements (CVE-2026-22028). -->
     <preact.version>10.26.4</preact.version>
     <uplot.version>1.6.30</uplot.version>
     <snakeyaml.version>2.7</snakeyaml.version>
-    <!-- Version 1.6 makes critical foreign calls: a collection then stops all threads until a batch is compressed. -->
+    <!-- Later builds make critical foreign calls: a collection then stops all threads until a batch is compressed. -->
     <zstd-jni.version>1.5.7-17</zstd-jni.version>
     <lz4-java.version>1.14.1</lz4-java.version>
     <snappy-java.version>1.1.10.13</snappy-java.version>
