@@ -15,6 +15,12 @@ weirlog_long_test_files() { # prints the classes that have tests of the long tie
     weirlog_tagged_test_files long
 }
 
+# A class that reads a page names the page's file, its folder, or the whole manual.
+weirlog_page_test_files() { # prints the classes that read the pages whose paths it reads
+    page_words=$(awk -F/ '{ print $NF } $1 == "docs" { print "/" $(NF - 1) "\"\n" $(NF - 1) "/\"" }')
+    weirlog_test_files | xargs grep -lF -e 'docs"' -e 'docs/"' -e "$page_words"
+}
+
 weirlog_part() { # prints part $1 of $2; long classes are dealt first, so that each part gets as many of them
     { weirlog_long_test_files && weirlog_test_files; } |
         awk -v part="$1" -v parts="$2" '!seen[$0]++ && dealt++ % parts == part - 1'

@@ -42,8 +42,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Each library runs a [Relay] through each gRPC port of the manual's proxies, with TLS and a login, while one broker
-/// is restarted and another is killed. No record is lost or stored twice, and no job runs twice.
+/// Each library runs a [Relay] through each gRPC port of `docs/guides/proxies.md`, with TLS and a login, while one
+/// broker is restarted and another is killed. No record is lost or stored twice, and no job runs twice.
 @Tag("long")
 @Tag("side-by-side")
 @Timeout(600)

@@ -147,13 +147,30 @@ class ReleaseScriptTest {
         assertCleanWithCommits(1);
         assertRefuses("deploy/release --set " + NEXT + release, "other sources");
 
-        var commit = "git commit -q --allow-empty -m mend";
-        assertRefuses("./check all --minutes 0; " + commit + "; ./check all" + release, "other sources");
-        assertRefuses("MEANWHILE='" + commit + "' ./check all" + release, "other sources");
+        assertRefuses("./check all --minutes 0; commit A.java; ./check all" + release, "other sources");
+        assertRefuses("MEANWHILE='commit A.java' ./check all" + release, "other sources");
         assertRefuses("touch notes; ./check all; rm notes" + release, "with uncommitted changes");
         assertRefuses("MEANWHILE='touch pom.xml' ./check all" + release, "with pom.xml changed meanwhile");
         assertRefuses("rm target/all/whole/*; touch target/all/whole/ledger; ./check all" + release, "unknown");
         assertBuilds("./check all --anew" + release);
+    }
+
+    @Test
+    void itAcceptsLaterPagesIfTheirTestsPass() throws Exception {
+        checkout.write("docs/guides/disks.md", "");
+        checkout.write("log/src/test/java/DisksTest.java", "guides/disks.md#full");
+        checkout.write("log/src/test/java/EachGuideTest.java", "resolve(\"docs/guides\")");
+        checkout.write("log/src/test/java/EachPageTest.java", "resolve(\"docs\")");
+        checkout.write("log/src/test/java/QueuesTest.java", "guides/queues.md");
+        standInForToolsAndTests();
+        var release = "; deploy/release " + current;
+        assertBuilds("./check all; commit docs/guides/disks.md" + release);
+        assertEquals(
+                List.of("DisksTest", "EachGuideTest", "EachPageTest"),
+                checkout.run("grep -oP '^log/.*/\\K\\w+' target/check/classes | sort").success());
+
+        assertRefuses("export FAILING=NAMED" + release, "the tests of the changed pages have failed");
+        assertRefuses("commit README.md pom.xml" + release, "other sources");
     }
 
     /// The real `./check all` then runs with a pool that only writes a summary, and a release's build fails at once.
@@ -162,10 +179,11 @@ class ReleaseScriptTest {
             checkout.program("jdk/bin/" + tool, "");
         }
         checkout.program("jdk/bin/npm", "exit 1");
+        checkout.program("jdk/bin/commit", "echo | tee -a \"$@\" && git add . && git commit -qm mend");
         checkout.program("deploy/tarball/libraries", "[ \"$1\" = --release ] && pwd && exit " + BUILD_FAILED);
         checkout.program(".ci/pool", """
-            cat >/dev/null
             mkdir -p "$2"
+            cat >"$2/classes"
             echo "$NOTE" >"$2/summary"
             $MEANWHILE
             [ "$1" != "$FAILING" ]
