@@ -182,9 +182,21 @@ public record StoredLog(FaultyStorage disk, Path directory) {
         if (syncedBytes == 0) {
             return Optional.empty();
         }
-        // The checksum of a batch covers its last byte.
-        return Optional.of(
-                random.nextBoolean() ? flipAt(file, syncedBytes - 1L, random) : shorten(file, syncedBytes, random));
+        if (random.nextBoolean()) {
+            // The checksum of a batch covers its last byte.
+            return Optional.of(flipAt(file, syncedBytes - 1L, random));
+        }
+        var keptBytes = random.nextLong(syncedBytes);
+        return journalHidesCut(file, keptBytes, syncedBytes) ? Optional.empty() : Optional.of(cut(file, keptBytes));
+    }
+
+    /// Whether the journal would restore a cut segment up to the noted synced offset, but not its later batches. The
+    /// files are then those of an earlier power failure, so no start can notice the loss.
+    private boolean journalHidesCut(Path file, long keptBytes, int syncedBytes) throws IOException {
+        var trial = new StoredLog(disk.recoverAs(LossMode.ALL_KEPT, 0), directory);
+        trial.cut(file, keptBytes);
+        var restored = trial.afterReplay().disk.content(file);
+        return Arrays.mismatch(restored, afterReplay().disk.content(file)) >= syncedBytes;
     }
 
     /// Cuts the log in a batch before `end`, and removes all later segments. Half of the time the log's own notes of
@@ -311,12 +323,15 @@ public record StoredLog(FaultyStorage disk, Path directory) {
 
     /// Cuts the file at one of its first `bytes`.
     private String shorten(Path file, long bytes, Random random) throws IOException {
-        var kept = random.nextLong(Math.max(1, bytes));
+        return cut(file, random.nextLong(Math.max(1, bytes)));
+    }
+
+    private String cut(Path file, long keptBytes) throws IOException {
         try (var out = disk.openForWrite(file)) {
-            out.truncate(kept);
+            out.truncate(keptBytes);
             out.syncData();
         }
-        return file + " is cut to " + kept + " bytes";
+        return file + " is cut to " + keptBytes + " bytes";
     }
 
     /// Flips a bit in one of the first `bytes`.

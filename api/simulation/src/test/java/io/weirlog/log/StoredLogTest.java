@@ -1,13 +1,21 @@
 package io.weirlog.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.log.fault.FaultyStorage;
+import io.weirlog.log.fault.LossMode;
 import io.weirlog.record.BatchFormat;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class StoredLogTest {
@@ -28,6 +36,50 @@ class StoredLogTest {
         EpochFile.write(whole.disk(), whole.directory(), older.begin(new LeaderEpoch(1), new Offset(2)));
 
         assertEquals(2, replayed.endAfterRepairFrom(whole));
+    }
+
+    @Test
+    void theNextStartNoticesEachDamagedTailThatLosesRecords() throws Exception {
+        var disk = FaultyStorage.ofOneThread(1);
+        var folder = Path.of("/a");
+        var directory = folder.resolve("t-0");
+        var identity = new PartitionIdentity("t", new TopicPartition(new TopicId(new UUID(1, 1)), 0));
+        var config = LogConfig.builder().build();
+        disk.createDirectories(folder);
+        disk.syncDirectory(Path.of("/"));
+        var journal = Journal.create(disk, folder, new Journal.Options(256 << 10, true, 7), Runnable::run);
+        var log = PartitionLog.open(disk, directory, identity, config);
+        // The journal gets the second and the third batch. The synced offset's file lags behind the last one.
+        for (var offset = 0; offset < 4; offset++) {
+            log.appendAsFollower(EmptyBatch.of(offset, offset + 1, new LeaderEpoch(0)));
+            if (offset == 3 || !journal.sync(List.of(new Waiter(log))).isEmpty()) {
+                log.sync();
+            }
+        }
+
+        var noticed = 0;
+        var random = new Random(1);
+        for (var attempt = 0; attempt < 30; attempt++) {
+            var left = disk.recoverAs(LossMode.ALL_LOST, 0);
+            var _ = new StoredLog(left, directory).damageTail(random);
+            JournalReplay.run(left, folder, false);
+            try (var opened = PartitionLog.open(left, directory, identity, config)) {
+                assertEquals(new Offset(4), opened.logEndOffset());
+            } catch (LogOpenException e) {
+                noticed++;
+            }
+        }
+        assertTrue(noticed > 0);
+    }
+
+    private record Waiter(PartitionLog log) implements SharedSync.Waiter {
+        @Override
+        public void synced(Offset end) {}
+
+        @Override
+        public void failed(IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
     }
 
     private static StoredLog logWith(long... offsets) throws IOException {
