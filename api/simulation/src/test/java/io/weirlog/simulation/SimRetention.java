@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /// Writes a topic with retention ([Variation#RETENTION]), whose records have real or wrong timestamps.
 ///
-/// A replica may delete an acknowledged record only if it is older than `retention.ms`, or if `retention.bytes` stay.
+/// A replica may delete an acknowledged record only if it is older than `retention.ms`, or if `retention.bytes` follow.
 /// With the safe defaults its age also counts from its write. At rest each replica has deleted what is due.
 final class SimRetention implements Activity {
     private static final long LOOK_MICROS = 100_000;
@@ -103,9 +103,10 @@ final class SimRetention implements Activity {
         if (start <= judgedEnd) {
             return;
         }
-        var isSurplus = ledger.bytesMaxFrom(start) >= retentionBytes.orElse(Long.MAX_VALUE);
         ledger.acknowledged.subMap(judgedEnd, start).forEach((offset, sent) -> {
             var isOld = isOld(sent);
+            // Records that followed this one count even if they have expired since, perhaps in the same pass.
+            var isSurplus = ledger.bytesMaxFrom(offset + 1) >= retentionBytes.orElse(Long.MAX_VALUE);
             ClusterOracle.check(
                     isOld || isSurplus || hasSteppedClock(), "lost: %s has deleted %s at %s", replica, sent, offset);
             if (isOld && retentionMillis != DEFAULT_MILLIS) {
