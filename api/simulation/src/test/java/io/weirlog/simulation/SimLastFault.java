@@ -129,7 +129,8 @@ final class SimLastFault {
 
     /// A command that puts a broker into service may reach the log after the broker's death, and elect it. No
     /// controller can tell then that it has acknowledged nothing alone (R2). The same holds for a leader's own
-    /// request to shrink the in-sync set, and for the election of a longer log after a crash.
+    /// request to shrink the in-sync set, for the election of a longer log after a crash, and for the fence of a
+    /// broker that was silent earlier.
     ///
     /// @param underWay when the brokers died: a command that was proposed later is no excuse
     /// @param from the first position of the log after that
@@ -141,13 +142,19 @@ final class SimLastFault {
                 for (var event : metadata.eventsOf(position)) {
                     if (event instanceof MetadataEvent.PartitionChanged change
                             && change.topicId().equals(ClusterSim.TOPIC)
-                            && (late instanceof MetadataCommand.AlterIsr || elects(late, change.partition()))) {
+                            && (shrinks(late) || elects(late, change.partition()))) {
                         changed.add(change.partition());
                     }
                 }
             }
         }
         return changed;
+    }
+
+    private static boolean shrinks(MetadataCommand command) {
+        return command instanceof MetadataCommand.AlterIsr
+                || command instanceof MetadataCommand.FenceBroker
+                || command instanceof MetadataCommand.FenceBrokers;
     }
 
     private static boolean elects(MetadataCommand command, PartitionImage image) {
