@@ -7,6 +7,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.simulation.ReplicaOracle.Copy;
@@ -16,8 +17,8 @@ import java.util.Optional;
 /// R13: a copy is needless if all its records are committed, and no election has given any up.
 ///
 /// The product keeps such a copy where a replica cannot know that: while it may be elected itself, in a
-/// recovery, after a forced election, if its leader has forgotten its last epoch, and if the store does not confirm the
-/// records.
+/// recovery, after a forced election, if its leader has forgotten its last epoch or may not name their common part, and
+/// if the store does not confirm the records.
 record KeptAsideCheck(ClusterSim cluster) {
     void keptAside(SimLife life, PartitionLog log, Offset from) {
         cluster.world.count("records kept aside");
@@ -32,6 +33,7 @@ record KeptAsideCheck(ClusterSim cluster) {
                         .filter(epoch -> epoch.value() < truth.forcedEpoch)
                         .isPresent()
                 || !leaderKnowsEpoch(id, log.latestEpoch())
+                || startsOverUnexplained(id, log, from)
                 || copy.assignments(_ -> true).anyMatch(image -> mayLead(life.id(), image))
                 // Below level 4 the metadata do not tell a follower whether an election was clean.
                 || (cluster.plan.has(Operation.RISING_LEVEL)
@@ -62,16 +64,33 @@ record KeptAsideCheck(ClusterSim cluster) {
                 .isPresent();
     }
 
+    /// Whether a follower that is behind its leader's compaction must start over at a feature level at which the leader
+    /// does not name their common part.
+    private boolean startsOverUnexplained(TopicPartition id, PartitionLog log, Offset from) {
+        return from.equals(log.logStartOffset())
+                && leader(id)
+                        .filter(life ->
+                                !Feature.EXPLAINED_CUTS.isIn(life.feed().image().featureLevel()))
+                        .flatMap(life -> life.view(id))
+                        .flatMap(PartitionView::openLog)
+                        .filter(leaders -> leaders.compaction().deletes().end().isAfter(log.logEndOffset()))
+                        .isPresent();
+    }
+
     private boolean leaderKnowsEpoch(TopicPartition id, Optional<LeaderEpoch> epoch) {
         return epoch.isPresent()
-                && cluster.latestPartition(id)
-                        .leader()
-                        .flatMap(leader -> cluster.node(leader.value()).life())
+                && leader(id)
                         .flatMap(life -> life.view(id))
                         .flatMap(PartitionView::openLog)
                         .filter(log ->
                                 log.endOffsetForEpoch(epoch.get()).epoch().equals(epoch.get()))
                         .isPresent();
+    }
+
+    private Optional<SimLife> leader(TopicPartition id) {
+        return cluster.latestPartition(id)
+                .leader()
+                .flatMap(leader -> cluster.node(leader.value()).life());
     }
 
     private static boolean mayLead(BrokerId broker, PartitionImage image) {
