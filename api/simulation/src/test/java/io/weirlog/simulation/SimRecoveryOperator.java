@@ -29,11 +29,14 @@ import io.weirlog.v1.StopReason;
 import io.weirlog.v1.StoppedPartition;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// Leads a recovery through the public services: goes on without absent brokers, chooses logs at random, and ends it.
 ///
 /// @param isImpatient whether the operator goes on without absent brokers, and gives up their logs
 record SimRecoveryOperator(ClusterSim cluster, SimCaller caller, boolean isImpatient) {
+    private static final Pattern GAP_ADVICE = Pattern.compile("or delete the records before offset (\\d+)");
+
     void start() {
         cluster.clients.spawn(() -> {
             while (true) {
@@ -70,6 +73,7 @@ record SimRecoveryOperator(ClusterSim cluster, SimCaller caller, boolean isImpat
         if (cluster.isCalm() && image.history().hasHadRecovery() && !image.isRecovering()) {
             addLostPartitions(image);
             cluster.partitionIds().forEach(this::repeatDeletion);
+            cluster.partitionIds().forEach(this::closeGap);
             if (isFolderTaken()) {
                 resumeArchive();
             }
@@ -153,14 +157,36 @@ record SimRecoveryOperator(ClusterSim cluster, SimCaller caller, boolean isImpat
         cluster.tier
                 .map(tier -> tier.truth(id))
                 .filter(truth -> truth.head.isPresent() && truth.start() < truth.lostStart)
-                .ifPresent(truth -> {
-                    var request = DeleteRecordsRequest.newBuilder();
-                    request.addPartitionsBuilder()
-                            .setTopic(ClusterSim.TOPIC_NAME)
-                            .setPartition(id.partition())
-                            .setOffset(Math.min(truth.lostStart, cluster.oracle.committedEnd(id)));
-                    call(AdminServiceGrpc.getDeleteRecordsMethod(), request.build());
-                });
+                .ifPresent(truth -> deleteRecords(id, Math.min(truth.lostStart, cluster.oracle.committedEnd(id))));
+    }
+
+    /// A taken head may end before records that were deleted while the topic had no archive. The leader cannot tell
+    /// that from a loss, so it stops its uploads and names an offset. The operator deletes up to there, but only if
+    /// a user had given all those records up.
+    private void closeGap(TopicPartition id) {
+        cluster.tier.ifPresent(tier -> cluster
+                .latestPartition(id)
+                .leader()
+                .flatMap(leader -> cluster.node(leader.value()).life())
+                .filter(SimLife::isOpen)
+                .stream()
+                .flatMap(life -> life.broker().archiveLags().stream())
+                .filter(lag -> lag.partition().equals(id))
+                .flatMap(lag -> lag.failure().stream())
+                .flatMap(cause -> GAP_ADVICE.matcher(cause).results())
+                .map(advice -> Long.parseLong(advice.group(1)))
+                .filter(offset -> offset <= tier.truth(id).releasedEnd)
+                .findFirst()
+                .ifPresent(offset -> deleteRecords(id, offset)));
+    }
+
+    private void deleteRecords(TopicPartition id, long before) {
+        var request = DeleteRecordsRequest.newBuilder();
+        request.addPartitionsBuilder()
+                .setTopic(ClusterSim.TOPIC_NAME)
+                .setPartition(id.partition())
+                .setOffset(before);
+        call(AdminServiceGrpc.getDeleteRecordsMethod(), request.build());
     }
 
     /// A recovery cannot know of partitions without a log.
