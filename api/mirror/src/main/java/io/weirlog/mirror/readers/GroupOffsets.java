@@ -124,12 +124,9 @@ final class GroupOffsets {
     private SortedMap<String, Integer> members() {
         var members = new TreeMap<String, Integer>();
         var request = ListGroupsRequest.newBuilder().setPageSize(PAGE_SIZE);
-        do {
-            var page = site.call(
-                    GroupsServiceGrpc.getListGroupsMethod(), request.build(), one -> one.getProblemsList().stream());
-            page.getGroupsList().forEach(group -> members.put(group.getGroupId(), group.getMembers()));
-            request.setPageToken(page.getNextPageToken());
-        } while (!request.getPageToken().isEmpty());
+        site.pages(GroupsServiceGrpc.getListGroupsMethod(), request.build(), page -> page.getProblemsList().stream())
+                .flatMap(page -> page.getGroupsList().stream())
+                .forEach(group -> members.put(group.getGroupId(), group.getMembers()));
         return members;
     }
 

@@ -139,18 +139,25 @@ public class ServiceCalls {
     }
 
     /// Returns the pages of a list. Each is requested when the stream reaches it.
-    @SuppressWarnings("unchecked") // A builder builds its own type.
     public <Q extends Message, R extends Message> Stream<R> pages(MethodDescriptor<Q, R> method, Q first) {
+        return pages(method, first, _ -> Stream.empty());
+    }
+
+    /// @param problems extracts the problems of a page, which fail its call
+    @SuppressWarnings("unchecked") // A builder builds its own type.
+    public <Q extends Message, R extends Message> Stream<R> pages(
+            MethodDescriptor<Q, R> method, Q first, Function<R, Stream<Problem>> problems) {
         var tokenField = first.getDescriptorForType().findFieldByName("page_token");
         return Stream.iterate(
-                        Optional.of(call(method, first)),
+                        Optional.of(call(method, first, problems)),
                         Optional::isPresent,
                         last -> last.map(page -> page.getField(
                                         page.getDescriptorForType().findFieldByName("next_page_token")))
                                 .filter(token -> !token.equals(""))
-                                .map(token -> call(method, (Q) first.toBuilder()
+                                .map(token -> (Q) first.toBuilder()
                                         .setField(tokenField, token)
-                                        .build())))
+                                        .build())
+                                .map(next -> call(method, next, problems)))
                 .map(Optional::orElseThrow);
     }
 
