@@ -1,5 +1,6 @@
 package io.weirlog.cli.migrate;
 
+import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.kafka.migrate.SourceException;
 import io.weirlog.server.request.ProblemException;
@@ -78,11 +79,12 @@ final class TopicMigration {
     }
 
     void failed(Throwable failure) {
-        boolean isKnown = failure instanceof MigrationFailed
-                || failure instanceof WeirlogException
-                || failure instanceof ProblemException
-                || failure instanceof SourceException;
-        var text = isKnown ? String.valueOf(failure.getMessage()) : "unexpected " + failure;
+        var text = switch (failure) {
+            case MigrationFailed _, WeirlogException _, ProblemException _, SourceException _ ->
+                String.valueOf(failure.getMessage());
+            case OutOfMemoryError _ -> ErrorLines.describe(failure);
+            default -> "unexpected " + failure;
+        };
         if (problem.isEmpty()) {
             problem = Optional.of(text);
         } else if (wasMoved()) {

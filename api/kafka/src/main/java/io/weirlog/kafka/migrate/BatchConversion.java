@@ -11,17 +11,22 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 
-/// Copies Kafka's batches out of a fetch. Those of the formats before Kafka 0.11 are encoded anew.
+/// Copies Kafka's batches out of a fetch. A batch is encoded anew if it begins too early, has a delete horizon, or has
+/// a format before Kafka 0.11.
+///
+/// That happens record by record. [io.weirlog.log.ContiguousBatches] would unpack the whole batch, and the default heap
+/// lacks room for that at the largest size that a broker accepts.
 final class BatchConversion {
     private BatchConversion() {}
 
-    /// Returns empty if a batch of an old format has no record from this offset on.
+    /// Returns empty if a batch that is encoded anew has no record from this offset on.
     ///
     /// @throws org.apache.kafka.common.errors.CorruptRecordException if the batch is damaged
     static Optional<ByteBuffer> convert(MutableRecordBatch source, long from) {
         source.ensureValid();
-        if (source.magic() != BatchFormat.MAGIC) {
+        if (source.baseOffset() < from || source.deleteHorizonMs().isPresent() || source.magic() != BatchFormat.MAGIC) {
             return encodeAnew(source, from);
         }
         var batch = ByteBuffer.allocate(source.sizeInBytes());
@@ -32,18 +37,20 @@ final class BatchConversion {
     private static Optional<ByteBuffer> encodeAnew(MutableRecordBatch source, long from) {
         var base = Math.max(from, source.baseOffset());
         var isByAppend = source.timestampType() == TimestampType.LOG_APPEND_TIME;
-        try (var builder = MemoryRecords.builder(
-                ByteBuffer.allocate(source.sizeInBytes()),
-                BatchFormat.MAGIC,
-                Compression.of(source.compressionType()).build(),
-                isByAppend ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
-                base,
-                isByAppend ? source.maxTimestamp() : BatchFormat.NO_TIMESTAMP)) {
+        try (var records = source.streamingIterator(BufferSupplier.NO_CACHING);
+                var builder = MemoryRecords.builder(
+                        ByteBuffer.allocate(source.sizeInBytes()),
+                        BatchFormat.MAGIC,
+                        Compression.of(source.compressionType()).build(),
+                        isByAppend ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
+                        base,
+                        isByAppend ? source.maxTimestamp() : BatchFormat.NO_TIMESTAMP)) {
             // Kafka's builder refuses times before 1970. So it gets the times relative to the first record's, which is
             // how the format stores them, and the header gets the true ones afterwards.
             long firstMillis = 0;
             long maxMillis = BatchFormat.NO_TIMESTAMP;
-            for (var record : source) {
+            while (records.hasNext()) {
+                var record = records.next();
                 if (record.offset() >= base) {
                     firstMillis = builder.numRecords() == 0 ? record.timestamp() : firstMillis;
                     maxMillis = Math.max(maxMillis, record.timestamp());

@@ -2,12 +2,15 @@ package io.weirlog.kafka.migrate;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.log.BatchCheckResult;
 import io.weirlog.log.BatchValidator;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.TimestampBounds;
+import io.weirlog.memory.FixedPool;
+import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Record;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
@@ -30,6 +33,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Kafka's log as Weirlog is to have it, against a list of what a reader of committed records must see.
 class CommittedBatchesTest {
@@ -197,6 +202,36 @@ class CommittedBatchesTest {
             assertEquals(type.id, RecordBatch.of(made).compressionId());
             assertEquals(source.sizeInBytes(), made.remaining());
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "0, true", "1, true"})
+    void aBatchThatUnpacksToMuchOfTheHeapIsEncodedAnew(int from, boolean hasHorizon) throws Exception {
+        var value = new byte[1 << 20];
+        int count = (int) Math.min(FixedPool.HEAP_BYTES / 8 / value.length, 1_024) + 1;
+        ByteBuffer source;
+        try (var builder = MemoryRecords.builder(
+                ByteBuffer.allocate(1024), Compression.zstd().build(), TimestampType.CREATE_TIME, 0)) {
+            for (var i = 0; i < count; i++) {
+                builder.append(NOW + i, null, value);
+            }
+            source = builder.build().buffer();
+        }
+        if (hasHorizon) {
+            source.putShort(BatchFormat.ATTRIBUTES_AT, (short)
+                    (RecordBatch.of(source).attributes() | BatchFormat.DELETE_HORIZON_BIT));
+            RecordBatch.stampCrc(source, 0);
+        }
+
+        var made =
+                CommittedBatches.of(from, MemoryRecords.readableRecords(source).batches(), List.of());
+
+        assertEquals(1, made.size());
+        var batch = RecordBatch.of(made.getFirst());
+        assertEquals(from, batch.baseOffset());
+        assertEquals(count - from, batch.recordCount());
+        assertEquals(NOW + from, batch.baseTimestamp());
+        assertFalse(batch.hasDeleteHorizon());
     }
 
     /// A batch is encoded anew if the partition begins inside it.
