@@ -378,6 +378,8 @@ mirror:
   podAnnotations: {}
   # Unless given: -Xmx256m.
   javaOpts: ""
+  # The limit of /tmp. The key check of a compacted partition writes up to 25 bytes for each record, and two run at a time.
+  tmpSizeLimit: 10Gi
   # Unless given: requests of 250m and 512Mi, and a limit of 768Mi.
   resources: {}
 

@@ -12,6 +12,8 @@ A command that keeps running beside the cluster, with a login and metrics of its
   command    a list, to which the options for this cluster's TLS and the section's extraArgs are added
   port       of its metrics
   resources  unless the section has some
+  tmpSize    the limit of /tmp, unless it is 64Mi
+  readyFor   the seconds for which a new pod must run before a rollout stops the old one, if any
   env        variables, as a list in the form of Kubernetes
   secrets    further secrets by the names of their volumes, which are mounted at /etc/weirlog-NAME
 */}}
@@ -38,6 +40,9 @@ metadata:
   labels: {{ toJson $labels }}
 spec:
   replicas: 1
+  {{- with $.readyFor }}
+  minReadySeconds: {{ . }}
+  {{- end }}
   selector:
     matchLabels: {{ toJson $selector }}
   template:
@@ -102,7 +107,7 @@ spec:
             {{- end }}
       volumes:
         - name: tmp
-          emptyDir: {sizeLimit: 64Mi}
+          emptyDir: {sizeLimit: {{ default "64Mi" $.tmpSize }}}
         {{- with $own.existingSecret }}
         - name: token
           secret: {secretName: {{ quote . }}, defaultMode: 0440}

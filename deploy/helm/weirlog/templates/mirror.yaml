@@ -40,5 +40,7 @@
 {{- end }}
 {{- $env := list (dict "name" "WEIRLOG_JAVA_OPTS" "value" (default "-Xmx256m" $mirror.javaOpts)) }}
 {{- $resources := dict "requests" (dict "cpu" "250m" "memory" "512Mi") "limits" (dict "memory" "768Mi") }}
-{{- include "weirlog.companion" (dict "root" . "name" "mirror" "guide" $guide "command" $command "port" 7169 "resources" $resources "env" $env "secrets" $secrets) }}
+{{- $tmpSize := default "10Gi" $mirror.tmpSizeLimit }}
+{{- /* The mirror serves metrics before it tries its logins. A pod that is refused then must not replace one that copies. */}}
+{{- include "weirlog.companion" (dict "root" . "name" "mirror" "guide" $guide "command" $command "port" 7169 "resources" $resources "tmpSize" $tmpSize "readyFor" 20 "env" $env "secrets" $secrets) }}
 {{- end }}

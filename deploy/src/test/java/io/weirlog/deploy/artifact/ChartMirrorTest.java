@@ -43,6 +43,13 @@ class ChartMirrorTest {
         assertTrue(admitted.contains(selector));
     }
 
+    @ParameterizedTest
+    @CsvSource({"mirror.tmpSizeLimit=null, 10Gi", "mirror.tmpSizeLimit=1Ti, 1Ti"})
+    void keyChecksHaveRoomForTheirFiles(String value, String limit) {
+        var mirror = Chart.render(FROM, SECRET, value).get("Deployment", NAME);
+        assertEquals(List.of(limit), Documents.matches("\"sizeLimit\":\"([^\"]+)", mirror.toString()));
+    }
+
     @Test
     void topicsAndConfigsArriveAsTheyWereGiven() {
         var command = command(Chart.render(
