@@ -489,7 +489,7 @@ groups:
           explain: weirlog explain cluster
           runbook: docs/runbooks/canary-alerts.md#the-canary-does-not-report
 
-  # These stay silent where no mirror runs, and in the primary's site, where it only waits: docs/guides/mirror.md.
+  # These stay silent where no mirror runs. Only the last watches one that waits in the primary's site: docs/guides/mirror.md.
   - name: weirlog-mirror
     rules:
       - alert: WeirlogMirrorTopicStopped
@@ -547,3 +547,14 @@ groups:
           description: The standby falls behind, and the mirror's other alerts cannot fire.
           explain: weirlog mirror status
           runbook: docs/runbooks/standby.md#the-mirror-does-not-report
+
+      # A refused login ends the process. Its restarts answer no scrape, or one before they have read the clusters.
+      - alert: WeirlogMirrorDisconnected
+        expr: count by (cluster) (up{job="mirror"} == 0 or weirlog_mirror_connected == 0)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A mirror is down, or cannot read both clusters
+          description: It could not begin to copy after a switch, or take over from another mirror.
+          explain: weirlog mirror status
+          runbook: docs/runbooks/standby.md#a-mirror-is-disconnected

@@ -748,6 +748,21 @@ tests:
       - expr: 'count(ALERTS{alertname=~"WeirlogMirror.*"})'
         eval_time: 40m
         exp_samples: []
+  # The token of a waiting mirror expires. One restart answers a scrape, and at last the token is renewed.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="mirror",cluster="east",instance="m2"}', values: '1x4 0x9 1 0x9 1x5'}
+      - {series: 'weirlog_mirror_connected{job="mirror",cluster="east",instance="m2"}', values: '1x4 stale _x9 0 stale _x9 1x5'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogMirrorDisconnected",alertstate="firing"})'
+        eval_time: 19m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogMirrorDisconnected",alertstate="firing"})'
+        eval_time: 21m
+        exp_samples: [{labels: '{}', value: 1}]
+      - expr: 'count(ALERTS{alertname="WeirlogMirrorDisconnected",alertstate="firing"})'
+        eval_time: 27m
+        exp_samples: []
   # A topic and a subject stop, and rights differ.
   - interval: 1m
     input_series:

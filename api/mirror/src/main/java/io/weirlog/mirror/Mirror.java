@@ -39,6 +39,7 @@ public final class Mirror implements AutoCloseable {
     private long nextTickMillis = Long.MIN_VALUE;
     private volatile Progress progress = Progress.waiting("", false, OptionalLong.empty());
     private volatile boolean missesTarget;
+    private volatile boolean isConnected;
 
     /// Starts at once.
     ///
@@ -72,6 +73,11 @@ public final class Mirror implements AutoCloseable {
         return missesTarget;
     }
 
+    /// Returns whether the latest attempt to read both clusters has worked.
+    public boolean isConnected() {
+        return isConnected;
+    }
+
     /// A tick visits every partition, on the thread that also copies. So long ticks come less often.
     private void tick() {
         long begunMillis = now().millis();
@@ -93,6 +99,7 @@ public final class Mirror implements AutoCloseable {
             if (event instanceof Event.Tick) {
                 progress = machine.progress();
                 missesTarget = machine.missesTarget();
+                isConnected = machine.isConnected();
             }
         } catch (RuntimeException e) {
             // The machine may be left in any state. A new process begins from the stored one.

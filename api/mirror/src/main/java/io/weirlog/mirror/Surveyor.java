@@ -12,6 +12,7 @@ import io.weirlog.mirror.site.Catalog;
 import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.site.TopicView;
+import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.mirror.state.StateLog;
 import io.weirlog.server.backup.RestoreProblems;
@@ -32,6 +33,9 @@ final class Surveyor {
     private final MirrorOptions options;
     private final Side source;
     private final Side target;
+
+    /// Only the topics tell a standby that has lost its state from a primary. A primary's are read only once.
+    private boolean isTargetPrimary;
 
     private final class Side {
         final String name;
@@ -86,23 +90,29 @@ final class Surveyor {
     }
 
     Event look() {
-        var targetState = Optional.<MirrorState>empty();
+        var seen = Optional.<ClusterView>empty();
         try {
-            targetState = Optional.of(target.ask(target.log::read));
+            var state = target.ask(target.log::read);
             // The process in the primary's site only waits, and needs no topics.
-            boolean withTopics = targetState.get().phase() != MirrorPhase.MIRROR_PHASE_UNSPECIFIED;
+            boolean withTopics = hasPhase(state) || (state.get(Kind.ROLE).isEmpty() && !isTargetPrimary);
             var own = target.ask(() -> target.view(withTopics, false));
             if (withTopics) {
                 // Another process may have claimed the target meanwhile. Its copies are not the target's own topics.
                 own = new ClusterView(own.traits(), target.ask(target.log::read), own.topics(), own.extents());
             }
+            seen = Optional.of(own);
+            isTargetPrimary = !hasPhase(own.state()) && !own.hasLostState();
             var _ = source.ask(source.log::read);
             return new Event.Looked(new Survey.Sites(source.ask(() -> source.view(withTopics, false)), own));
         } catch (ProblemException e) {
             return Session.isDenied(e.problem())
                     ? new Event.Refused(e.problem().getMessage())
-                    : new Event.LookFailed(e.problem().getMessage(), targetState);
+                    : new Event.LookFailed(e.problem().getMessage(), seen);
         }
+    }
+
+    private static boolean hasPhase(MirrorState state) {
+        return state.phase() != MirrorPhase.MIRROR_PHASE_UNSPECIFIED;
     }
 
     /// The order of the calls to the source is the proof of Y3.

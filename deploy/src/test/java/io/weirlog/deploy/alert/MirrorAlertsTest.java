@@ -93,6 +93,18 @@ class MirrorAlertsTest implements Watched {
         primary.kill();
     }
 
+    @Fires("WeirlogMirrorBehind")
+    void theStateIsDeleted() {
+        succeed(target, "topic delete weirlog-mirror --yes");
+    }
+
+    @Fires("WeirlogMirrorDisconnected")
+    void aWaitingMirrorCannotReachTheOtherSite() throws Exception {
+        succeed(target, "mirror promote --force --yes");
+        prometheus().awaitValue("weirlog_mirror_standby == 0 and weirlog_mirror_connected == 1");
+        primary.kill();
+    }
+
     @Fires("WeirlogMirrorAbsent")
     void theMirrorDies() throws Exception {
         mirror.kill();

@@ -27,7 +27,8 @@ class ZabbixTest {
             "WeirlogMirrorSubjectStopped",
             "WeirlogMirrorRightsDiffer",
             "WeirlogMirrorBehind",
-            "WeirlogMirrorAbsent");
+            "WeirlogMirrorAbsent",
+            "WeirlogMirrorDisconnected");
 
     /// What items and discoveries ask of `/metrics`, in the language of Prometheus.
     static List<String> patterns() {

@@ -13,11 +13,13 @@ final class MirrorMeters {
     private volatile Progress progress = Progress.waiting("", false, OptionalLong.empty());
     private volatile OptionalLong copyingSinceMillis = OptionalLong.empty();
     private volatile boolean missesTarget;
+    private volatile boolean isConnected;
 
     MirrorMeters(MeterRegistry registry, InstantSource clock) {
         this.clock = clock;
         Gauge.builder("weirlog.mirror.copying", () -> progress.isCopying() ? 1 : 0)
                 .register(registry);
+        Gauge.builder("weirlog.mirror.connected", () -> isConnected ? 1 : 0).register(registry);
         Gauge.builder("weirlog.mirror.standby", this::standby).register(registry);
         Gauge.builder("weirlog.mirror.recovery.point.age", this::ageSeconds)
                 .baseUnit("seconds")
@@ -51,7 +53,11 @@ final class MirrorMeters {
         missesTarget = misses;
     }
 
-    /// A standby that the mirror cannot reach must not pass for a primary, which raises no alert.
+    void setConnected(boolean connected) {
+        isConnected = connected;
+    }
+
+    /// A standby that the mirror cannot reach must not pass for a primary, which raises no critical alert.
     private double standby() {
         if (missesTarget) {
             return Double.NaN;

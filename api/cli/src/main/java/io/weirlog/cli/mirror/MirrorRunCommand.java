@@ -104,6 +104,7 @@ final class MirrorRunCommand extends BaseCommand {
                     }
                     meters.update(mirror.progress());
                     meters.setMissesTarget(mirror.missesTarget());
+                    meters.setConnected(mirror.isConnected());
                     output.show(mirror.progress(), System.nanoTime());
                 }
             } catch (InterruptedException _) {

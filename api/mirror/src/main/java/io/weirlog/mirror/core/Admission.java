@@ -10,7 +10,7 @@ import java.util.List;
 ///
 /// | Target | Source | Result |
 /// |---|---|---|
-/// | primary, or changing its role | any | wait |
+/// | primary, changing its role, or without its state | any | wait |
 /// | any | standby, or being promoted | wait |
 /// | standby of this source | primary or demoted | follow |
 /// | demoted, or standby of another | demoted | wait |
@@ -32,6 +32,10 @@ sealed interface Admission {
                         + " has feature level " + cluster.traits().featureLevel() + ", and a mirror needs "
                         + Feature.MIRRORS.since() + ": run weirlog cluster upgrade there");
             }
+        }
+        if (target.hasLostState()) {
+            return new Wait("the content of the target's " + MirrorState.TOPIC
+                    + " is lost, and its topics are closed: run weirlog mirror status there");
         }
         if (!mayFollow(target.state())) {
             return new Wait(

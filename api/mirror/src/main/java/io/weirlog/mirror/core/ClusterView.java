@@ -2,6 +2,7 @@ package io.weirlog.mirror.core;
 
 import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.TopicView;
+import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,14 @@ public record ClusterView(
         Traits traits, MirrorState state, SortedMap<String, TopicView> topics, Map<String, Extent> extents) {
 
     public record Traits(String identity, int featureLevel, boolean isRecovering, boolean hasArchive) {}
+
+    /// Returns whether a mirror has closed topics here although the state has no role, as after a deletion or a
+    /// restore. Such a cluster is no primary.
+    public boolean hasLostState() {
+        return state.get(Kind.ROLE).isEmpty()
+                && topics.values().stream()
+                        .anyMatch(topic -> topic.isClosed() && topic.mark().isPresent());
+    }
 
     String identity() {
         return traits.identity();

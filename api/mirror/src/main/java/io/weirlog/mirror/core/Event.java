@@ -26,8 +26,8 @@ public sealed interface Event
 
     record Looked(Survey.Sites sites) implements Event {}
 
-    /// @param targetState present if only the source has failed
-    record LookFailed(String problem, Optional<MirrorState> targetState) implements Event {}
+    /// @param target present if only the source has failed
+    record LookFailed(String problem, Optional<ClusterView> target) implements Event {}
 
     /// @param configs those of the options, without units
     record Claimed(MirrorState state, Map<String, String> configs) implements Event {}

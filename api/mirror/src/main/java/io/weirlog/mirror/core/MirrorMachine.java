@@ -34,6 +34,8 @@ public final class MirrorMachine {
     private MirrorState targetState = MirrorState.EMPTY;
     private long stateChangedMillis;
     private boolean hasSeenTarget;
+    private boolean hasTargetLostState;
+    private boolean isConnected;
 
     /// @param id differs for each process
     public MirrorMachine(MirrorOptions options, String id) {
@@ -49,8 +51,9 @@ public final class MirrorMachine {
         switch (event) {
             case Event.Tick _ -> tick(now, effects);
             case Event.Looked(var sites) -> looked(sites.source(), sites.target(), now, effects);
-            case Event.LookFailed(var problem, var state) -> {
-                state.ifPresent(known -> see(known, now));
+            case Event.LookFailed(var problem, var target) -> {
+                isConnected = false;
+                target.ifPresent(known -> see(known, now));
                 await(problem, now, effects);
             }
             case Event.Claimed claimed -> {
@@ -61,7 +64,10 @@ public final class MirrorMachine {
             case Event.Refused(var reason) -> effects.add(new Effect.Quit(reason));
             case Event.Lost(var reason) -> leave(reason, now, effects);
             case Event.Surveyed(var survey) -> surveyed(survey, now, effects);
-            case Event.SurveyFailed(var problem) -> following().surveyFailed(problem);
+            case Event.SurveyFailed(var problem) -> {
+                isConnected = false;
+                following().surveyFailed(problem);
+            }
             case Event.Written(var failure) -> following().written(failure);
             case Event.Changed changed -> following().changed(changed, now);
             case Event.Stored stored -> {
@@ -88,7 +94,8 @@ public final class MirrorMachine {
     }
 
     private void looked(ClusterView source, ClusterView target, Time now, List<Effect> effects) {
-        see(target.state(), now);
+        isConnected = true;
+        see(target, now);
         switch (Admission.of(source, target)) {
             case Admission.Refuse(var reason) -> effects.add(new Effect.Quit(reason));
             case Admission.Wait(var reason) -> await(reason, now, effects);
@@ -97,17 +104,23 @@ public final class MirrorMachine {
         }
     }
 
-    private void see(MirrorState state, Time now) {
-        if (state.end() != targetState.end()) {
+    private void see(ClusterView target, Time now) {
+        if (target.state().end() != targetState.end()) {
             stateChangedMillis = now.millis();
         }
-        targetState = state;
+        targetState = target.state();
+        hasTargetLostState = target.hasLostState();
         hasSeenTarget = true;
     }
 
     /// Returns whether all looks at the target have failed, so that its role is unknown.
     public boolean missesTarget() {
         return !hasSeenTarget && !waitReason.isEmpty();
+    }
+
+    /// Returns whether the latest look or survey has read both clusters.
+    public boolean isConnected() {
+        return isConnected;
     }
 
     private boolean isAnotherCopying(Time now) {
@@ -137,6 +150,7 @@ public final class MirrorMachine {
     }
 
     private void surveyed(Survey survey, Time now, List<Effect> effects) {
+        isConnected = true;
         if (Admission.of(survey.source(), survey.target()) instanceof Admission.Follow
                 && Admission.follows(survey.target(), survey.source())) {
             following().surveyed(survey, now, effects);
@@ -176,7 +190,7 @@ public final class MirrorMachine {
         if (following != null) {
             return following.progress();
         }
-        boolean isStandby = Admission.mayFollow(targetState);
+        boolean isStandby = Admission.mayFollow(targetState) || hasTargetLostState;
         return Progress.waiting(
                 waitReason, isStandby, isStandby ? Following.recoveryMillis(targetState) : OptionalLong.empty());
     }

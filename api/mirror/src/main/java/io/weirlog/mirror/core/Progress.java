@@ -5,7 +5,7 @@ import java.util.OptionalLong;
 /// The state of a mirror's process, for its metrics and its line of progress.
 ///
 /// @param isCopying false while the process waits for a role, or behind another process
-/// @param isStandby whether the target is demoted or a standby, as far as the process has seen
+/// @param isStandby whether the process has seen the target demoted, as a standby, or closed without its state
 /// @param problem why it waits, or why the recovery point does not advance; empty if neither is the case
 /// @param recoveryMillis the recovery point, in milliseconds since 1970; empty before the first checkpoint
 /// @param stoppedSubjects the subjects of the schema registry that have a conflict
