@@ -42,6 +42,7 @@ record Reading(long number, Survey survey, Positions positions, Set<String> igno
                         .anyMatch(then -> later.source()
                                 .topic(then.view.name())
                                 .filter(now -> then.topic
+                                        .progress()
                                         .behind(then.extent)
                                         .anyMatch(one -> one >= now.partitions()
                                                 || now.leaders().get(one).getLeaderEpoch()
@@ -55,7 +56,7 @@ record Reading(long number, Survey survey, Positions positions, Set<String> igno
     /// Returns the first thing that keeps this reading from becoming a checkpoint.
     Optional<String> awaited(Map<String, FollowedTopic> topics) {
         return awaitedTopics(topics)
-                .flatMap(one -> one.topic.awaited(one.extent).stream())
+                .flatMap(one -> one.topic.progress().awaited(one.extent).stream())
                 .findFirst();
     }
 
@@ -116,7 +117,7 @@ record Reading(long number, Survey survey, Positions positions, Set<String> igno
                 isReached &= copy.isPresent();
                 if (copy.isPresent()) {
                     copied.add(new CopiedTopic(original.id(), original.generation(), copy.get(), extent.get()));
-                    deletions.addAll(topic.deletions(copied.getLast()));
+                    deletions.addAll(topic.progress().deletions(copied.getLast()));
                 }
             }
         }

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 /// | promoted from it | demoted, not beyond the fork, with all its records and no more partitions | reverse |
 /// | any | any other | stop |
 record TopicRules(ClusterView source, ClusterView target, FollowedConfigs configs, OptionalInt replicas) {
+    private static final int EXAMPLES_MAX = 20;
 
     Verdict decide(String name) {
         var original = source.topic(name);
@@ -109,7 +110,7 @@ record TopicRules(ClusterView source, ClusterView target, FollowedConfigs config
                 Comparator.comparingLong(fork -> fork.getOffsetsList().stream()
                         .mapToLong(Long::longValue)
                         .sum()));
-        return stop(own, "only this cluster has the offsets " + FollowedTopic.some(beyond(latest, extent.get())));
+        return stop(own, "only this cluster has the offsets " + some(beyond(latest, extent.get())));
     }
 
     /// The added partitions are empty, but no topic can shrink. The topic stays demoted until the source has grown.
@@ -135,7 +136,7 @@ record TopicRules(ClusterView source, ClusterView target, FollowedConfigs config
                 .mapToObj(one -> starts.get(one) + " to " + (extent.starts().get(one) - 1) + " of partition " + one)
                 .toList();
         if (!deleted.isEmpty()) {
-            return stop(own, "only this cluster has deleted the offsets " + FollowedTopic.some(deleted));
+            return stop(own, "only this cluster has deleted the offsets " + some(deleted));
         }
         var mark = mark(original, own.generation()).text();
         return new Verdict.Reverse(alter(own, Map.of(MirrorMark.CONFIG, mark)), fork.getMillis(), isHandedOver);
@@ -199,5 +200,10 @@ record TopicRules(ClusterView source, ClusterView target, FollowedConfigs config
 
     static String withRemedy(String topic, String cause) {
         return cause + ". Save the records that you need, and then run in this cluster: weirlog topic delete " + topic;
+    }
+
+    private static String some(List<String> items) {
+        return String.join(", ", items.subList(0, Math.min(items.size(), EXAMPLES_MAX)))
+                + (items.size() > EXAMPLES_MAX ? ", and more in " + (items.size() - EXAMPLES_MAX) + " others" : "");
     }
 }
