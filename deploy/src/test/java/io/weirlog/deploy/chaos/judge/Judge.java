@@ -36,7 +36,7 @@ public final class Judge {
             evidence.spans().forEach(span -> ProgressRules.checkDuring(span, recording, findings));
         }
         ClusterRules.check(evidence, new Findings("the cluster", all, counts));
-        return new RunVerdict(all, counts, Outage.of(evidence), evidence.skipped());
+        return new RunVerdict(all, counts, Outage.of(evidence), Pause.listLong(evidence), evidence.skipped());
     }
 
     /// Judges the history of one topic, for a test that chooses its own faults.

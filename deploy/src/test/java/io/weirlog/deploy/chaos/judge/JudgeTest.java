@@ -152,6 +152,29 @@ class JudgeTest {
     }
 
     @Test
+    void eachLongPauseIsListedOnceEvenIfItBeganBetweenSteps() {
+        var run = new SoundRun().in(STREAM);
+        run.spans.clear();
+        run.spans.add(new Span(Span.Type.FAULT, "kill of all", "all", 200_000, 205_000, 4000, 0, 4000, ""));
+        run.at(190_000).add(new Event.Succeeded(LANE, 11_000));
+        run.at(230_000).add(new Event.Succeeded(LANE, 20_000));
+        run.at(230_000).add(new Event.Succeeded(LANE, 29_000));
+        run.at(250_000).add(new Event.Succeeded(LANE, 10_000));
+        run.at(270_000).add(new Event.Succeeded(LANE, 12_500));
+        assertEquals(
+                List.of(
+                        "pauses over 10 s that began before the first step:",
+                        "  11.0 s (stream client/0) from 179000 ms",
+                        "pauses over 10 s that began in kill of all (all) from 200000 to 205000 ms:",
+                        "  26.0 s (stream client/0) from 204000 ms",
+                        "pauses over 10 s that began after kill of all (all) from 200000 to 205000 ms:",
+                        "  12.5 s (stream client/0) from 257500 ms"),
+                Judge.judge(run.evidence()).lines().stream()
+                        .takeWhile(line -> !line.startsWith("longest outage"))
+                        .toList());
+    }
+
+    @Test
     void onlyThePatientGroupMayHaveOneSilentPartitionDuringAFault() {
         for (var group : List.of("kafka-consumer-group", "grpc-group")) {
             var run = new SoundRun();

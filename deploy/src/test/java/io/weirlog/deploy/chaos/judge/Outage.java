@@ -11,14 +11,9 @@ import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 
-/// The longest waits of any client that began during one kind of fault or operation, or just before it. A wait counts
-/// for all spans that were in progress. A wait that never ended is a finding instead.
-///
-/// A fault that leaves no majority interrupts a wait. The rest counts from that fault's end, and only for that fault.
+/// The longest [Pause]s of any client that began during one kind of fault or operation, or just before it. A wait
+/// counts for all spans that were in progress. A wait that never ended is a finding instead.
 public record Outage(String kind, int times, Map<Activity, Wait> longest) {
-    /// A fault also strikes the calls that are in flight.
-    private static final long IN_FLIGHT_MILLIS = 1000;
-
     /// @param client the workload and the lane
     public record Wait(String client, long millis) {}
 
@@ -28,45 +23,15 @@ public record Outage(String kind, int times, Map<Activity, Wait> longest) {
                 .collect(Collectors.groupingBy(Span::kind))
                 .forEach((kind, spans) ->
                         outages.put(kind, new Outage(kind, spans.size(), new EnumMap<>(Activity.class))));
-        var spans = evidence.spans().stream()
-                .sorted(Comparator.comparingLong(Span::startMillis))
-                .toList();
-        for (var recording : evidence.recordings()) {
-            recording
-                    .successes()
-                    .forEach(success -> charge(success, spans, (span, millis) -> {
-                        var wait = new Wait(recording.workload().label() + " " + success.lane(), millis);
-                        Objects.requireNonNull(outages.get(span.kind()))
-                                .longest()
-                                .merge(
-                                        success.lane().activity(),
-                                        wait,
-                                        (one, other) -> millis > one.millis() ? other : one);
-                    }));
-        }
-        return List.copyOf(outages.values());
-    }
-
-    /// @param spans in the order of their starts
-    private static void charge(Recording.Success success, List<Span> spans, ObjLongConsumer<Span> account) {
-        long began = success.atMillis() - success.waitMillis();
-        long struckUntil = Math.min(success.atMillis(), began + IN_FLIGHT_MILLIS);
-        var causes =
-                spans.stream().filter(span -> span.overlaps(began, struckUntil)).toList();
-        long from = began;
-        for (var span : spans) {
-            long backMillis = span.startMillis() + span.downMillis();
-            if (span.downMillis() > 0 && from < backMillis && span.startMillis() < success.atMillis()) {
-                for (var cause : causes) {
-                    account.accept(cause, Math.max(0, span.startMillis() - from));
-                }
-                causes = List.of(span);
-                from = backMillis;
+        Pause.all(evidence).forEach(pause -> {
+            var wait = new Wait(pause.client(), pause.millis());
+            for (var cause : pause.causes()) {
+                Objects.requireNonNull(outages.get(cause.kind()))
+                        .longest()
+                        .merge(pause.activity(), wait, (one, other) -> other.millis() > one.millis() ? other : one);
             }
-        }
-        for (var cause : causes) {
-            account.accept(cause, Math.max(0, success.atMillis() - from));
-        }
+        });
+        return List.copyOf(outages.values());
     }
 
     public String longest(Activity activity) {

@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /// The result of a run.
-public record RunVerdict(List<Finding> findings, Map<String, Long> counts, List<Outage> outages, List<String> skipped) {
+///
+/// @param pauses the lines that list each long [Pause]
+public record RunVerdict(List<Finding> findings, Map<String, Long> counts, List<Outage> outages, List<String> pauses, List<String> skipped) {
     private static final int EXAMPLES_MAX = 5;
 
     public boolean passed() {
@@ -49,7 +51,7 @@ public record RunVerdict(List<Finding> findings, Map<String, Long> counts, List<
 
     /// Returns the text for a terminal, which ends with the summary.
     public List<String> lines() {
-        var lines = new ArrayList<String>();
+        var lines = new ArrayList<>(pauses);
         outages.forEach(outage -> lines.add(outage.toString()));
         lines.add(totals());
         skipped.forEach(reason -> lines.add("skipped: " + reason));
