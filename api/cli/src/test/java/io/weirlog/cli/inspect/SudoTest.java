@@ -16,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -143,6 +144,16 @@ class SudoTest {
         give(Files.exists(journal) ? journal : Files.createFile(journal), NODE);
         done("disk accept-loss " + loss + " --yes");
         done("disk accept-loss " + loss + " --yes");
+        assertAllBelongTo(NODE, data);
+    }
+
+    @Test
+    void theListOfDirectoriesStaysTheNodesWhenOneIsGivenUp() throws IOException {
+        var lost = folder.resolve("lost");
+        Files.writeString(
+                data.resolve("data-directories"), new UUID(1, 1) + "\t/\t" + lost + "\n", StandardOpenOption.APPEND);
+        done("disk give-up DATA " + lost);
+        assertRefused("is given up already", "disk give-up DATA " + lost);
         assertAllBelongTo(NODE, data);
     }
 

@@ -1,5 +1,7 @@
 package io.weirlog.server.node.directory;
 
+import io.weirlog.common.DirectoryOwner;
+import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DirectoryAdvice;
 import java.io.IOException;
@@ -167,13 +169,20 @@ public final class KnownDirectories {
     /// @param home the node's own folder
     /// @return their ids; none if the node misses no directory there
     public static List<UUID> giveUp(Path home, Path root) throws IOException {
-        var known = read(home);
+        var known = peek(home);
         var present = BrokerDirectory.idIn(root);
         var gone = known.at(root).stream()
                 .filter(one -> !one.id().toString().equals(present))
                 .toList();
         if (known.entries.removeAll(gone)) {
             known.write();
+            // After `sudo` both files are root's, and the node could never note another directory in them.
+            var owner = DirectoryOwner.of(List.of(home.resolve(NodeDirectory.LOCK), home));
+            for (var file : List.of(known.file, SmallFiles.temporary(known.file))) {
+                if (owner.isPresent() && Files.exists(file)) {
+                    owner.get().give(file);
+                }
+            }
         }
         return gone.stream().map(Known::id).toList();
     }

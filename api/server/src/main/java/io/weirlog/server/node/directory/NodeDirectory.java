@@ -30,7 +30,7 @@ public final class NodeDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeDirectory.class);
     private static final String FORMAT_VERSION = "1";
     private static final String PROPERTIES = "node.properties";
-    private static final String LOCK = "node.lock";
+    static final String LOCK = "node.lock";
 
     private final Path root;
     private final DirectoryLock lock;
