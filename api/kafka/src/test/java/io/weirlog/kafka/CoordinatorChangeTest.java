@@ -4,6 +4,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.NewTopic;
+import io.weirlog.common.BrokerId;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.DescribeGroupRequest;
 import io.weirlog.v1.GroupState;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CoordinatorChangeTest {
     private static final String TOPIC = "orders";
     private static final int PARTITIONS = 6;
+    private static final String HEARTBEAT = "consumer.heartbeat.interval.ms";
     /// It keeps the metadata, so it stays.
     private static final int CONTROLLER = 1;
 
@@ -67,6 +70,40 @@ class CoordinatorChangeTest {
     @Tag("slow")
     void noOffsetIsLostWhileTheCoordinatorAssigns(@TempDir Path folder) throws Exception {
         noOffsetIsLost("consumer", folder);
+    }
+
+    /// Between two heartbeats of the first member, partitions come to it, go again, and the coordinator moves.
+    @Test
+    @Tag("slow")
+    void partitionsThatAMemberNeverTookGoOnAtTheNextCoordinator(@TempDir Path folder) throws Exception {
+        try (var cluster = KafkaSetup.cluster(folder, 3).startAll()) {
+            var admin = cluster.node(CONTROLLER).client().admin();
+            admin.createTopic(new NewTopic(TOPIC, PARTITIONS, 3, Map.of()));
+            var coordinated = group(cluster.node(CONTROLLER));
+            var configs = Map.<String, Object>of("group.protocol", "consumer", "enable.auto.commit", false);
+            try (var members = new Members(cluster.node(CONTROLLER), coordinated.group(), configs);
+                    var client = Wire.to(cluster.node(CONTROLLER));
+                    var tools = Admins.of(cluster.node(CONTROLLER))) {
+                ConsumerProtocolTest.configure(tools, coordinated.group(), Map.of(HEARTBEAT, "8000"));
+                // The member that joins first keeps the same partitions both times.
+                var one = members.add(TOPIC, Map.of());
+                members.untilShared(PARTITIONS);
+                var visitor = members.add(TOPIC, Map.of());
+                members.untilShared(PARTITIONS);
+                members.leave(visitor);
+                var next = members.add(TOPIC, Map.of());
+                members.until(
+                        "the next one has joined",
+                        () -> next.consumer.groupMetadata().generationId() > 0);
+                admin.drainBroker(new BrokerId(coordinated.broker()));
+                await(() -> coordinator(client, coordinated.group()) != coordinated.broker());
+                // A commit finds the new coordinator, so no heartbeat fails.
+                var own = one.consumer.assignment().iterator().next();
+                one.consumer.commitSync(Map.of(own, new OffsetAndMetadata(0)));
+                ConsumerProtocolTest.configure(tools, coordinated.group(), Map.of(HEARTBEAT, "200"));
+                members.untilShared(PARTITIONS);
+            }
+        }
     }
 
     private static void noOffsetIsLost(String protocol, Path folder) throws Exception {

@@ -206,9 +206,25 @@ public final class ConsumerGroupHeartbeatHandler
             return all.stream()
                     .filter(one -> one.member().equals(member))
                     .findFirst()
-                    .map(ConsumerMember::of)
+                    .map(described -> rebuilt(group, described, request))
                     .orElseThrow(() -> unknownMember(all, instance));
         });
+    }
+
+    /// Asks a member whose partitions are moving to report them. It may never have taken those that it must release,
+    /// and would then see no change to report. Only `NOT_COORDINATOR` makes all clients send a full heartbeat. The
+    /// member is cached first, so that it is refused only once.
+    private ConsumerMember rebuilt(
+            GroupId group, GroupReply.MemberDescription described, ConsumerGroupHeartbeatRequestData request) {
+        int epoch = request.memberEpoch();
+        var known = ConsumerMember.of(described, epoch);
+        var mustRelease = !described.current().revoking().isEmpty();
+        var isMoving = epoch < known.epoch() || (epoch == known.epoch() && mustRelease);
+        if (isMoving && epoch > JOINS && request.topicPartitions() == null) {
+            members.answered(group, described.member(), known);
+            throw Errors.NOT_COORDINATOR.exception("the coordinator is new to this member: send a full heartbeat");
+        }
+        return known;
     }
 
     /// Returns the error that makes an unknown member rejoin. A replaced static member is fenced instead, because two

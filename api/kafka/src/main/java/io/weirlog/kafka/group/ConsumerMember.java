@@ -17,19 +17,21 @@ import java.util.TreeSet;
 ///
 /// @param epoch the member epoch of the last answer
 /// @param held the partitions that the member may hold: those it reported last, and all assigned since
-/// @param heardEpoch the highest epoch in a heartbeat of the member, or 0 if this broker has had none
+/// @param heardEpoch the highest epoch in a heartbeat of the member to this broker
 record ConsumerMember(MemberMetadata metadata, int epoch, NavigableSet<TopicPartition> held, int heardEpoch) {
 
     /// Rebuilds the state from the group's description. Revoked partitions count as held until the member reports
     /// otherwise.
-    static ConsumerMember of(GroupReply.MemberDescription member) {
+    ///
+    /// @param inEpoch the epoch in the member's heartbeat
+    static ConsumerMember of(GroupReply.MemberDescription member, int inEpoch) {
         var current = member.current();
         var assigned = current.assigned().navigableKeySet();
         return new ConsumerMember(
                 member.metadata(),
                 current.epoch(),
                 union(assigned, current.revoking().navigableKeySet()),
-                0);
+                inEpoch);
     }
 
     /// Returns the partitions that the member may hold when it sends a heartbeat. A report counts, as in Kafka, unless

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
@@ -36,6 +35,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Members whose coordinator assigns, as they are on the wire: they say only what has changed.
 @Timeout(60)
@@ -189,18 +190,60 @@ class ConsumerGroupHeartbeatHandlerTest {
         node = KafkaSetup.in(folder).start();
         prepare(node);
         var one = ask(first("one"));
+        restart(folder);
+        assertEquals(one.memberEpoch(), ask(beat("one", one.memberEpoch())).memberEpoch());
+        assertEquals(-1, ask(beat("one", -1)).memberEpoch());
+    }
+
+    private void restart(Path folder) throws Exception {
         node.close();
         node = KafkaSetup.in(folder).start();
-        var answer = new AtomicReference<ConsumerGroupHeartbeatResponseData>();
-        await(() -> {
-            answer.set(send(beat("one", one.memberEpoch())));
-            return answer.get().errorCode() != Errors.COORDINATOR_LOAD_IN_PROGRESS.code()
-                    && answer.get().errorCode() != Errors.NOT_COORDINATOR.code();
-        });
-        assertEquals(
-                Errors.NONE.code(), answer.get().errorCode(), () -> answer.get().toString());
-        assertEquals(one.memberEpoch(), answer.get().memberEpoch());
-        assertEquals(-1, ask(beat("one", -1)).memberEpoch());
+        await(() -> send(beat("stranger", 1)).errorCode() == Errors.UNKNOWN_MEMBER_ID.code());
+    }
+
+    /// A client that has learned of the new coordinator from a commit sends no full heartbeat by itself.
+    ///
+    /// @param knowsItsEpoch whether the former coordinator has answered it since the partition came and went
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewCoordinatorPassesOnAPartitionThatAMemberNeverTook(boolean knowsItsEpoch, @TempDir Path folder)
+            throws Exception {
+        node = KafkaSetup.in(folder).start();
+        prepare(node);
+        var one = ask(first("one"));
+        ask(first("visitor"));
+        var less = ask(beat("one", one.memberEpoch()));
+        var kept = List.of(owned(less.assignment().topicPartitions().getFirst().partitions(), less));
+        int released =
+                ask(beat("one", less.memberEpoch()).setTopicPartitions(kept)).memberEpoch();
+        ask(beat("visitor", -1));
+        var next = ask(first("visitor-2"));
+        assertEquals(Optional.of(0), assigned(next));
+        int epoch = knowsItsEpoch ? ask(beat("one", released)).memberEpoch() : released;
+        restart(folder);
+
+        assertEquals(Errors.NOT_COORDINATOR, refused(beat("one", epoch)));
+        var full = ask(first("one").setMemberEpoch(epoch).setTopicPartitions(kept));
+        assertEquals(less.assignment(), full.assignment());
+        ask(beat("one", full.memberEpoch()));
+
+        var heir = first("visitor-2").setMemberEpoch(next.memberEpoch());
+        assertEquals(Optional.of(1), assigned(ask(heir)));
+    }
+
+    @Test
+    void aMemberThatIgnoresTheRequestForItsPartitionsGoesOnAndKeepsThem(@TempDir Path folder) throws Exception {
+        node = KafkaSetup.in(folder).start();
+        prepare(node);
+        var one = ask(first("one"));
+        var other = ask(first("other"));
+        restart(folder);
+
+        assertEquals(Errors.NOT_COORDINATOR, refused(beat("one", one.memberEpoch())));
+        var less = ask(beat("one", one.memberEpoch()));
+        assertEquals(Optional.of(1), assigned(less));
+        ask(beat("one", less.memberEpoch()));
+        assertEquals(Optional.empty(), assigned(ask(beat("other", other.memberEpoch()))), "it is not let go yet");
     }
 
     @Test
