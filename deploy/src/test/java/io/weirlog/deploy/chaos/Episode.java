@@ -48,6 +48,11 @@ final class Episode {
         this.target = target;
     }
 
+    /// Notes when an operation on all nodes turns to this one.
+    void reach(int id) {
+        target += ", node " + id + " at " + clock.getAsLong() + " ms";
+    }
+
     /// Lets the fault last.
     void last() throws InterruptedException {
         Thread.sleep(length);

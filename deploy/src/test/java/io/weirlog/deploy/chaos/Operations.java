@@ -75,6 +75,7 @@ final class Operations {
     private void restartEach(boolean upgrades) throws Exception {
         for (var id : nodes.permanent()) {
             nodes.claim(id, () -> {
+                episode.reach(id);
                 nodes.stop(id);
                 if (upgrades) {
                     nodes.upgrade(id);

@@ -152,10 +152,12 @@ class JudgeTest {
     }
 
     @Test
-    void eachLongPauseIsListedOnceEvenIfItBeganBetweenSteps() {
+    void eachLongPauseIsListedOnceWithAllStepsThatItMet() {
         var run = new SoundRun().in(STREAM);
         run.spans.clear();
         run.spans.add(new Span(Span.Type.FAULT, "kill of all", "all", 200_000, 205_000, 4000, 0, 4000, ""));
+        run.spans.add(new Span(Span.Type.FAULT, "pause", "node 2", 264_000, 269_000, 0, ""));
+        run.spans.add(new Span(Span.Type.OPERATION, "drain", "node 4", 262_000, 280_000, 0, ""));
         run.at(190_000).add(new Event.Succeeded(LANE, 11_000));
         run.at(230_000).add(new Event.Succeeded(LANE, 20_000));
         run.at(230_000).add(new Event.Succeeded(LANE, 29_000));
@@ -163,12 +165,14 @@ class JudgeTest {
         run.at(270_000).add(new Event.Succeeded(LANE, 12_500));
         assertEquals(
                 List.of(
-                        "pauses over 10 s that began before the first step:",
-                        "  11.0 s (stream client/0) from 179000 ms",
-                        "pauses over 10 s that began in kill of all (all) from 200000 to 205000 ms:",
-                        "  26.0 s (stream client/0) from 204000 ms",
-                        "pauses over 10 s that began after kill of all (all) from 200000 to 205000 ms:",
-                        "  12.5 s (stream client/0) from 257500 ms"),
+                        "pause of 11.0 s in the writes of stream client/0 from 179000 to 190000 ms"
+                                + "; before the first step",
+                        "pause of 26.0 s in the writes of stream client/0 from 204000 to 230000 ms"
+                                + "; during kill of all (all) from 200000 to 205000 ms",
+                        "pause of 12.5 s in the writes of stream client/0 from 257500 to 270000 ms"
+                                + "; after kill of all (all) from 200000 to 205000 ms"
+                                + "; during drain (node 4) from 262000 to 280000 ms"
+                                + "; during pause (node 2) from 264000 to 269000 ms"),
                 Judge.judge(run.evidence()).lines().stream()
                         .takeWhile(line -> !line.startsWith("longest outage"))
                         .toList());

@@ -1,14 +1,12 @@
 package io.weirlog.deploy.chaos.judge;
 
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 
 /// The longest [Pause]s of any client that began during one kind of fault or operation, or just before it. A wait

@@ -2,10 +2,9 @@ package io.weirlog.deploy.chaos.judge;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
+import java.util.StringJoiner;
 import java.util.stream.Stream;
 
 /// A wait of one lane, with the faults and operations in which it began.
@@ -55,7 +54,7 @@ public record Pause(String client, Activity activity, long fromMillis, long toMi
                 .build();
     }
 
-    /// Lists all long pauses below their causes. Each record of a lane has its own wait, so the longest of the waits
+    /// Returns a line for each long pause. Each record of a lane has its own wait, so the longest of the waits
     /// that overlap stands for them all.
     static List<String> listLong(Evidence evidence) {
         var kept = new ArrayList<Pause>();
@@ -68,34 +67,35 @@ public record Pause(String client, Activity activity, long fromMillis, long toMi
                     }
                 });
         kept.sort(Comparator.comparingLong(Pause::fromMillis).thenComparingLong(Pause::toMillis));
-        var lines = new ArrayList<String>();
-        kept.stream()
-                .collect(Collectors.groupingBy(
-                        pause -> pause.step(evidence.spans()), LinkedHashMap::new, Collectors.toList()))
-                .forEach((step, pauses) -> {
-                    lines.add("pauses over " + LONG_MILLIS / 1000 + " s that began " + step + ":");
-                    pauses.forEach(pause -> lines.add("  " + pause));
-                });
-        return lines;
+        return kept.stream().map(pause -> pause.line(evidence.spans())).toList();
     }
 
     private boolean overlaps(Pause other) {
         return client.equals(other.client) && fromMillis < other.toMillis && other.fromMillis < toMillis;
     }
 
-    private String step(List<Span> spans) {
-        if (!causes.isEmpty()) {
-            return causes.stream().map(Span::toString).collect(Collectors.joining(" and ", "in ", ""));
+    /// Names the spans that began later too, because they may have prolonged the pause.
+    private String line(List<Span> spans) {
+        var line = new StringJoiner("; ");
+        line.add(String.format(
+                Locale.ROOT,
+                "pause of %.1f s in the %s of %s from %d to %d ms",
+                millis() / 1000.0,
+                activity.label(),
+                client,
+                fromMillis,
+                toMillis));
+        if (causes.isEmpty()) {
+            line.add(spans.stream()
+                    .filter(span -> span.endMillis() < fromMillis)
+                    .max(Comparator.comparingLong(Span::endMillis))
+                    .map(span -> "after " + span)
+                    .orElse("before the first step"));
         }
-        return spans.stream()
-                .filter(span -> span.endMillis() < fromMillis)
-                .max(Comparator.comparingLong(Span::endMillis))
-                .map(span -> "after " + span)
-                .orElse("before the first step");
-    }
-
-    @Override
-    public String toString() {
-        return String.format(Locale.ROOT, "%.1f s (%s) from %d ms", millis() / 1000.0, client, fromMillis);
+        spans.stream()
+                .filter(span -> span.overlaps(fromMillis, toMillis))
+                .sorted(Comparator.comparingLong(Span::startMillis))
+                .forEach(span -> line.add("during " + span));
+        return line.toString();
     }
 }

@@ -9,7 +9,12 @@ import java.util.stream.Collectors;
 /// The result of a run.
 ///
 /// @param pauses the lines that list each long [Pause]
-public record RunVerdict(List<Finding> findings, Map<String, Long> counts, List<Outage> outages, List<String> pauses, List<String> skipped) {
+public record RunVerdict(
+        List<Finding> findings,
+        Map<String, Long> counts,
+        List<Outage> outages,
+        List<String> pauses,
+        List<String> skipped) {
     private static final int EXAMPLES_MAX = 5;
 
     public boolean passed() {
