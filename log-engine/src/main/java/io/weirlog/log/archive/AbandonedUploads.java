@@ -14,12 +14,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 
-/// Recognises the candidates of a rebuild that were stored but never committed, and whose content is wrong.
+/// Recognises the candidates of a rebuild that this history never committed, and whose content is wrong.
 final class AbandonedUploads {
     private AbandonedUploads() {}
 
-    /// Drops the objects with records that an unclean election has discarded. Two logs are equal up to an offset if
-    /// they have the same epoch there, so an object's last batch decides. An object that may be
+    /// Drops the objects with records that an unclean election or a loss of metadata has discarded. Two logs are equal
+    /// up to an offset if they have the same epoch there, so an object's last batch decides. An object that may be
     /// abandoned is also dropped if that batch cannot be read.
     ///
     /// @param epochs returns the epoch of a committed offset, if that is known
@@ -43,7 +43,8 @@ final class AbandonedUploads {
                 continue;
             }
             var expected = epochs.apply(last);
-            boolean needsProof = expected.isPresent() && !one.wasCommitted();
+            boolean needsProof = expected.isPresent()
+                    && !(one.wasCommitted() && one.lastEpoch().equals(expected));
             IntPredicate isOther = epoch -> expected.map(known -> epoch != known.value())
                     .or(() -> epochMax.map(max -> epoch > max.value()))
                     .orElse(false);

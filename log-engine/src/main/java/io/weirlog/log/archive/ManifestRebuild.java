@@ -73,14 +73,15 @@ record ManifestRebuild(
     }
 
     private List<ObjectSearch.Candidate> candidates(ObjectSearch search, Loss lost) throws IOException {
-        // An earlier manifest of a compacted topic may belong to another backup.
+        // An earlier manifest comes last, because it may belong to a lost metadata lineage. That of a compacted topic
+        // may belong to another backup.
         return AbandonedUploads.withoutDiverged(
                 store,
                 search.candidates(),
                 lost.offsets(),
                 offset -> epochAt(offset)
-                        .or(() -> search.committedEpochAt(offset).filter(_ -> !compacted))
-                        .or(() -> provenance.epochs().apply(offset)),
+                        .or(() -> provenance.epochs().apply(offset))
+                        .or(() -> search.committedEpochAt(offset).filter(_ -> !compacted)),
                 head.lastEpoch());
     }
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ final class ObjectSearch {
     private final long nowMillis;
     private final Map<String, Manifest.Entry> described = new TreeMap<>();
     private final Set<String> committed = new HashSet<>();
+    private final Map<String, LeaderEpoch> lastEpochs = new HashMap<>();
     private final Set<String> readKeys = new HashSet<>();
     private final Map<String, Candidate> found = new TreeMap<>();
     private final Set<String> unreadableKeys = new HashSet<>();
@@ -45,8 +47,10 @@ final class ObjectSearch {
     private Offset committedEnd = Offset.ZERO;
 
     /// @param isOwn whether it lies in the lost manifest's folder. The versions of different folders are unrelated
-    /// @param wasCommitted whether a later upload has built on it
-    record Candidate(Manifest.Entry entry, boolean isOwn, long version, boolean wasCommitted) {
+    /// @param wasCommitted whether a later upload has built on it, perhaps in a metadata lineage that was lost
+    /// @param lastEpoch the epoch of its last offset, according to a manifest that lists it
+    record Candidate(
+            Manifest.Entry entry, boolean isOwn, long version, boolean wasCommitted, Optional<LeaderEpoch> lastEpoch) {
         ArchivedObject object() {
             return entry.object();
         }
@@ -67,9 +71,14 @@ final class ObjectSearch {
         search(folder, versionMax);
         described.forEach((key, entry) -> {
             if (!key.startsWith(folder)) {
-                found.put(key, new Candidate(entry, false, version(key), true));
+                found.put(key, candidate(entry, false, true));
             }
         });
+    }
+
+    private Candidate candidate(Manifest.Entry entry, boolean isOwn, boolean wasCommitted) {
+        var key = entry.object().key();
+        return new Candidate(entry, isOwn, version(key), wasCommitted, Optional.ofNullable(lastEpochs.get(key)));
     }
 
     List<Candidate> candidates() {
@@ -205,10 +214,10 @@ final class ObjectSearch {
                 manifests.stream().filter(one -> version(one.key()) <= latest).count();
         for (var manifest : manifests.subList(
                 Math.max(0, earlier - MANIFESTS_MAX), Math.min(manifests.size(), earlier + MANIFESTS_MAX))) {
-            read(manifest.key());
+            read(manifest.key(), Optional.empty());
         }
         for (var page : ofKind(listed, ArchiveKey.Kind.PAGE)) {
-            read(page.key());
+            read(page.key(), Optional.empty());
         }
         for (var object : ofKind(listed, ArchiveKey.Kind.RECORDS)) {
             var key = object.key();
@@ -216,9 +225,7 @@ final class ObjectSearch {
                 describe(object)
                         .ifPresentOrElse(
                                 entry -> found.put(
-                                        key,
-                                        new Candidate(
-                                                entry, searched.equals(folder), version(key), committed.contains(key))),
+                                        key, candidate(entry, searched.equals(folder), committed.contains(key))),
                                 () -> undescribed.add(object));
             }
         }
@@ -232,7 +239,8 @@ final class ObjectSearch {
                         new Manifest.Entry(ObjectReader.describe(store, object.key(), object.sizeBytes()), nowMillis));
     }
 
-    private void read(String key) throws IOException {
+    /// @param owner the manifest that names this page, and has the epochs of its objects
+    private void read(String key, Optional<Manifest> owner) throws IOException {
         if (!readKeys.add(key)) {
             return;
         }
@@ -247,15 +255,18 @@ final class ObjectSearch {
             var object = entry.object();
             if (!object.isGap()) {
                 described.put(object.key(), entry);
+                owner.orElse(manifest)
+                        .epochAt(object.end().plus(-1))
+                        .ifPresent(epoch -> lastEpochs.put(object.key(), epoch));
                 if (version(object.key()) < version) {
                     committed.add(object.key());
                 }
             } else if (mayBeListed(key)) {
-                found.put(object.offsets().toString(), new Candidate(entry, true, version, true));
+                found.put(object.offsets().toString(), new Candidate(entry, true, version, true, Optional.empty()));
             }
         }
         for (var page : manifest.pages()) {
-            read(page.key());
+            read(page.key(), Optional.of(manifest));
             if (unreadableKeys.contains(page.key()) && Placeholder.of(page).isEmpty()) {
                 unreadablePages.put(page.key(), page);
             }

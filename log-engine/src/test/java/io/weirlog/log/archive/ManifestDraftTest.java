@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.weirlog.common.ArchiveHead;
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.fault.FaultyStore;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ManifestDraftTest {
@@ -268,6 +270,26 @@ class ManifestDraftTest {
         store.delete(archive.objects.get(6).key());
         store.delete(archive.objects.get(7).key());
         assertEquals(List.of(OffsetRange.of(6, 8)), holes(open(head)));
+    }
+
+    /// The metadata went back. The lost lineage had committed another record at offset 6, and had built on it.
+    @ParameterizedTest
+    @EnumSource(names = {"MANIFEST", "PAGE"})
+    void anObjectThatALostLineageCommittedFillsNoHole(ArchiveKey.Kind listedIn) throws Exception {
+        var head = archive.commitAndLoseManifest();
+        archive.epochShift = -1;
+        archive.version = 0;
+        var epoch = new Manifest.EpochStart(new LeaderEpoch(1), new Offset(6));
+        var lost = new Manifest(
+                List.of(),
+                List.of(new Manifest.Entry(archive.put(6, "w"), 0)),
+                listedIn == ArchiveKey.Kind.MANIFEST ? List.of(epoch) : List.of());
+        archive.version++;
+        store.objects().put(archive.newKey(listedIn), ManifestCodec.encode(lost));
+        store.delete(archive.objects.get(6).key());
+        var replica = new Provenance(List.of(), Optional.empty(), archive.manifest::epochAt);
+
+        assertEquals(List.of(OffsetRange.of(6, 7)), holes(ManifestDraft.open(store, head, false, 0, replica)));
     }
 
     @ParameterizedTest
