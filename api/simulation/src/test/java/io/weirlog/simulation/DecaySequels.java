@@ -136,10 +136,16 @@ final class DecaySequels {
                 .setTopic(topic.name)
                 .setPartition(0)
                 .setGiveUp(range)
-                .setRequestId(Uuids.bytes(UUID.randomUUID()))
-                .build();
+                .setRequestId(Uuids.bytes(UUID.randomUUID()));
         site.await("give up " + object, () -> {
-            site.call(ClusterServiceGrpc.getRepairArchiveMethod(), request).ifPresent(site::note);
+            site.call(ClusterServiceGrpc.getRepairArchiveMethod(), request.build())
+                    .ifPresent(answer -> {
+                        site.note(answer);
+                        // A failing store ends a repair with its consent. Its id would only fetch that outcome again.
+                        if (answer.getDone()) {
+                            request.setRequestId(Uuids.bytes(UUID.randomUUID()));
+                        }
+                    });
             return operator.isWhole(topic.name);
         });
         if (StoredHead.read(
