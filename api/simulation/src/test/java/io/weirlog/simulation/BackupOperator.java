@@ -14,6 +14,7 @@ import io.weirlog.v1.FlushArchiveRequest;
 import io.weirlog.v1.MissingCause;
 import io.weirlog.v1.MissingRange;
 import io.weirlog.v1.RestoreRequest;
+import io.weirlog.v1.RestoreState;
 import io.weirlog.v1.RestoredTopic;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,13 +54,23 @@ record BackupOperator(SimSite site) {
 
     /// Repeats a restore until no topic fails, and returns the result of one.
     RestoredTopic finish(RestoreRequest.Builder request, String name) {
-        return named(
-                name,
-                site.repeat(
-                        "restore " + name,
-                        () -> attempt(request, PATIENCE_MICROS)
-                                .filter(topics -> topics.stream()
-                                        .allMatch(topic -> topic.getFailure().isEmpty()))));
+        var results = new ArrayList<RestoredTopic>();
+        site.await("restore " + name, () -> {
+            var topics = attempt(request, PATIENCE_MICROS);
+            topics.ifPresent(all -> results.add(named(name, all)));
+            return topics.filter(all ->
+                            all.stream().allMatch(topic -> topic.getFailure().isEmpty()))
+                    .isPresent();
+        });
+        return outcome(results);
+    }
+
+    /// Only the attempt that restores a topic names its losses. Later ones report that it was restored before.
+    static RestoredTopic outcome(List<RestoredTopic> attempts) {
+        return attempts.stream()
+                .filter(result -> result.getState() == RestoreState.RESTORE_STATE_RESTORED)
+                .findFirst()
+                .orElse(attempts.getLast());
     }
 
     /// Returns the result of the main topic, which may have failed.
