@@ -9,6 +9,7 @@ import io.weirlog.log.PartitionLog;
 import io.weirlog.log.archive.ArchiveKey;
 import io.weirlog.log.archive.ArchivedObject;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.core.TopicConfigs;
@@ -64,6 +65,9 @@ final class ArchiveOracle {
                 // A topic without an archive cannot serve the uploads of a lost history either.
                 truth.release(truth.lostEnd);
             }
+            if (isFoundAfterMove(id, position)) {
+                truth.leaveInFormerFolder(truth.trimmedEnd);
+            }
             var head = Optional.ofNullable(heads.get(id));
             if (!head.equals(truth.head)) {
                 var before = truth.keys;
@@ -77,6 +81,22 @@ final class ArchiveOracle {
                 truth.keys = List.of();
             }
         });
+    }
+
+    /// Whether this command adopts a partition from a late broker. The cluster has left its folder without that broker,
+    /// and so could take no head for the partition.
+    private boolean isFoundAfterMove(TopicPartition id, int position) {
+        var metadata = cluster.metadata;
+        if (!cluster.oracle.recovery.hasExcused()
+                || !(metadata.commandOf(position) instanceof MetadataCommand.AlterHistory)) {
+            return false;
+        }
+        var before = MetadataImage.of(metadata.at(position - 1));
+        return before.archivePrefix()
+                        .filter(folder -> !folder.equals(SimArchive.PREFIX))
+                        .isPresent()
+                && before.partition(id).isEmpty()
+                && MetadataImage.of(metadata.at(position)).partition(id).isPresent();
     }
 
     private void accept(TopicPartition id, ArchiveTruth truth, ArchiveHead head) {

@@ -69,7 +69,7 @@ final class ArchiveTruth {
                         LogContent.visit(batch, Math.max(start(), object.start().value()), end(), records::put)));
     }
 
-    /// An operator chooses a late broker's log after the cluster has left the folder with its earlier records.
+    /// A late broker's log is chosen or adopted after the cluster has left the folder with its earlier records.
     void leaveInFormerFolder(long logStart) {
         if (logStart > end()) {
             lostStart = Math.max(lostStart, Math.min(logStart, lostEnd));
