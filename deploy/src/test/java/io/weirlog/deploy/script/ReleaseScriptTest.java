@@ -157,16 +157,16 @@ class ReleaseScriptTest {
 
     @Test
     void itAcceptsLaterPagesIfTheirTestsPass() throws Exception {
-        checkout.write("docs/guides/disks.md", "");
-        checkout.write("log/src/test/java/DisksTest.java", "guides/disks.md#full");
+        checkout.write("docs/guides/topics.md", "");
+        checkout.write("log/src/test/java/TopicsTest.java", "guides/topics.md");
         checkout.write("log/src/test/java/EachGuideTest.java", "resolve(\"docs/guides\")");
         checkout.write("log/src/test/java/EachPageTest.java", "resolve(\"docs\")");
         checkout.write("log/src/test/java/QueuesTest.java", "guides/queues.md");
         standInForToolsAndTests();
         var release = "; deploy/release " + current;
-        assertBuilds("./check all; commit docs/guides/disks.md" + release);
+        assertBuilds("./check all; commit docs/guides/topics.md" + release);
         assertEquals(
-                List.of("DisksTest", "EachGuideTest", "EachPageTest"),
+                List.of("EachGuideTest", "EachPageTest", "TopicsTest"),
                 checkout.run("grep -oP '^log/.*/\\K\\w+' target/check/classes | sort").success());
 
         assertRefuses("export FAILING=NAMED" + release, "the tests of the changed pages have failed");
