@@ -38,6 +38,7 @@ class MirrorAlertsTest implements Watched {
         startMirror();
 
         prometheus().awaitValue("min_over_time(up[3s] offset 3s) and max_over_time(weirlog_mirror_standby[1m]) == 0");
+        prometheus().awaitValue("min_over_time(weirlog_mirror_connected[3s]) == 1");
         assertEquals(
                 OptionalDouble.empty(),
                 prometheus().value("ALERTS{alertname=~'WeirlogMirror.*'}"),
