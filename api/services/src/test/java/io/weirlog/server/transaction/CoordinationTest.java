@@ -53,7 +53,11 @@ class CoordinationTest {
         broker.raiseFeatureLevel();
         topic = broker.create("orders", 4);
         broker.create(InternalTopics.TRANSACTIONS, 2);
-        var writer = new MarkerWriter(leaders, broker.executor(), timers);
+        coordinate(leaders);
+    }
+
+    private void coordinate(MarkerLeaders destinations) {
+        var writer = new MarkerWriter(destinations, broker.executor(), timers);
         coordinators = broker.coordinate(new TransactionKind(
                 SomeConfigs.AMPLE, () -> CompletableFuture.completedFuture(producerIds.getAndIncrement()), writer));
     }
@@ -183,7 +187,8 @@ class CoordinationTest {
         assertEquals(producer.id(), commit(producer, 0).next().id());
     }
 
-    /// What is committed stays so, whoever leads by now.
+    /// What is committed stays so, whoever leads by now. The successor has its own leaders, because a former
+    /// coordinator may still repeat its markers for a moment.
     @Test
     void markersAreWrittenWhileNobodyCanTellWhoLeads() {
         var producer = init();
@@ -191,10 +196,14 @@ class CoordinationTest {
         leaders.places.put(new TopicPartition(topic, 0), new MarkerLeaders.Place.Nowhere());
         commit(producer, 0);
         broker.elect(InternalTopics.TRANSACTIONS, LoneBroker.ANOTHER);
-        leaders.places.clear();
+        coordinators.close();
+        var ofSuccessor = new SomeLeaders();
+        coordinate(ofSuccessor);
         broker.faults().lacksProof.set(true);
         broker.elect(InternalTopics.TRANSACTIONS, LoneBroker.SELF);
-        await(() -> marked().equals(List.copyOf(partitions(0))));
+        await("the successor writes a marker", () -> !ofSuccessor.written.isEmpty());
+        var marker = new TransactionMarker(producer.id(), (short) 1, Outcome.COMMIT, 1);
+        assertEquals(List.of(new PartitionMarker(new TopicPartition(topic, 0), marker, true)), ofSuccessor.written);
     }
 
     /// Who asks again hears what became of it: the commit was in the log.
