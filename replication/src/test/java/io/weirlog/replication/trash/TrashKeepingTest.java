@@ -116,6 +116,29 @@ class TrashKeepingTest {
         assertEquals(List.of("20-24"), one.held());
     }
 
+    /// An upload has archived records while their expiry was being proposed, so the head serves them only for a moment.
+    @Test
+    void archivedRecordsAreKeptIfTheirTimestampsExpireThemInTheArchiveToo(@TempDir Path root) throws Exception {
+        var one = new TrashedLog(new FileStorage(), root);
+        var retention = OptionalLong.of(7 * DAY);
+        one.config.retentionMillis(retention);
+        one.open().follow(new TrashPolicy.Live(retention, OptionalLong.empty(), false), 0);
+        for (var timestamp : List.of(one.nowMillis - 8 * DAY, one.nowMillis)) {
+            one.append(timestamp, -1);
+            one.log().roll();
+        }
+        one.nowMillis += DAY;
+        var contents = new ArchiveHead.Contents("manifest", 1, one.nowMillis, new Offset(4), 1, one.nowMillis);
+        var head = new ArchiveHead(Offset.ZERO, new Offset(4), Optional.empty(), 1, Optional.of(contents));
+        one.log().tier().setHead(Optional.of(head));
+
+        one.deleteBefore(2);
+        one.deleteBefore(4);
+
+        assertEquals(offsets(0, 2), one.read());
+        one.log().close();
+    }
+
     @Test
     void beforeLevelSixFinishedJobsNeedNoTrashButThoseThatAnOperatorDeletesDo() throws Exception {
         var one = TrashedLog.ofThreeSegments(disk);
