@@ -57,6 +57,9 @@ public final class GroupKind implements CoordinatorKind<GroupRequest, GroupReply
 
     /// A fork trusts some epochs of the lost history. A member may reach one with a position from the other log, before
     /// this broker hears of the fork. So its commit must meet the fork, which removes the member (M7).
+    ///
+    /// An image without the recovery needs no check. A stopped partition resumes only after each broker has
+    /// reported its logs, unless an operator has skipped that broker.
     @Override
     public boolean needsNewestMetadata(MetadataImage image, GroupRequest request) {
         return image.isRecovering()
