@@ -1,6 +1,7 @@
 package io.weirlog.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -229,6 +230,30 @@ class OpenFileLimitTest {
             return channel.with(FileChannel::size);
         } finally {
             assertTrue(Thread.interrupted());
+        }
+    }
+
+    /// Closing a channel waits for its calls, which may hang with their disk.
+    @Test
+    void aChannelIsEvictedOnlyAfterItsCallHasReturned(@TempDir Path folder) throws Exception {
+        var all = new OpenChannels(2);
+        var file = Files.write(folder.resolve("segment"), new byte[1]);
+        try (var hanging = ReopenedChannel.open(all, file, StandardOpenOption.READ)) {
+            var used = hanging.with(channel -> {
+                openThreeMore(all, file);
+                assertTrue(channel.isOpen());
+                return channel;
+            });
+            openThreeMore(all, file);
+            assertFalse(used.isOpen());
+        }
+    }
+
+    private static void openThreeMore(OpenChannels all, Path file) throws IOException {
+        try (var _ = ReopenedChannel.open(all, file, StandardOpenOption.READ);
+                var _ = ReopenedChannel.open(all, file, StandardOpenOption.READ);
+                var _ = ReopenedChannel.open(all, file, StandardOpenOption.READ)) {
+            assertEquals(2, all.count());
         }
     }
 

@@ -10,6 +10,9 @@ import org.slf4j.LoggerFactory;
 
 /// Limits how many reopenable channels are open. Eviction approximates LRU with a second chance: the oldest channel is
 /// closed, unless it was used since the last check.
+///
+/// A channel with a call in flight is not chosen. Closing it would wait for that call, so a hung disk would block a
+/// thread that opens a file on another disk. If all channels are in use, the limit is exceeded until a later opening.
 public final class OpenChannels {
     private static final Logger LOG = LoggerFactory.getLogger(OpenChannels.class);
 
@@ -35,7 +38,7 @@ public final class OpenChannels {
     private synchronized List<ReopenedChannel> add(ReopenedChannel channel) {
         open.add(channel);
         List<ReopenedChannel> surplus = new ArrayList<>();
-        // At most two passes: the first clears the used flags, and only a concurrent use sets one again.
+        // At most two passes: the first clears the used flags, and only a concurrent use counts again.
         for (var looks = 2 * open.size(); open.size() > openMax && looks > 0; looks--) {
             var oldest = open.iterator().next();
             open.remove(oldest);

@@ -10,6 +10,7 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /// A file whose channel is reopened when another thread's interrupt or an eviction ([OpenChannels]) has closed it. An
@@ -18,11 +19,17 @@ import org.jspecify.annotations.Nullable;
 /// A write error may go unreported if the channel is closed before the next sync. So use this class only for reads, and
 /// for files in which a lost write is harmless.
 public final class ReopenedChannel implements Closeable {
+    private static final AtomicIntegerFieldUpdater<ReopenedChannel> USERS =
+            AtomicIntegerFieldUpdater.newUpdater(ReopenedChannel.class, "users");
+
     private final OpenChannels all;
     private final Path file;
     private final Set<OpenOption> options;
     private volatile @Nullable FileChannel channel;
     private volatile boolean used;
+    /// The number of threads within [#with].
+    private volatile int users;
+
     private boolean keptOpen;
     private boolean closed;
 
@@ -48,6 +55,7 @@ public final class ReopenedChannel implements Closeable {
     /// Runs `use` on an open channel. It is rerun if the channel closes meanwhile, so it must be safe to repeat.
     public <T extends @Nullable Object> T with(Use<T> use) throws IOException {
         var interrupted = false;
+        USERS.incrementAndGet(this);
         try {
             while (true) {
                 var current = channel();
@@ -61,6 +69,7 @@ public final class ReopenedChannel implements Closeable {
                 }
             }
         } finally {
+            USERS.decrementAndGet(this);
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }
@@ -121,9 +130,9 @@ public final class ReopenedChannel implements Closeable {
         }
     }
 
-    /// Returns whether the channel was used since the last call.
+    /// Returns whether the channel is in use, or was used since the last call.
     boolean wasUsed() {
-        var was = used;
+        var was = used || users > 0;
         used = false;
         return was;
     }
