@@ -19,6 +19,10 @@ import java.util.function.Consumer;
 
 /// One cluster's folder in the store. Every method blocks.
 public record BackupFolder(ObjectStore store, String name) {
+    /// A checkpoint is given up only after this many bad reads. Its successor would lack all that it hands on, such as
+    /// the delayed records whose delivery is not archived yet (A10).
+    private static final int READS_MAX = 8;
+
     public static List<BackupFolder> all(ObjectStore store) throws IOException {
         var names = new TreeSet<String>();
         store.forEachPage(
@@ -114,15 +118,19 @@ public record BackupFolder(ObjectStore store, String name) {
 
     /// Returns empty for a checkpoint that is damaged, or was deleted since the listing.
     public Optional<Checkpoint> read(CheckpointKey key, Consumer<String> notes) throws IOException {
-        try {
-            return Optional.of(Checkpoint.decode(key, store.readAll(key.text(), Checkpoint.BYTES_MAX)));
-        } catch (DamagedObjectException e) {
-            notes.accept("a checkpoint is skipped: " + e.getMessage());
-        } catch (StoreException e) {
-            if (e.kind() != StoreException.Kind.MISSING) {
-                throw e;
+        var damage = Optional.<String>empty();
+        for (int read = 0; read < READS_MAX; read++) {
+            try {
+                return Optional.of(Checkpoint.decode(key, store.readAll(key.text(), Checkpoint.BYTES_MAX)));
+            } catch (DamagedObjectException e) {
+                damage = Optional.of("a checkpoint is skipped: " + e.getMessage());
+            } catch (StoreException e) {
+                if (e.kind() != StoreException.Kind.MISSING) {
+                    throw e;
+                }
             }
         }
+        damage.ifPresent(notes);
         return Optional.empty();
     }
 

@@ -10,6 +10,7 @@ import io.grpc.Deadline;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.weirlog.log.ImportableBatch;
 import io.weirlog.log.archive.DamagedObjectException;
+import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.memory.Holder;
 import io.weirlog.metadata.MetadataImage;
@@ -60,6 +61,21 @@ class CheckpointTest {
             assertThrows(DamagedObjectException.class, () -> Checkpoint.decode(KEY, flipped));
             assertThrows(DamagedObjectException.class, () -> Checkpoint.decode(KEY, cut));
         }
+    }
+
+    @Test
+    void badReadsDoNotHideASoundCheckpoint() throws IOException {
+        var checkpoint = new Checkpoint(KEY, CheckpointRecord.getDefaultInstance(), List.of());
+        var answers = new ArrayList<>(List.of(new byte[3], new byte[0], checkpoint.encode()));
+        var store = new FaultyStore();
+        store.inject((_, key) -> {
+            var answer = answers.removeFirst();
+            store.objects().compute(key, (_, _) -> answer.length == 0 ? null : answer);
+            return FaultyStore.Fault.NONE;
+        });
+        var notes = new ArrayList<String>();
+        assertEquals(Optional.of(checkpoint), new BackupFolder(store, "shop.1").newest(List.of(KEY), notes::add));
+        assertEquals(List.of(), notes);
     }
 
     @Test
