@@ -174,8 +174,9 @@ final class Administration {
                                     .getOrDefault(source.partition(), Offset.ZERO)
                                     .value());
                 }
-                losses.sought(queue, source, seek.logStarts().getOrDefault(source.partition(), Offset.ZERO), changes);
-                source.store(source.jobCounts().sought(moved, seek.restores()), changes);
+                var logStart = Optional.ofNullable(seek.logStarts().get(source.partition()));
+                losses.sought(queue, source, logStart.orElse(Offset.ZERO), changes);
+                source.store(source.jobCounts().sought(moved, seek.restores(), logStart), changes);
                 queue.feed().restart(source, changes);
                 queue.letters().sought(source, changes);
                 voided.add(source);

@@ -126,7 +126,9 @@ final class JobCounts {
     }
 
     /// Returns the new cursor of a seek, with the unfinished jobs before its start counted as gone.
-    Cursor sought(Cursor moved, boolean restores) {
+    ///
+    /// @param logStart where the log began at the seek; older brokers do not say so
+    Cursor sought(Cursor moved, boolean restores, Optional<Offset> logStart) {
         if (!queue.hasControls()) {
             return moved;
         }
@@ -145,14 +147,22 @@ final class JobCounts {
         }
         long reopened = openFrom(target);
         long reached = Math.max(position(), source.cursor().marks().repeatsBefore());
-        // A cursor that never had a position has no jobs to skip.
-        boolean placed =
-                source.cursor().unresolved().map(Start.At.class::isInstance).orElse(true);
-        long unread = placed ? unreadBefore(target) + source.lookahead().compactedBefore(position(), target) : 0;
+        long unread = skippedUnread(target, logStart);
         var totals = moved.totals()
                 .plus(intake(unread - reopened, Math.min(unread, unreadBefore(reached)) - reopened))
                 .plus(Kind.GONE_BY_SEEK, unread + open - reopened);
         return moved.with(totals, new Cursor.Marks(reached > target ? reached : 0, dropped));
+    }
+
+    /// A cursor that never had a position skips jobs only if it was to begin at the log's start.
+    private long skippedUnread(long target, Optional<Offset> logStart) {
+        var start = source.cursor().unresolved();
+        if (start.map(Start.At.class::isInstance).orElse(true)) {
+            return unreadBefore(target) + source.lookahead().compactedBefore(position(), target);
+        }
+        return logStart.filter(_ -> start.equals(Optional.of(Start.EARLIEST)))
+                .map(first -> Math.max(0, target - first.value()))
+                .orElse(0L);
     }
 
     private long openFrom(long offset) {

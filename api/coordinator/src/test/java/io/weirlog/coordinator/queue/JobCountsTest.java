@@ -254,6 +254,25 @@ class JobCountsTest {
     }
 
     @Test
+    void aSeekBeforeTheFirstOfferCountsTheJobsFromTheStartOfTheLog() {
+        var mail = bench.mail.id;
+        bench.mail.deleteBefore(4);
+        bench.silent.add(bench.mail);
+        bench.ask(new QueueRequest.Delete(QUEUE, bench.id()));
+        bench.create(settings());
+        bench.ask(new QueueRequest.Seek(
+                QUEUE,
+                bench.id(),
+                Map.of(mail, new Start.At(new Offset(7))),
+                Optional.empty(),
+                false,
+                Map.of(),
+                Map.of(mail, new Offset(4))));
+        bench.silent.clear();
+        assertBooks(16, 0, new GoneBy(0, 0, 3, 0, 0, 0));
+    }
+
+    @Test
     void aCreationWithoutALeaderCountsNoEarlierDeletion() {
         bench.mail.deleteBefore(12);
         createAgainAt(0);
