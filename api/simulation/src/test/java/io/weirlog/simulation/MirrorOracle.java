@@ -122,7 +122,12 @@ final class MirrorOracle implements MirrorSite.Listener {
             return;
         }
         var source = sourceOf(log).orElseThrow();
-        check(log.start <= source.start, "Y7: %s begins at %s, but its source at %s", log, log.start, source.start);
+        check(
+                log.start <= Math.max(source.start, log.ownStart),
+                "Y7: %s begins at %s, but its source at %s",
+                log,
+                log.start,
+                source.start);
         for (var entry : log.committed.subMap(former, log.start).values()) {
             check(!source.contradicts(entry), "Y7: %s has deleted the only copy of %s", log, entry);
         }

@@ -34,6 +34,8 @@ final class WatchedLog {
     long end;
     /// The end when the topic last became a copy.
     long copiedFrom;
+    /// The latest start of any replica while the topic was no copy. Retention can take a follower ahead of its leader.
+    long ownStart;
     /// The start when a forced promotion opened the topic. After a planned one, no start is too late.
     long openedStart = Long.MAX_VALUE;
     /// When a leader last began without some committed offsets; 0 if none has.
@@ -118,7 +120,11 @@ final class WatchedLog {
 
     /// Catches up with a broker, after each of its events.
     void look(SimLife life) {
-        if (!(life.view(id).orElse(null) instanceof PartitionView.Leading view)) {
+        var replica = life.view(id).orElse(null);
+        if (replica instanceof PartitionView.Open opened && !topic.isCopy()) {
+            ownStart = Math.max(ownStart, opened.start().value());
+        }
+        if (!(replica instanceof PartitionView.Leading view)) {
             return;
         }
         var watermark = view.highWatermark().value();
