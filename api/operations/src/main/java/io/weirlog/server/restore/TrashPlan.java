@@ -470,14 +470,28 @@ final class TrashPlan {
     }
 
     /// A new leader may still serve records that its predecessor had deleted, and those must not be erased yet.
+    /// The partition then keeps its earlier records too, because a repetition would overlook a copy whose first
+    /// records are erased, and run its last jobs again. Only records that the restore frees cannot stay.
     Map<Integer, Long> erasedBefore() {
+        if (source.isDeleted()) {
+            return Map.of();
+        }
         var ends = new TreeMap<Integer, Long>();
-        if (!source.isDeleted()) {
-            TrashApi.logStarts(calls, source.topic()).forEach((number, logStart) -> {
-                if (number < topic.partitions()) {
-                    ends.put(number, Math.min(logStart, partition(number).end()));
-                }
-            });
+        var staying = new ArrayList<String>();
+        TrashApi.logStarts(calls, source.topic()).forEach((number, logStart) -> {
+            if (number >= topic.partitions()) {
+                return;
+            }
+            long end = partition(number).end();
+            if (freesSource || logStart >= end) {
+                ends.put(number, Math.min(logStart, end));
+            } else {
+                staying.add(number.toString());
+            }
+        });
+        if (!staying.isEmpty()) {
+            notes.accept("partitions %s stay in the trash, because topic %s still has some of the copied records"
+                    .formatted(BackupFolder.some(staying), source.topic().name()));
         }
         return ends;
     }

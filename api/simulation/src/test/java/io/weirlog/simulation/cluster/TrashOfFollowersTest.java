@@ -9,6 +9,7 @@ import io.weirlog.client.TrashRestore;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualTime;
+import io.weirlog.v1.JobOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,34 @@ class TrashOfFollowersTest extends TrashCalls {
         assertEquals(List.of(), problems(TrashRestore.of("partly").withoutOffsets()));
         assertEquals(2, highWatermark("partly.restored"));
         assertRefused("restore without offsets", TrashRestore.of("served"));
+    }
+
+    @Test
+    void aRepetitionRunsNoJobAgainThatTheFirstCopyHasBeyondTheLeadersStart() {
+        start(new VirtualCluster(3, 1));
+        node.createOn("jobs", 3, 2);
+        client.admin().alterTopic("jobs", Map.of("min.insync.replicas", "2"), Set.of());
+        node.write("jobs", 0, 0, 3);
+        var queue = new TestQueue(node.channel, "jobs").create(TestQueue.settings());
+        client.admin().deleteRecords(Map.of(new PartitionRef("jobs", 0), 1L));
+        // Broker 3 misses the second deletion, and leads next.
+        cluster.stop(3);
+        client.admin().deleteRecords(Map.of(new PartitionRef("jobs", 0), 3L));
+        await(() -> queue.figures().getGone() == 3);
+        cluster.stop(2);
+        cluster.start(3);
+        await(() -> node.describe("jobs").getPartitions(0).getLeader().getBrokerId() == 3);
+        cluster.start(2);
+        node.awaitInSync("jobs", 2);
+        var first = client.trash().restore(TrashRestore.of("jobs"), TIMEOUT, _ -> {});
+        assertEquals(List.of(), first.problems());
+        assertTrue(first.notes().toString().contains("partitions 0 stay in the trash"), first::toString);
+        queue.settle(JobOutcome.JOB_OUTCOME_DONE, queue.take(3));
+
+        assertEquals(List.of(), problems(TrashRestore.of("jobs")));
+
+        assertEquals(3, highWatermark("jobs.restored-2"));
+        assertEquals(List.of(), queue.take(queue.request()));
     }
 
     private void assertRefused(String why, TrashRestore restore) {
