@@ -21,8 +21,6 @@ import io.weirlog.storage.v1.MirrorPhase;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.DescribeArchiveRequest;
 import io.weirlog.v1.DescribeClusterRequest;
-import io.weirlog.v1.DescribeRecoveryRequest;
-import io.weirlog.v1.RecoveryServiceGrpc;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
@@ -60,11 +58,7 @@ final class Surveyor {
             var extents = withExtents ? catalog.extents(topics.values()) : Map.<String, Extent>of();
             var cluster = site.call(
                     ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance());
-            boolean isRecovering = withExtents
-                    && site.call(
-                                    RecoveryServiceGrpc.getDescribeRecoveryMethod(),
-                                    DescribeRecoveryRequest.getDefaultInstance())
-                            .getOpen();
+            boolean isRecovering = withExtents && site.hasOpenRecovery();
             var traits = new ClusterView.Traits(
                     cluster.getClusterIdentity(), cluster.getFeatureLevel(), isRecovering, hasArchive);
             return new ClusterView(traits, log.state(), topics, extents);

@@ -9,11 +9,8 @@ import io.weirlog.server.ServerProblems;
 import io.weirlog.server.backup.RestoreProblems;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.MirroredPartition;
-import io.weirlog.v1.DescribeRecoveryRequest;
-import io.weirlog.v1.DescribeRecoveryResponse;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Isolation;
-import io.weirlog.v1.RecoveryServiceGrpc;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -146,12 +143,7 @@ public final class Comparisons {
     }
 
     private static void requireNoRecovery(Site site, Lane lane) {
-        var recovery = site.callFrom(
-                site.newestIndex(),
-                RecoveryServiceGrpc.getDescribeRecoveryMethod(),
-                DescribeRecoveryRequest.getDefaultInstance(),
-                DescribeRecoveryResponse::getMetadataIndex);
-        if (recovery.getOpen()) {
+        if (site.hasOpenRecovery()) {
             throw doubt(lane, "a cluster recovery is open");
         }
     }

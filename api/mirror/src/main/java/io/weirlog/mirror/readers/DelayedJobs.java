@@ -1,5 +1,8 @@
 package io.weirlog.mirror.readers;
 
+import java.util.Optional;
+import io.weirlog.v1.Topic;
+import io.weirlog.v1.DescribeTopicResponse;
 import com.google.common.collect.Lists;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.site.TopicView;
@@ -29,14 +32,20 @@ public final class DelayedJobs {
     ///
     /// @return how far the movers had come, for [#settle]
     public static MirrorDelays copyNew(Site source, StateLog log, Predicate<String> selected) {
-        return source.find(
-                        AdminServiceGrpc.getDescribeTopicMethod(),
-                        DescribeTopicRequest.newBuilder()
-                                .setName(InternalTopics.DELAYED)
-                                .build(),
-                        Set.of(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC))
-                .map(steps -> new ParcelCopy(source, log, selected, steps.getTopic()).run())
+        return source.retry(() -> steps(source))
+                .map(steps -> new ParcelCopy(source, log, selected, steps).run())
                 .orElse(MirrorDelays.getDefaultInstance());
+    }
+
+    private static Optional<Topic> steps(Site source) {
+        var found = source.find(
+                AdminServiceGrpc.getDescribeTopicMethod(),
+                DescribeTopicRequest.newBuilder().setName(InternalTopics.DELAYED).build(),
+                Set.of(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC));
+        if (found.isEmpty()) {
+            source.confirmAbsence(InternalTopics.DELAYED);
+        }
+        return found.map(DescribeTopicResponse::getTopic);
     }
 
     /// Removes the jobs that had left their steps. The copy must have reached ends that were read after `scanned`.

@@ -123,7 +123,7 @@ final class GroupOffsets {
     /// Returns the number of members for each of the standby's groups.
     private SortedMap<String, Integer> members() {
         var members = new TreeMap<String, Integer>();
-        var request = ListGroupsRequest.newBuilder().setPageSize(PAGE_SIZE);
+        var request = ListGroupsRequest.newBuilder().setPageSize(PAGE_SIZE).setNewest(true);
         site.pages(GroupsServiceGrpc.getListGroupsMethod(), request.build(), page -> page.getProblemsList().stream())
                 .flatMap(page -> page.getGroupsList().stream())
                 .forEach(group -> members.put(group.getGroupId(), group.getMembers()));

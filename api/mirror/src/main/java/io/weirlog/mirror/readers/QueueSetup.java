@@ -74,6 +74,7 @@ final class QueueSetup {
                         change.build(),
                         Set.of(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC))
                 .isEmpty()) {
+            site.confirmAbsence(stored.getQueueSettings().getDeadTopic());
             change.getSettingsBuilder().setDeadTopic("");
             site.call(QueueServiceGrpc.getAlterQueueMethod(), change.build());
             keepPaused("its dead topic " + stored.getQueueSettings().getDeadTopic() + " does not exist");

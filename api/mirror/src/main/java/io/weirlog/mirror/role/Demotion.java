@@ -196,7 +196,7 @@ public final class Demotion {
             case MIRROR_PHASE_PROMOTING, UNRECOGNIZED ->
                 throw new RoleChangeFailed(RoleChange.unfinished(state.phase()).orElseThrow());
         };
-        if (hasWork && change.hasOpenRecovery()) {
+        if (hasWork && change.site.hasOpenRecovery()) {
             throw new RoleChangeFailed("the cluster has an open recovery, so its topics may still change:"
                     + " end it first, with the help of `weirlog recovery status`");
         }

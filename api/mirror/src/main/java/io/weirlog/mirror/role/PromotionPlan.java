@@ -35,7 +35,7 @@ final class PromotionPlan {
 
     static List<String> of(RoleChange change, boolean isForced) {
         var plan = new PromotionPlan(change);
-        if (change.hasOpenRecovery()) {
+        if (change.site.hasOpenRecovery()) {
             plan.sentences.add(
                     "This cluster has an open recovery, so topics may lack records or still change: see `weirlog recovery status`.");
         }

@@ -19,8 +19,6 @@ import io.weirlog.storage.v1.MirrorRole;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.DescribeClusterResponse;
-import io.weirlog.v1.DescribeRecoveryRequest;
-import io.weirlog.v1.RecoveryServiceGrpc;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -93,11 +91,6 @@ final class RoleChange {
 
     DescribeClusterResponse cluster() {
         return site.call(ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance());
-    }
-
-    boolean hasOpenRecovery() {
-        return site.call(RecoveryServiceGrpc.getDescribeRecoveryMethod(), DescribeRecoveryRequest.getDefaultInstance())
-                .getOpen();
     }
 
     void requireRights() throws RoleChangeFailed {

@@ -5,9 +5,6 @@ import io.weirlog.server.InternalTopics;
 import io.weirlog.server.Positions;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.request.ProblemException;
-import io.weirlog.v1.ClusterServiceGrpc;
-import io.weirlog.v1.DescribeClusterRequest;
-import io.weirlog.v1.DescribeClusterResponse;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListOffsetsRequest;
 
@@ -45,13 +42,7 @@ final class RegistryLog {
         if (index == absentAtIndex) {
             return false;
         }
-        var request = DescribeClusterRequest.newBuilder().addTopics(InternalTopics.SCHEMAS);
-        var cluster = site.callFrom(
-                index,
-                ClusterServiceGrpc.getDescribeClusterMethod(),
-                request.build(),
-                DescribeClusterResponse::getMetadataIndex);
-        if (cluster.getTopicsCount() == 0) {
+        if (site.cluster(index, InternalTopics.SCHEMAS).getTopicsCount() == 0) {
             absentAtIndex = index;
             return false;
         }

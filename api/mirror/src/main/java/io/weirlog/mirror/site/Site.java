@@ -5,10 +5,19 @@ import io.grpc.MethodDescriptor;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.backup.ServiceCalls;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.DescribeClusterRequest;
+import io.weirlog.v1.DescribeClusterResponse;
+import io.weirlog.v1.DescribeRecoveryRequest;
+import io.weirlog.v1.DescribeRecoveryResponse;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListTopicsRequest;
+import io.weirlog.v1.Problem;
+import io.weirlog.v1.RecoveryServiceGrpc;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -46,10 +55,42 @@ public final class Site extends ServiceCalls {
         return call(
                 method,
                 request,
-                response -> index.applyAsLong(response) >= indexMin
-                        ? Stream.empty()
-                        : Stream.of(ServerProblems.unavailable(
-                                ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE, "a broker's metadata lag behind")));
+                response -> index.applyAsLong(response) >= indexMin ? Stream.empty() : Stream.of(lag()));
+    }
+
+    /// Describes the brokers and these topics, with the metadata up to `indexMin`.
+    public DescribeClusterResponse cluster(long indexMin, String... topics) {
+        return callFrom(
+                indexMin,
+                ClusterServiceGrpc.getDescribeClusterMethod(),
+                DescribeClusterRequest.newBuilder()
+                        .addAllTopics(List.of(topics))
+                        .build(),
+                DescribeClusterResponse::getMetadataIndex);
+    }
+
+    /// Checks a broker's claim that a topic does not exist, which a broker that lags makes too.
+    ///
+    /// @throws ProblemException a transient one, if the topic exists
+    public void confirmAbsence(String topic) {
+        if (cluster(newestIndex(), topic).getTopicsCount() > 0) {
+            throw new ProblemException(lag());
+        }
+    }
+
+    /// Returns whether the newest metadata have an open recovery.
+    public boolean hasOpenRecovery() {
+        return callFrom(
+                        newestIndex(),
+                        RecoveryServiceGrpc.getDescribeRecoveryMethod(),
+                        DescribeRecoveryRequest.getDefaultInstance(),
+                        DescribeRecoveryResponse::getMetadataIndex)
+                .getOpen();
+    }
+
+    private static Problem lag() {
+        return ServerProblems.unavailable(
+                ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE, "a broker's metadata lag behind");
     }
 
     /// Returns a channel to this broker, or to another one while this one cannot be reached.

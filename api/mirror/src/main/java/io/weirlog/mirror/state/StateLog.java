@@ -99,9 +99,10 @@ public final class StateLog {
     /// Catches up with the topic. A cluster without the topic has the empty state.
     public MirrorState read() {
         return inTurn(() -> {
-            while (!readPage()) {
-                site.checkCancelled();
-            }
+            boolean isLast;
+            do {
+                isLast = site.retry(this::readPage);
+            } while (!isLast);
             return state;
         });
     }
@@ -116,6 +117,9 @@ public final class StateLog {
         if (ABSENT.contains(reason) || ((WENT_BACK.contains(reason) || isStale) && state.end() > 0)) {
             // The name may have a new topic.
             boolean isAbsent = ABSENT.contains(reason) && state.topicId.isEmpty();
+            if (isAbsent) {
+                site.confirmAbsence(MirrorState.TOPIC);
+            }
             state = MirrorState.EMPTY;
             leaderEpoch = OptionalInt.empty();
             return isAbsent;

@@ -47,7 +47,8 @@ public final class ReaderSurvey {
     private final Map<String, PackedReader> found = new ConcurrentSkipListMap<>();
     private volatile Optional<String> failure = Optional.empty();
 
-    /// A mirror is a client, which cannot ask for a queue's configurers.
+    /// A mirror is a client, which cannot ask for a queue's configurers. It deletes the readers that a survey lacks,
+    /// so its listings need the newest metadata.
     public enum Purpose {
         BACKUP,
         MIRROR,
@@ -104,6 +105,7 @@ public final class ReaderSurvey {
         pages(token -> {
             var page = queues().listQueues(ListQueuesRequest.newBuilder()
                     .setWithGroupConfigs(true)
+                    .setNewest(purpose != Purpose.BACKUP)
                     .setPageToken(token)
                     .build());
             add(page.getQueuesList(), page.getProblemsList(), one -> queue(one.getQueue()));
@@ -113,8 +115,10 @@ public final class ReaderSurvey {
 
     private void addGroups() {
         pages(token -> {
-            var page = groups().listGroups(
-                            ListGroupsRequest.newBuilder().setPageToken(token).build());
+            var page = groups().listGroups(ListGroupsRequest.newBuilder()
+                    .setNewest(purpose != Purpose.BACKUP)
+                    .setPageToken(token)
+                    .build());
             add(page.getGroupsList(), page.getProblemsList(), one -> group(one.getGroupId()));
             return page.getNextPageToken();
         });

@@ -3,8 +3,10 @@ package io.weirlog.server.coordinator;
 import io.grpc.MethodDescriptor;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Futures;
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.Relay;
@@ -13,6 +15,7 @@ import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.security.CallRights;
 import io.weirlog.server.security.VisiblePages;
 import io.weirlog.server.security.VisiblePages.Page;
+import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Leader;
 import io.weirlog.v1.Problem;
 import java.util.ArrayList;
@@ -66,6 +69,11 @@ public abstract class CoordinatorListing<M, A, T, Q, R> {
 
     protected abstract Query<T> query(M request);
 
+    /// Returns whether the request asks for a page that no lagging broker and no moved coordinator has shortened.
+    protected boolean wantsNewest(M request) {
+        return false;
+    }
+
     protected abstract M withPage(M request, String after, int size);
 
     protected abstract Page<T> page(A response);
@@ -95,6 +103,29 @@ public abstract class CoordinatorListing<M, A, T, Q, R> {
     }
 
     private CompletableFuture<Page<T>> everywhere(M request) {
+        return wantsNewest(request) ? topics.onceNewest(() -> whileSettled(request)) : fromLeaders(request);
+    }
+
+    /// Each broker answers for the partitions that it leads in its own metadata. Those lie between this broker's
+    /// metadata before and after the calls, so equal epochs prove that each partition was answered for.
+    private CompletableFuture<Page<T>> whileSettled(M request) {
+        var before = epochs();
+        return fromLeaders(request)
+                .thenCompose(page -> topics.onceNewest(() -> epochs().equals(before)
+                        ? CompletableFuture.completedFuture(page)
+                        : ProblemException.failed(ServerProblems.unavailable(
+                                ErrorReason.ERROR_REASON_NOT_COORDINATOR,
+                                "a coordinator has moved during the listing: try again"))));
+    }
+
+    private List<LeaderEpoch> epochs() {
+        return coordinators.kind().topic().in(topics.image()).stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .map(PartitionImage::leaderEpoch)
+                .toList();
+    }
+
+    private CompletableFuture<Page<T>> fromLeaders(M request) {
         var brokers = new TreeSet<BrokerId>();
         List<CompletableFuture<Page<T>>> parts = new ArrayList<>();
         coordinators.kind().topic().in(topics.image()).ifPresent(topic -> {
@@ -119,7 +150,7 @@ public abstract class CoordinatorListing<M, A, T, Q, R> {
 
     /// Returns one page for this broker's own coordinators.
     public final CompletableFuture<A> here(M request) {
-        return own(request).thenApply(this::response);
+        return (wantsNewest(request) ? topics.onceNewest(() -> own(request)) : own(request)).thenApply(this::response);
     }
 
     private CompletableFuture<Page<T>> own(M request) {

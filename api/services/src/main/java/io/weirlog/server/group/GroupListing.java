@@ -35,6 +35,11 @@ public final class GroupListing
     }
 
     @Override
+    protected boolean wantsNewest(ListGroupsRequest request) {
+        return request.getNewest();
+    }
+
+    @Override
     protected ListGroupsRequest withPage(ListGroupsRequest request, String after, int size) {
         return request.toBuilder().setPageToken(after).setPageSize(size).build();
     }

@@ -33,6 +33,11 @@ public final class QueueListing
     }
 
     @Override
+    protected boolean wantsNewest(ListQueuesRequest request) {
+        return request.getNewest();
+    }
+
+    @Override
     protected ListQueuesRequest withPage(ListQueuesRequest request, String after, int size) {
         return request.toBuilder().setPageToken(after).setPageSize(size).build();
     }
