@@ -74,6 +74,10 @@ public final class KafkaTopicConfigs {
             if (text == null) {
                 throw Errors.INVALID_CONFIG.exception(name + ": the value is missing");
             }
+            // This port neither shows nor deletes the mark, which can seal a topic and void its delayed jobs.
+            if (name.equals(TopicConfigs.MIRROR)) {
+                throw Errors.INVALID_CONFIG.exception(name + ": only weirlog mirror sets this config");
+            }
             var value = find(name).map(key -> plain(key, text)).orElse(text);
             if ((hasNoEffectWithoutArchive(name) || LenientConfigs.isLevel(name)) && !isStored(name, featureLevel)) {
                 if (name.equals(TopicConfigs.REMOTE_STORAGE_ENABLE) && Boolean.parseBoolean(value)) {

@@ -2,6 +2,7 @@ package io.weirlog.kafka.admin;
 
 import static io.weirlog.kafka.Admins.known;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -41,6 +42,13 @@ class KafkaTopicConfigsTest {
                 Map.of("preallocate", "true", "retention.ms", "5", "cleanup.policy", "compact, delete"),
                 KafkaTopicConfigs.toSet(
                         Map.of("preallocate", "True", "retention.ms", " 5 ", "cleanup.policy", "compact, delete"), 3));
+    }
+
+    @Test
+    void theMirrorsMarkIsNeitherSetNorDeleted() {
+        assertThrows(
+                InvalidConfigurationException.class, () -> KafkaTopicConfigs.toSet(Map.of("mirror", "demoted/0"), 6));
+        assertFalse(KafkaTopicConfigs.isStored("mirror", 6));
     }
 
     @Test
