@@ -11,7 +11,6 @@ import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.mirror.state.StateLog;
 import io.weirlog.server.config.Units;
-import io.weirlog.storage.v1.MirrorCheckpoint;
 import io.weirlog.storage.v1.MirrorPhase;
 import io.weirlog.storage.v1.MirroredTopic;
 import java.time.Duration;
@@ -107,11 +106,10 @@ public record MirrorStatus(
                 .ifPresent(process ->
                         process.getDifferentRightsList().forEach(one -> problems.add("the rights differ: " + one)));
         standby.refusedGroups().ifPresent(groups -> problems.add("this cluster refuses the offsets of " + groups));
-        state.get(Kind.CHECKPOINT)
-                .map(MirrorCheckpoint::getSkippedGroupsList)
-                .filter(groups -> !groups.isEmpty())
-                .ifPresent(groups ->
-                        notes.add("these groups have members here, so their offsets do not follow: " + names(groups)));
+        if (!standby.skippedGroups().isEmpty()) {
+            notes.add("these groups have members here, so their offsets do not follow: "
+                    + names(standby.skippedGroups()));
+        }
         var topics = state.all(Kind.TOPIC).entrySet().stream()
                 .map(one -> topic(one.getKey(), one.getValue()))
                 .toList();

@@ -7,6 +7,7 @@ import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.TopicView;
 import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
+import io.weirlog.storage.v1.MirrorCheckpoint;
 import io.weirlog.storage.v1.MirrorEnds;
 import io.weirlog.storage.v1.MirrorPhase;
 import io.weirlog.storage.v1.MirrorProcess;
@@ -95,6 +96,13 @@ record Standby(MirrorState state) {
         return state.get(Kind.CHECKPOINT)
                 .filter(checkpoint -> checkpoint.getRefusedGroupsCount() > 0)
                 .map(checkpoint -> "the groups " + names(checkpoint.getRefusedGroupsList()));
+    }
+
+    /// Returns the first groups whose offsets the last checkpoint has left out, because they have members here.
+    List<String> skippedGroups() {
+        return state.get(Kind.CHECKPOINT)
+                .<List<String>>map(MirrorCheckpoint::getSkippedGroupsList)
+                .orElse(List.of());
     }
 
     SortedMap<String, String> stoppedSubjects() {

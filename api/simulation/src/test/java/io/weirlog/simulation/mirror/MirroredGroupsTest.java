@@ -163,6 +163,11 @@ class MirroredGroupsTest {
         assertEquals(List.of("busy"), checkpoint.orElseThrow().getSkippedGroupsList());
         assertEquals(List.of(2L), offsets(b, "busy"));
         assertEquals(List.of(7L), offsets(b, "other"));
+
+        // A planned switch waits until the member's session has expired.
+        sites.demote(sites.a);
+        sites.promote(sites.b, false);
+        assertEquals(List.of(6L), offsets(b, "busy"));
     }
 
     @Test
