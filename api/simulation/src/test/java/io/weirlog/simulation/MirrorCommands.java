@@ -47,7 +47,7 @@ final class MirrorCommands {
 
     boolean demote(MirrorSite site) {
         return run("demote", site, (calls, notes) -> {
-            var demotion = new Demotion(calls, TIMEOUT);
+            var demotion = new Demotion(calls, TIMEOUT, site.cluster.stoppedNodes());
             demotion.plan().forEach(notes);
             demotion.run(notes);
         });

@@ -335,6 +335,13 @@ public final class VirtualCluster implements AutoCloseable {
         return nodes.values().stream().map(VirtualNode::clientAddress).toArray(String[]::new);
     }
 
+    public Set<Integer> stoppedNodes() {
+        return sim.nodes().stream()
+                .filter(node -> !node.isRunning())
+                .map(SimNode::number)
+                .collect(Collectors.toSet());
+    }
+
     /// Creates a topic with a replica on every node.
     public void createTopic(String topic, int partitions) {
         var _ = node(1).admin()

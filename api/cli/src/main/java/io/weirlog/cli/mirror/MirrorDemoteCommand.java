@@ -4,9 +4,12 @@ import io.weirlog.mirror.role.Demotion;
 import io.weirlog.mirror.role.RoleChangeFailed;
 import io.weirlog.mirror.site.Site;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 @Command(
         name = "demote",
@@ -15,18 +18,26 @@ import picocli.CommandLine.Command;
             "The command pauses the queues, closes the topics and the schema registry, and waits for open transactions. If it fails or is killed, repeat it. 'weirlog mirror promote --force' undoes it."
         })
 final class MirrorDemoteCommand extends RoleChangeCommand {
+    @Option(
+            names = "--without-broker",
+            paramLabel = "ID",
+            split = ",",
+            description =
+                    "Go on although this broker does not answer. Make sure that it is stopped, or that no program uses it: a switch would lose the delayed jobs that it still accepts.")
+    private List<Integer> stoppedBrokers = new ArrayList<>();
+
     MirrorDemoteCommand() {
         super("Demote", "demoted");
     }
 
     @Override
     List<String> plan(Site site, Duration timeout) throws RoleChangeFailed {
-        return new Demotion(site, timeout).plan();
+        return new Demotion(site, timeout, Set.copyOf(stoppedBrokers)).plan();
     }
 
     @Override
     void run(Site site, Duration timeout, Consumer<String> notes) throws RoleChangeFailed {
-        new Demotion(site, timeout).run(notes);
+        new Demotion(site, timeout, Set.copyOf(stoppedBrokers)).run(notes);
     }
 
     @Override

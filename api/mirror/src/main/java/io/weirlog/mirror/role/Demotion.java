@@ -1,12 +1,8 @@
 package io.weirlog.mirror.role;
 
-import static io.weirlog.server.explain.text.FindingTexts.brokers;
 import static io.weirlog.server.explain.text.FindingTexts.count;
 import static io.weirlog.server.explain.text.FindingTexts.names;
 
-import io.grpc.CallOptions;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.mirror.readers.StandbyReaders;
 import io.weirlog.mirror.schemas.StandbySubjects;
@@ -14,22 +10,15 @@ import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.site.TopicView;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.storage.v1.MirrorPhase;
-import io.weirlog.v1.Broker;
-import io.weirlog.v1.ClusterServiceGrpc;
-import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.wire.MirrorMark;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /// The steps of `weirlog mirror demote`. Its methods block, and may be repeated after a kill.
@@ -37,19 +26,20 @@ import java.util.function.Consumer;
 /// The role says DEMOTED only when no topic can grow any more, because a promotion of the other site relies on that
 /// (Y6). Every earlier step looks at the cluster and does what is missing.
 public final class Demotion {
-    private static final long ASK_MILLIS = 3_000;
-
-    /// A client may reach only its bootstrap addresses. By this time, a broker has the metadata or has lost its
-    /// session.
-    private static final Duration UNREACHABLE_MAX = Duration.ofSeconds(15);
-
     private final Site site;
     private final Duration timeout;
+    private final Set<Integer> stoppedBrokers;
+
+    public Demotion(Site site, Duration timeout) {
+        this(site, timeout, Set.of());
+    }
 
     /// @param timeout the limit of each wait
-    public Demotion(Site site, Duration timeout) {
+    /// @param stoppedBrokers the operator knows that these take no requests of clients
+    public Demotion(Site site, Duration timeout, Set<Integer> stoppedBrokers) {
         this.site = site;
         this.timeout = timeout;
+        this.stoppedBrokers = stoppedBrokers;
     }
 
     /// Changes nothing.
@@ -60,11 +50,12 @@ public final class Demotion {
         return plan(new RoleChange(site, timeout, _ -> {}));
     }
 
-    private static List<String> plan(RoleChange change) throws RoleChangeFailed {
+    private List<String> plan(RoleChange change) throws RoleChangeFailed {
         var plan = new ArrayList<String>();
         change.require(() -> {
             if (hasWork(change, change.log.read())) {
                 change.requireRights();
+                new BrokerRoll(change, stoppedBrokers).requireAnswers();
                 var open = change.catalog.topics().values().stream()
                         .filter(Demotion::needsClosing)
                         .map(TopicView::name)
@@ -111,14 +102,14 @@ public final class Demotion {
     }
 
     /// Returns whether no open topic has appeared meanwhile.
-    private static boolean closeAll(RoleChange change) throws RoleChangeFailed {
+    private boolean closeAll(RoleChange change) throws RoleChangeFailed {
         change.step(new StandbyReaders(change.site, change.log)::pause);
         var refusals = Marks.changeAll(change, topic -> needsClosing(topic) && !isBeingFilled(topic), Marks::closing);
         if (!refusals.isEmpty()) {
             throw change.failed("cannot close " + Marks.describe(refusals));
         }
         change.step(new StandbySubjects(change.site, change.log)::close);
-        awaitBrokers(change);
+        new BrokerRoll(change, stoppedBrokers).awaitMetadata();
         var barrier = new Barrier(change);
         var isComplete = new AtomicBoolean();
         change.require(() -> {
@@ -129,56 +120,6 @@ public final class Demotion {
             return obstacle;
         });
         return isComplete.get();
-    }
-
-    /// Any broker takes a delayed job for a topic that it believes to be open, so the leaders are not enough. That
-    /// includes a fenced broker that still answers.
-    private static void awaitBrokers(RoleChange change) throws RoleChangeFailed {
-        var index = new AtomicLong();
-        change.step(() -> index.set(change.site.newestIndex()));
-        var patience = Collections.min(List.of(UNREACHABLE_MAX, change.timeout.dividedBy(2)));
-        var informed = new HashSet<Integer>();
-        change.require(() -> {
-            var brokers = change.cluster().getBrokersList().stream()
-                    .filter(broker -> !informed.contains(broker.getBrokerId()))
-                    .toList();
-            var answers = Site.concurrently(brokers, broker -> metadataIndex(change.site, broker));
-            var left = new ArrayList<Integer>();
-            for (int i = 0; i < brokers.size(); i++) {
-                boolean isDown = answers.get(i).isEmpty() && brokers.get(i).getFenced();
-                if (isDown || answers.get(i).orElse(0) >= index.get()) {
-                    informed.add(brokers.get(i).getBrokerId());
-                } else {
-                    left.add(brokers.get(i).getBrokerId());
-                }
-            }
-            boolean lags = answers.stream().anyMatch(one -> one.orElse(Long.MAX_VALUE) < index.get());
-            if (!left.isEmpty() && (lags || change.waited().compareTo(patience) < 0)) {
-                return Optional.of(brokers(left)
-                        + " to learn that the topics are closed (stop a broker that has lost the controllers)");
-            }
-            if (!left.isEmpty()) {
-                change.notes.accept(
-                        "this command cannot reach " + brokers(left) + ", and goes on without asking there");
-            }
-            return Optional.empty();
-        });
-    }
-
-    private static OptionalLong metadataIndex(Site site, Broker broker) {
-        site.checkCancelled();
-        try {
-            var answer = ClientCalls.blockingUnaryCall(
-                    site.at(broker.getAddress()),
-                    ClusterServiceGrpc.getDescribeClusterMethod(),
-                    CallOptions.DEFAULT.withDeadlineAfter(ASK_MILLIS, TimeUnit.MILLISECONDS),
-                    DescribeClusterRequest.getDefaultInstance());
-            return answer.getNodeId() == broker.getBrokerId()
-                    ? OptionalLong.of(answer.getMetadataIndex())
-                    : OptionalLong.empty();
-        } catch (StatusRuntimeException _) {
-            return OptionalLong.empty();
-        }
     }
 
     private static boolean hasWork(RoleChange change, MirrorState state) throws RoleChangeFailed {

@@ -63,7 +63,7 @@ final class TwoSites implements AutoCloseable {
     }
 
     void demote(VirtualCluster cluster) throws RoleChangeFailed {
-        new Demotion(site(cluster), TIMEOUT).run(notes::add);
+        new Demotion(site(cluster), TIMEOUT, cluster.stoppedNodes()).run(notes::add);
     }
 
     void promote(VirtualCluster cluster, boolean isForced) throws RoleChangeFailed {
