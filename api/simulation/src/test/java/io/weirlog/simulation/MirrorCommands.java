@@ -2,6 +2,7 @@ package io.weirlog.simulation;
 
 import io.weirlog.mirror.role.Demotion;
 import io.weirlog.mirror.role.Promotion;
+import io.weirlog.mirror.role.Remedies;
 import io.weirlog.mirror.role.RoleChangeFailed;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.server.Uuids;
@@ -10,6 +11,7 @@ import io.weirlog.storage.v1.MirroredTopicState;
 import io.weirlog.v1.DeleteSchemasRequest;
 import io.weirlog.v1.SchemaServiceGrpc;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -53,9 +55,12 @@ final class MirrorCommands {
         });
     }
 
+    /// Only a failover may leave something behind. [MirrorWorkOracle] judges what the operator then gives up.
     boolean promote(MirrorSite site, boolean isForced) {
+        var remedies = new Remedies(Set.of(), isForced && lastFailure.contains("--accept-loss"));
+        lastFailure = "";
         return run("promote", site, (calls, notes) -> {
-            var promotion = new Promotion(calls, isForced, TIMEOUT);
+            var promotion = new Promotion(calls, isForced, TIMEOUT, remedies);
             promotion.plan().forEach(notes);
             promotion.run(notes);
         });

@@ -1,10 +1,13 @@
 package io.weirlog.cli.mirror;
 
 import io.weirlog.mirror.role.Promotion;
+import io.weirlog.mirror.role.Remedies;
 import io.weirlog.mirror.role.RoleChangeFailed;
 import io.weirlog.mirror.site.Site;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -13,7 +16,8 @@ import picocli.CommandLine.Option;
         name = "promote",
         description = {
             "Make a standby the primary, and open it to writers. Shows its plan, and asks for confirmation.",
-            "The command first waits until the standby has all records of its demoted source. Otherwise it exits with 1, and changes nothing. If it fails later or is killed, repeat it."
+            "The command first waits until the standby has all records of its demoted source. Otherwise it exits with 1, and changes nothing. If it fails later or is killed, repeat it.",
+            "It also exits with 1 if the topics are open, but something was not taken over, such as delayed jobs or a queue. It then says what to do."
         })
 final class MirrorPromoteCommand extends RoleChangeCommand {
     @Option(
@@ -22,18 +26,35 @@ final class MirrorPromoteCommand extends RoleChangeCommand {
                     "Take the last checkpoint, and wait neither for the source nor for 'weirlog mirror run'. The source's newest records may be missing. In a demoted cluster, this undoes the demotion.")
     private boolean force;
 
+    @Option(
+            names = "--put-jobs",
+            paramLabel = "TOPIC",
+            description =
+                    "Put the delayed jobs of this topic into the open topic with the same name, although that is not its copy; may be repeated.")
+    private List<String> namesakes = new ArrayList<>();
+
+    @Option(
+            names = "--accept-loss",
+            description =
+                    "Drop the delayed jobs that cannot be put, and give up the queues that cannot be set up. Otherwise the promotion stays unfinished, and keeps them for a repetition.")
+    private boolean acceptLoss;
+
     MirrorPromoteCommand() {
         super("Promote", "promoted");
     }
 
+    private Promotion promotion(Site site, Duration timeout) {
+        return new Promotion(site, force, timeout, new Remedies(new TreeSet<>(namesakes), acceptLoss));
+    }
+
     @Override
     List<String> plan(Site site, Duration timeout) throws RoleChangeFailed {
-        return new Promotion(site, force, timeout).plan();
+        return promotion(site, timeout).plan();
     }
 
     @Override
     void run(Site site, Duration timeout, Consumer<String> notes) throws RoleChangeFailed {
-        new Promotion(site, force, timeout).run(notes);
+        promotion(site, timeout).run(notes);
     }
 
     @Override

@@ -1,8 +1,5 @@
 package io.weirlog.mirror.readers;
 
-import java.util.Optional;
-import io.weirlog.v1.Topic;
-import io.weirlog.v1.DescribeTopicResponse;
 import com.google.common.collect.Lists;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.site.TopicView;
@@ -15,9 +12,12 @@ import io.weirlog.server.restore.ParcelIds;
 import io.weirlog.storage.v1.MirrorDelays;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.DescribeTopicRequest;
+import io.weirlog.v1.DescribeTopicResponse;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.Topic;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -40,7 +40,9 @@ public final class DelayedJobs {
     private static Optional<Topic> steps(Site source) {
         var found = source.find(
                 AdminServiceGrpc.getDescribeTopicMethod(),
-                DescribeTopicRequest.newBuilder().setName(InternalTopics.DELAYED).build(),
+                DescribeTopicRequest.newBuilder()
+                        .setName(InternalTopics.DELAYED)
+                        .build(),
                 Set.of(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC));
         if (found.isEmpty()) {
             source.confirmAbsence(InternalTopics.DELAYED);
@@ -50,23 +52,22 @@ public final class DelayedJobs {
 
     /// Removes the jobs that had left their steps. The copy must have reached ends that were read after `scanned`.
     public static void settle(StateLog log, MirrorDelays scanned) {
-        if (scanned.getStepsCount() == 0) {
-            return;
-        }
-        keepLost(log, scanned);
         var cursors = scanned.toBuilder().clearSteps();
         scanned.getStepsList().forEach(step -> cursors.addStepsBuilder().setCursor(step.getCursor()));
+        var settled = ParcelEntries.delays(log.state(), ParcelEntries.SETTLED);
+        if (scanned.getStepsCount() == 0 || cursors.build().equals(settled)) {
+            return;
+        }
+        if (!scanned.getSeriesList().equals(settled.getSeriesList())) {
+            keepLost(log, scanned);
+        }
         log.update(state -> {
             var changes = new Changes();
-            if (!cursors.build().equals(ParcelEntries.delays(state, ParcelEntries.SETTLED))) {
-                changes.put(Kind.DELAYS, ParcelEntries.SETTLED, cursors.build());
-            }
-            state.all(Kind.PARCELS).forEach((name, entry) -> {
-                if (entry.getEnd() <= ParcelEntries.cursor(entry, scanned)) {
-                    changes.remove(Kind.PARCELS, name);
-                }
-            });
-            return changes;
+            state.stream(Kind.PARCELS)
+                    .filter(one -> one.getValue().getEnd() <= ParcelEntries.cursor(one.getValue(), scanned))
+                    .forEach(one -> changes.remove(Kind.PARCELS, one.getKey()));
+            // The cursors go last, because they keep the next call from looking again.
+            return changes.put(Kind.DELAYS, ParcelEntries.SETTLED, cursors.build());
         });
     }
 
@@ -74,7 +75,7 @@ public final class DelayedJobs {
     /// more. It may have lost the others, so those stay until the promotion.
     private static void keepLost(StateLog log, MirrorDelays scanned) {
         var state = log.state();
-        var entries = state.all(Kind.PARCELS).entrySet().stream()
+        var entries = state.stream(Kind.PARCELS)
                 .filter(one -> one.getValue().hasSeries())
                 .collect(Collectors.partitioningBy(one -> one.getValue().getSeries()
                         < scanned.getSeries(one.getValue().getStep())));
@@ -124,19 +125,35 @@ public final class DelayedJobs {
         return jobs;
     }
 
-    /// Puts the stored jobs into the open topics, and removes them from the state. It may be repeated after a kill.
+    /// The jobs of one topic that could not be put.
+    ///
+    /// @param refusal the cluster's first one; empty if the jobs' topic has no promoted copy
+    public record Kept(String topic, long jobs, Optional<String> refusal) {}
+
+    /// Puts the stored jobs into the open topics, and removes them from the state. The others stay, and the next call
+    /// tries them again. It may be repeated after a kill.
     ///
     /// @param topics all that the promotion opens. The jobs of those that are still closed stay for a later call
-    /// @return sentences about jobs that could not be put
-    public static List<String> putAll(Site site, StateLog log, Collection<TopicView> topics) {
-        var puts = new ParcelPuts(site, log.state(), topics);
+    /// @param namesakes take the jobs of the source's topics with their names, if those have no copy
+    /// @return the jobs that could not be put. The list may be incomplete while a topic is closed
+    public static List<Kept> putAll(
+            Site site, StateLog log, Collection<TopicView> topics, Collection<TopicView> namesakes) {
         var closed =
                 topics.stream().filter(TopicView::isClosed).map(TopicView::name).toList();
-        Set<String> held;
-        do {
+        while (true) {
+            var puts = new ParcelPuts(site, log.state(), topics, namesakes);
+            var pass = new ParcelRelease(log, puts, closed);
             // An interrupted pass ends as it has begun, although more topics may be open by now.
-            held = new ParcelRelease(log, puts, closed).run();
-        } while (!closed.containsAll(held));
-        return puts.notes();
+            var held = pass.run();
+            boolean hasSeenAll = pass.isWholeRound() || log.state().count(Kind.PARCELS) == 0;
+            if (held.isEmpty() ? hasSeenAll : closed.containsAll(held)) {
+                return puts.kept();
+            }
+        }
+    }
+
+    /// Removes all stored jobs.
+    public static void drop(StateLog log) {
+        log.update(state -> new Changes().removeAll(Kind.PARCELS, state).removeAll(Kind.DELAYS, state));
     }
 }

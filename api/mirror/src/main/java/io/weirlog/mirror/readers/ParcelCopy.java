@@ -5,6 +5,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.state.Changes;
 import io.weirlog.mirror.state.Kind;
+import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.mirror.state.StateLog;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
@@ -13,7 +14,6 @@ import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.CheckpointStep;
 import io.weirlog.storage.v1.CopiedParcel;
 import io.weirlog.storage.v1.MirrorDelays;
-import io.weirlog.storage.v1.MirrorParcels;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Topic;
 import java.time.Duration;
@@ -79,6 +79,7 @@ final class ParcelCopy {
 
     /// Fails unless the scan is complete.
     MirrorDelays run() {
+        ParcelEntries.requireRoom(log.state());
         flush();
         var incomplete = new DelayScan(source.services(), topic, positions, this::add)
                 .run(Deadline.after(SCAN_SECONDS, TimeUnit.SECONDS), PATIENCE);
@@ -133,16 +134,15 @@ final class ParcelCopy {
     private void flush() {
         log.update(state -> {
             var changes = new Changes();
-            var entries = state.all(Kind.PARCELS);
             var settled = ParcelEntries.delays(state, ParcelEntries.SETTLED);
-            var tails = Site.concurrently(buffer.keySet(), step -> tail(entries, step, settled));
+            var tails = Site.concurrently(buffer.keySet(), step -> tail(state, step, settled));
             long number = state.end();
             for (var tail : tails) {
                 var parcels = new ArrayList<>(tail.parcels());
                 parcels.addAll(buffer.getOrDefault(tail.step(), List.of()));
                 var name = tail.name();
-                for (var some : ParcelEntries.split(parcels)) {
-                    var entry = ParcelEntries.entry(tail.step(), some).setSeries(progress.getSeries(tail.step()));
+                for (var entry : ParcelEntries.split(state, tail.step(), parcels)) {
+                    entry.setSeries(progress.getSeries(tail.step()));
                     changes.put(Kind.PARCELS, name.orElse(ParcelEntries.name(tail.step(), number++)), entry.build());
                     name = Optional.empty();
                 }
@@ -159,16 +159,17 @@ final class ParcelCopy {
     /// @param name empty if no entry of the step takes more parcels
     private record Tail(int step, Optional<String> name, List<CopiedParcel> parcels) {}
 
-    private Tail tail(SortedMap<String, MirrorParcels> entries, int step, MirrorDelays settled) {
-        var last = entries.subMap(ParcelEntries.name(step, 0), ParcelEntries.name(step + 1, 0))
-                .lastEntry();
-        if (last == null
-                || last.getValue().getFull()
-                || !last.getValue().hasSeries()
-                || last.getValue().getSeries() != progress.getSeries(step)) {
-            return new Tail(step, Optional.empty(), List.of());
-        }
-        return new Tail(
-                step, Optional.of(last.getKey()), ParcelEntries.waiting(log, last.getKey(), last.getValue(), settled));
+    private Tail tail(MirrorState state, int step, MirrorDelays settled) {
+        return state.last(Kind.PARCELS, ParcelEntries.name(step, 0), ParcelEntries.name(step + 1, 0))
+                .filter(last -> !last.getValue().getFull()
+                        && last.getValue().hasSeries()
+                        && last.getValue().getSeries() == progress.getSeries(step))
+                .map(last -> new Tail(
+                        step,
+                        Optional.of(last.getKey()),
+                        ParcelEntries.waiting(log, last.getKey(), last.getValue(), settled)))
+                // The entries may have been larger. A split is not atomic, so it must not move stored parcels.
+                .filter(tail -> !ParcelEntries.isFull(state, tail.parcels()))
+                .orElseGet(() -> new Tail(step, Optional.empty(), List.of()));
     }
 }

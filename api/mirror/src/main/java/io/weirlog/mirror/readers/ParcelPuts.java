@@ -1,5 +1,6 @@
 package io.weirlog.mirror.readers;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -29,8 +30,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.UUID;
 
 /// Turns the source's parcels into calls of `QueueService.Put` to the promoted topics. Its methods block.
@@ -44,19 +43,23 @@ final class ParcelPuts {
     private final String promotion;
     private final List<Target> targets = new ArrayList<>();
     private final Map<ByteString, Optional<Target>> byAddress = new HashMap<>();
-    private final SortedMap<String, Loss> losses = new TreeMap<>();
+    private final Collection<TopicView> namesakes;
+    private final Map<Cause, DelayedJobs.Kept> kept = new LinkedHashMap<>();
 
     private record Target(TopicView topic, TopicId sourceId, int generation) {}
 
     /// The parcels of a lane are put one after another. All overdue ones of a partition share a lane.
     private record Lane(Target target, int partition, long dueMillis) {}
 
-    private record Loss(String topic, long jobs, String why) {}
+    private record Failure(DelayParcel parcel, Optional<String> refusal) {}
 
-    ParcelPuts(Site site, MirrorState state, Collection<TopicView> topics) {
+    private record Cause(String topic, boolean isRefusal) {}
+
+    ParcelPuts(Site site, MirrorState state, Collection<TopicView> topics, Collection<TopicView> namesakes) {
         this.site = site;
+        this.namesakes = namesakes;
         promotion = state.role().getPromotion();
-        for (var topic : topics) {
+        for (var topic : Iterables.concat(topics, namesakes)) {
             // An entry may lag behind a checkpoint, and the ends may be those of a deleted copy.
             var entry = state.get(Kind.TOPIC, topic.name()).orElse(MirroredTopic.getDefaultInstance());
             var ends = state.get(Kind.ENDS, topic.name())
@@ -65,15 +68,6 @@ final class ParcelPuts {
             Uuids.topicId(ends.map(MirrorEnds::getSourceTopicId).orElse(entry.getSourceTopicId()))
                     .ifPresent(id -> targets.add(new Target(topic, id, generation)));
         }
-    }
-
-    /// Returns whether the parcel is to be put. One of an earlier generation is void: a promotion has put it again.
-    private boolean admit(DelayParcel parcel) {
-        var target = target(parcel);
-        if (target.isEmpty()) {
-            note(new Loss(parcel.getTopic(), parcel.getRecordCount(), "their topic has no promoted copy"));
-        }
-        return target.filter(one -> parcel.getGeneration() >= one.generation()).isPresent();
     }
 
     /// Returns the name of the topic into which the parcel goes.
@@ -93,29 +87,46 @@ final class ParcelPuts {
                             || RestoredTopics.replaces(id, one.sourceId())
                             || (one.topic().name().equals(parcel.getTopic())
                                     && RestoredTopics.sourceFingerprint(one.sourceId()) == fingerprint))
-                    .findFirst();
+                    .findFirst()
+                    .or(() -> namesakes.stream()
+                            .filter(topic -> topic.name().equals(parcel.getTopic()))
+                            .map(topic -> new Target(topic, id, 0))
+                            .findFirst());
         });
     }
 
     /// The same arguments give the same requests.
     ///
     /// @param parcels in the order of their due times
-    void put(List<DelayParcel> parcels, long nowMillis) {
+    /// @return those that could not be put
+    List<DelayParcel> put(List<DelayParcel> parcels, long nowMillis) {
+        var failures = new ArrayList<Failure>();
         var lanes = new LinkedHashMap<Lane, List<DelayParcel>>();
-        for (var parcel : parcels.stream().filter(this::admit).toList()) {
-            var target = target(parcel).orElseThrow();
-            var lane = new Lane(
-                    target,
-                    parcel.getPartition() % target.topic().partitions(),
-                    Math.max(parcel.getDueMillis(), nowMillis));
-            lanes.computeIfAbsent(lane, _ -> new ArrayList<>()).add(parcel);
+        for (var parcel : parcels) {
+            var target = target(parcel).orElse(null);
+            if (target == null) {
+                failures.add(new Failure(parcel, Optional.empty()));
+            } else if (!isVoid(parcel, target)) {
+                var lane = new Lane(
+                        target,
+                        parcel.getPartition() % target.topic().partitions(),
+                        Math.max(parcel.getDueMillis(), nowMillis));
+                lanes.computeIfAbsent(lane, _ -> new ArrayList<>()).add(parcel);
+            }
         }
         Site.concurrently(lanes.entrySet(), CONCURRENCY, lane -> putInOrder(lane.getKey(), lane.getValue()))
-                .forEach(refused -> refused.forEach(this::note));
+                .forEach(failures::addAll);
+        failures.forEach(this::count);
+        return failures.stream().map(Failure::parcel).toList();
     }
 
-    private List<Loss> putInOrder(Lane lane, List<DelayParcel> parcels) {
-        var refused = new ArrayList<Loss>();
+    /// A promotion in the source has put the parcels of earlier generations again.
+    private static boolean isVoid(DelayParcel parcel, Target target) {
+        return parcel.getGeneration() < target.generation();
+    }
+
+    private List<Failure> putInOrder(Lane lane, List<DelayParcel> parcels) {
+        var refused = new ArrayList<Failure>();
         for (var some : ParcelEntries.chunks(parcels, DelayParcel::getBatchBytes, MERGED_BYTES_MAX)) {
             putOrSplit(lane, some, refused);
         }
@@ -123,17 +134,16 @@ final class ParcelPuts {
     }
 
     /// Halves a refused request, so that a parcel fails alone.
-    private void putOrSplit(Lane lane, List<DelayParcel> parcels, List<Loss> refused) {
+    private void putOrSplit(Lane lane, List<DelayParcel> parcels, List<Failure> refused) {
         var refusal = send(lane, parcels);
         if (refusal.isPresent() && parcels.size() == 1) {
-            refused.add(
-                    new Loss(lane.target().topic().name(), parcels.getFirst().getRecordCount(), refusal.get()));
+            refused.add(new Failure(parcels.getFirst(), refusal));
         } else if (refusal.isPresent()) {
             Lists.partition(parcels, Math.ceilDiv(parcels.size(), 2)).forEach(half -> putOrSplit(lane, half, refused));
         }
     }
 
-    /// Returns why the records are invalid. All other failures may pass, so they are thrown and the jobs are kept.
+    /// Returns why the records are invalid. All other failures may pass, so they are thrown.
     private Optional<String> send(Lane lane, List<DelayParcel> parcels) {
         var id = promotion + "/" + parcels.getFirst().getId() + "/" + parcels.size();
         var request = PutRequest.newBuilder()
@@ -170,15 +180,15 @@ final class ParcelPuts {
         }
     }
 
-    private void note(Loss loss) {
-        losses.merge(
-                loss.topic(), loss, (first, next) -> new Loss(first.topic(), first.jobs() + next.jobs(), first.why()));
+    private void count(Failure failure) {
+        var topic = topicOf(failure.parcel());
+        kept.merge(
+                new Cause(topic, failure.refusal().isPresent()),
+                new DelayedJobs.Kept(topic, failure.parcel().getRecordCount(), failure.refusal()),
+                (first, next) -> new DelayedJobs.Kept(topic, first.jobs() + next.jobs(), first.refusal()));
     }
 
-    List<String> notes() {
-        return losses.values().stream()
-                .map(loss ->
-                        "%d delayed jobs of topic %s are dropped: %s".formatted(loss.jobs(), loss.topic(), loss.why()))
-                .toList();
+    List<DelayedJobs.Kept> kept() {
+        return List.copyOf(kept.values());
     }
 }

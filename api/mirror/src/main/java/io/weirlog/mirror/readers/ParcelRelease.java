@@ -2,8 +2,10 @@ package io.weirlog.mirror.readers;
 
 import io.weirlog.mirror.state.Changes;
 import io.weirlog.mirror.state.Kind;
+import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.mirror.state.StateLog;
 import io.weirlog.server.restore.ParcelIds;
+import io.weirlog.storage.v1.CopiedParcel;
 import io.weirlog.storage.v1.DelayParcel;
 import io.weirlog.storage.v1.MirrorDelays;
 import io.weirlog.storage.v1.MirrorParcels;
@@ -23,6 +25,7 @@ import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 
 /// Puts the stored parcels in the order of their due times, each id once. It blocks.
 ///
@@ -30,7 +33,8 @@ import java.util.stream.Gatherers;
 /// wave, so the cluster recognises its requests. The heap has about 60 bytes for each parcel, and a part of the
 /// records.
 ///
-/// An instance makes one *pass*. It keeps the parcels of topics that are still closed for a later pass.
+/// An instance makes one *pass*. It keeps the parcels of topics that are still closed for a later pass. The passes
+/// of a *round* try each parcel once, and store those that fail in new entries for the next round.
 final class ParcelRelease {
     private static final int WAVE_BYTES = 8 << 20;
 
@@ -48,6 +52,7 @@ final class ParcelRelease {
     private final MirrorDelays settled;
     private final Set<String> held;
     private final Set<String> only;
+    private final boolean isWholeRound;
 
     /// The latest due time in each entry that is not removed yet.
     private final SortedMap<String, Long> lastDueMillis = new TreeMap<>();
@@ -60,21 +65,29 @@ final class ParcelRelease {
         this.log = log;
         this.puts = puts;
         var state = log.state();
-        entries = state.all(Kind.PARCELS);
         settled = ParcelEntries.delays(state, ParcelEntries.SETTLED);
         progress = ParcelEntries.delays(state, ParcelEntries.PUT).getPuts();
+        int round = progress.getRound();
+        entries = state.all(Kind.PARCELS);
+        entries.values().removeIf(entry -> entry.getRound() != round);
         only = Set.copyOf(progress.getOnlyTopicsList());
+        isWholeRound = progress.getNowMillis() == 0 && only.isEmpty() && closed.isEmpty();
         if (progress.getNowMillis() == 0) {
             progress = progress.toBuilder().addAllHeldTopics(closed).build();
         }
         held = Set.copyOf(progress.getHeldTopicsList());
     }
 
-    /// Returns the topics whose parcels are kept.
+    /// Returns whether this pass tries all stored parcels, and so sees each failure.
+    boolean isWholeRound() {
+        return isWholeRound;
+    }
+
+    /// Returns the topics whose parcels wait for a later pass.
     Set<String> run() {
         var waves = ParcelEntries.chunks(remaining(), item -> Math.max(item.bytes(), PARCEL_BYTES_MIN), WAVE_BYTES);
         if (!waves.isEmpty() && progress.getNowMillis() == 0) {
-            advance(List.of());
+            advance(List.of(), List.of());
         }
         ToLongFunction<List<Item>> heapBytes = wave -> wave.stream()
                 .mapToLong(item -> item.bytes() + DECODED_OVERHEAD_BYTES)
@@ -82,22 +95,31 @@ final class ParcelRelease {
         for (var some : ParcelEntries.chunks(waves, heapBytes, LOADED_BYTES)) {
             var loaded = load(some.stream().flatMap(List::stream).toList());
             for (var wave : some) {
-                puts.put(
+                var failed = puts.put(
                         wave.stream()
                                 .map(item -> Objects.requireNonNull(loaded.get(item.id())))
                                 .toList(),
                         progress.getNowMillis());
-                advance(wave);
+                advance(wave, failed);
             }
         }
-        if (held.isEmpty()) {
-            log.update(state -> new Changes().removeAll(Kind.PARCELS, state).removeAll(Kind.DELAYS, state));
-        } else {
-            log.write(storing(MirrorPuts.newBuilder()
-                    .addAllOnlyTopics(progress.getHeldTopicsList())
-                    .build()));
-        }
+        log.update(this::ending);
         return held;
+    }
+
+    private Changes ending(MirrorState state) {
+        var next = MirrorPuts.newBuilder().setRound(progress.getRound());
+        var changes = new Changes();
+        if (!held.isEmpty()) {
+            return storing(
+                    changes, next.addAllOnlyTopics(progress.getHeldTopicsList()).build());
+        }
+        entries.keySet().stream()
+                .filter(name -> state.get(Kind.PARCELS, name).isPresent())
+                .forEach(name -> changes.remove(Kind.PARCELS, name));
+        return state.stream(Kind.PARCELS).anyMatch(one -> one.getValue().getRound() > progress.getRound())
+                ? storing(changes, next.setRound(progress.getRound() + 1).build())
+                : changes.removeAll(Kind.DELAYS, state);
     }
 
     /// The parcels of a topic that is deleted meanwhile still count, or a repetition would skip others in their place.
@@ -106,12 +128,11 @@ final class ParcelRelease {
         return (only.isEmpty() || only.contains(topic)) && !held.contains(topic);
     }
 
-    private static Changes storing(MirrorPuts progress) {
-        return new Changes()
-                .put(
-                        Kind.DELAYS,
-                        ParcelEntries.PUT,
-                        MirrorDelays.newBuilder().setPuts(progress).build());
+    private static Changes storing(Changes changes, MirrorPuts progress) {
+        return changes.put(
+                Kind.DELAYS,
+                ParcelEntries.PUT,
+                MirrorDelays.newBuilder().setPuts(progress).build());
     }
 
     /// Returns the parcels that are not put yet. Those with the same due time keep the order of their entries.
@@ -155,14 +176,15 @@ final class ParcelRelease {
     }
 
     /// Records that a wave is put. An entry stays while the count refers to one of its parcels.
-    private void advance(List<Item> wave) {
+    private void advance(List<Item> wave, List<DelayParcel> failed) {
         var next = progress.toBuilder().setNowMillis(Instant.now().toEpochMilli());
         for (var item : wave) {
             next.setCount(item.dueMillis() == next.getDueMillis() ? next.getCount() + 1 : 1)
                     .setDueMillis(item.dueMillis());
         }
         progress = next.build();
-        var changes = storing(progress);
+        // The failed parcels go first, because large changes are not atomic.
+        var changes = storing(keeping(failed), progress);
         lastDueMillis.forEach((name, dueMillis) -> {
             if (held.isEmpty() && dueMillis < progress.getDueMillis()) {
                 changes.remove(Kind.PARCELS, name);
@@ -170,5 +192,24 @@ final class ParcelRelease {
         });
         lastDueMillis.values().removeIf(dueMillis -> dueMillis < progress.getDueMillis());
         log.write(changes);
+    }
+
+    private Changes keeping(List<DelayParcel> failed) {
+        var state = log.state();
+        var parcels = IntStream.range(0, failed.size())
+                .mapToObj(at -> CopiedParcel.newBuilder()
+                        .setOffset(at)
+                        .setParcel(failed.get(at))
+                        .build())
+                .toList();
+        var changes = new Changes();
+        long number = state.end();
+        for (var entry : ParcelEntries.split(state, 0, parcels)) {
+            changes.put(
+                    Kind.PARCELS,
+                    ParcelEntries.keptName(number++),
+                    entry.setRound(progress.getRound() + 1).build());
+        }
+        return changes;
     }
 }

@@ -38,17 +38,21 @@ final class QueueSetup {
     private final String name;
     private final Map<ByteString, ReadTopic> topics;
     private final boolean isFirst;
-    private final List<String> notes = new ArrayList<>();
-    private boolean mayRun = true;
+    private final Set<String> later;
+    private final List<String> warnings = new ArrayList<>();
+    private Optional<String> failure = Optional.empty();
 
-    /// @param topics the closed topics that the promotion will open, by their ids
+    /// @param topics the topics in which the queue gets its positions, by their ids
     /// @param isFirst false if the promotion may have opened other topics, in which the queue must stay as it is
-    QueueSetup(Site site, CheckpointReader stored, Map<ByteString, ReadTopic> topics, boolean isFirst) {
+    /// @param later the topics that the promotion will add
+    QueueSetup(
+            Site site, CheckpointReader stored, Map<ByteString, ReadTopic> topics, boolean isFirst, Set<String> later) {
         this.isFirst = isFirst;
         this.site = site;
         this.stored = stored;
         this.name = stored.getName();
         this.topics = topics;
+        this.later = later;
     }
 
     /// Returns the names of the topics of the jobs, and that of the dead topic.
@@ -58,12 +62,29 @@ final class QueueSetup {
                 Stream.of(queue.getQueueSettings().getDeadTopic()).filter(dead -> !dead.isEmpty()));
     }
 
-    /// @param mayRun false if the queue is incomplete, so that its workers could lose jobs
-    record Outcome(String queue, boolean mayRun, List<String> notes) {}
+    /// @param failure why the queue is incomplete, so that its workers could lose jobs
+    record Outcome(String queue, Optional<String> failure, List<String> warnings) {}
 
     Outcome run() {
-        ReadTopic.refusal(this::setUp).ifPresent(why -> keepPaused("it could not be set up: " + why));
-        return new Outcome(name, mayRun, notes);
+        var refusal = ReadTopic.refusal(this::setUp);
+        return new Outcome(name, refusal.or(() -> failure), warnings);
+    }
+
+    /// Leaves the queue alone if an operator has started it by hand, because its workers have gone on.
+    Outcome runAgain() {
+        var wanted = topics.values().stream()
+                .map(ReadTopic::name)
+                .filter(topic -> stored.getQueueTopicsList().stream()
+                        .anyMatch(one -> one.getTopic().equals(topic)))
+                .toList();
+        boolean isRunning = describe()
+                .filter(queue -> !queue.getSettings().getPaused())
+                .map(queue -> queue.getSummary().getTopicsList().stream()
+                        .map(QueueTopic::getTopic)
+                        .toList())
+                .filter(read -> !read.isEmpty() && read.containsAll(wanted))
+                .isPresent();
+        return isRunning ? new Outcome(name, Optional.empty(), List.of()) : run();
     }
 
     private void setUp() {
@@ -77,7 +98,8 @@ final class QueueSetup {
             site.confirmAbsence(stored.getQueueSettings().getDeadTopic());
             change.getSettingsBuilder().setDeadTopic("");
             site.call(QueueServiceGrpc.getAlterQueueMethod(), change.build());
-            keepPaused("its dead topic " + stored.getQueueSettings().getDeadTopic() + " does not exist");
+            failure = Optional.of("its dead topic does not exist: run `weirlog topic create "
+                    + stored.getQueueSettings().getDeadTopic() + "`");
         }
         var positions = stored.toBuilder().clearPositions().addAllPositions(positions(before));
         ReadTopic.restore(site, positions, topics).seekQueue(Feature.QUEUE_CONTROLS.since());
@@ -90,16 +112,10 @@ final class QueueSetup {
                         .setSettings(rest.setJitter(stored.getQueueSettings().getJitter()))
                         .build());
         if (stored.getKickedJobs() > 0) {
-            notes.add(
+            warnings.add(
                     "queue '%s' had %d unfinished jobs from a kick, which are dead letters again. Repeat it: weirlog queue kick %s"
                             .formatted(name, stored.getKickedJobs(), name));
         }
-    }
-
-    private void keepPaused(String why) {
-        mayRun = false;
-        notes.add("queue '%s' is not resumed, because %s. Mend that, and run: weirlog queue resume %s"
-                .formatted(name, why, name));
     }
 
     private Optional<DescribeQueueResponse> describe() {
@@ -144,9 +160,10 @@ final class QueueSetup {
             if (opened.contains(topic.getTopic())) {
                 surplus.remove(topic.getTopic());
                 change.addSetTopics(topic);
-            } else if (isFirst) {
-                notes.add("queue '%s' does not read topic %s, which the promotion does not open now"
-                        .formatted(name, topic.getTopic()));
+            } else if (isFirst && !later.contains(topic.getTopic())) {
+                warnings.add(
+                        "queue '%1$s' does not read topic %2$s, which has no promoted copy. Create or open the topic, and run: weirlog queue alter %1$s --topic %2$s=%3$d"
+                                .formatted(name, topic.getTopic(), topic.getPriority()));
             }
         }
         return isFirst ? change.addAllRemoveTopics(surplus) : change;

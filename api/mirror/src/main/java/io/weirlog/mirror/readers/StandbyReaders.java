@@ -58,53 +58,94 @@ public final class StandbyReaders {
                         .build());
     }
 
-    /// Gives the queues their stored settings and positions, and moves the groups' offsets into the topics' extents.
-    /// It changes nothing if the promotion only undoes a demotion.
+    /// What a setup has to say. The lists hold sentences.
     ///
-    /// @param topics those that the promotion will open. They are still closed. A later call may add others
-    /// @return sentences about what could not be set up
-    public List<String> setUp(Collection<TopicView> topics, Map<String, Extent> extents) {
+    /// @param warnings need an operator's action
+    /// @param failedQueues why these queues are incomplete. They are not resumed
+    public record Report(List<String> notes, List<String> warnings, SortedMap<String, String> failedQueues) {
+        private Report() {
+            this(new ArrayList<>(), new ArrayList<>(), new TreeMap<>());
+        }
+
+        private void add(QueueSetup.Outcome outcome) {
+            warnings.addAll(outcome.warnings());
+            outcome.failure().ifPresent(why -> failedQueues.put(outcome.queue(), why));
+        }
+    }
+
+    /// Gives the queues their stored settings and positions, and moves the groups' offsets into the topics' extents.
+    /// It changes nothing if the promotion only undoes a demotion. The queues that have failed before are left
+    /// to [#setUpAgain].
+    ///
+    /// @param topics those that the promotion will open. They are still closed
+    /// @param later the topics that a later call will add
+    public Report setUp(Collection<TopicView> topics, Map<String, Extent> extents, Set<String> later) {
         var state = log.state();
+        var report = new Report();
         if (!state.role().getWasStandby()) {
-            return List.of();
+            return report;
         }
         var byId = ReadTopic.byId(topics, extents);
         boolean isFirst = !state.role().getPrepared();
         var names = topics.stream().map(TopicView::name).collect(Collectors.toSet());
         var stored = state.all(Kind.QUEUE);
+        state.role().getUnpreparedQueuesList().forEach(stored::remove);
         stored.values()
                 .removeIf(queue -> !isFirst && QueueSetup.allTopics(queue).noneMatch(names::contains));
+        log.write(resuming(stored.keySet()));
+        if (isFirst) {
+            deleteSurplus(state, report);
+        }
+        Site.concurrently(stored.values(), queue -> new QueueSetup(site, queue, byId, isFirst, later).run())
+                .forEach(report::add);
+        var incomplete = new Changes();
+        report.failedQueues().keySet().forEach(name -> incomplete.remove(Kind.PAUSE, name));
+        log.write(incomplete);
+        report.warnings().addAll(new GroupOffsets(site, byId.values()).confine());
+        return report;
+    }
+
+    /// Sets up queues that have failed before. They stay paused until [#resuming] has marked them.
+    ///
+    /// @param topics all promoted topics of these queues. They are open
+    public Report setUpAgain(Collection<String> queues, Collection<TopicView> topics, Map<String, Extent> extents) {
+        var byId = ReadTopic.byId(topics, extents);
+        var report = new Report();
+        Site.concurrently(queues, name -> new QueueSetup(site, stored(name), byId, true, Set.of()).runAgain())
+                .forEach(report::add);
+        return report;
+    }
+
+    /// Returns the topics of these stored queues, also their dead topics.
+    public Set<String> topicsOf(Collection<String> queues) {
+        return queues.stream().map(this::stored).flatMap(QueueSetup::allTopics).collect(Collectors.toSet());
+    }
+
+    /// Returns the marks that make [#resume] start these stored queues, unless the source had them paused.
+    public Changes resuming(Collection<String> queues) {
         var marks = new Changes();
-        stored.forEach((name, queue) -> {
-            if (queue.getQueueSettings().getPaused()) {
+        for (var name : queues) {
+            if (stored(name).getQueueSettings().getPaused()) {
                 marks.remove(Kind.PAUSE, name);
             } else {
                 marks.put(Kind.PAUSE, name, MirrorPause.getDefaultInstance());
             }
-        });
-        log.write(marks);
-        var notes = new ArrayList<String>(isFirst ? deleteSurplus(state) : List.of());
-        var incomplete = new Changes();
-        for (var outcome :
-                Site.concurrently(stored.values(), queue -> new QueueSetup(site, queue, byId, isFirst).run())) {
-            notes.addAll(outcome.notes());
-            if (!outcome.mayRun()) {
-                incomplete.remove(Kind.PAUSE, outcome.queue());
-            }
         }
-        log.write(incomplete);
-        notes.addAll(new GroupOffsets(site, byId.values()).confine());
-        return notes;
+        return marks;
+    }
+
+    private CheckpointReader stored(String queue) {
+        return log.state().get(Kind.QUEUE, queue).orElseThrow();
     }
 
     /// Deletes the queues that the source has deleted, since one that was to start again would skip jobs here.
     ///
     /// A queue stays unless a planned switch has handed its topics over, because the source may never have had it.
     /// It also stays if the checkpoint lacks one of them.
-    private List<String> deleteSurplus(MirrorState state) {
+    private void deleteSurplus(MirrorState state, Report report) {
         var checkpoint = state.get(Kind.CHECKPOINT);
         if (checkpoint.isEmpty()) {
-            return List.of();
+            return;
         }
         var copied = state.all(Kind.ENDS).keySet();
         checkpoint.get().getStoppedTopicsList().forEach(copied::remove);
@@ -117,14 +158,20 @@ public final class StandbyReaders {
                         .setQueue(queue.getName())
                         .build())
                 .toList();
-        return Site.concurrently(
-                surplus,
-                request -> "queue '%s' does not exist in the source, %s"
-                        .formatted(
-                                request.getQueue(),
-                                ReadTopic.refusal(() -> site.call(QueueServiceGrpc.getDeleteQueueMethod(), request))
-                                        .map(why -> "but could not be deleted: " + why)
-                                        .orElse("so it is deleted. Its topics stay")));
+        var refusals = Site.concurrently(
+                        surplus,
+                        request -> ReadTopic.refusal(
+                                () -> site.find(QueueServiceGrpc.getDeleteQueueMethod(), request, DELETED)))
+                .iterator();
+        for (var request : surplus) {
+            var fact = "queue '" + request.getQueue() + "' does not exist in the source, ";
+            refusals.next()
+                    .ifPresentOrElse(
+                            why -> report.warnings()
+                                    .add(fact + "but could not be deleted (" + why + "). Run: weirlog queue delete "
+                                            + request.getQueue()),
+                            () -> report.notes().add(fact + "so it is deleted. Its topics stay"));
+        }
     }
 
     /// Resumes the queues that [#pause] has paused, unless the source had them paused. The topics are open.

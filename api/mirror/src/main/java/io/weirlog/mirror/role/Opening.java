@@ -3,7 +3,6 @@ package io.weirlog.mirror.role;
 import static io.weirlog.server.explain.text.FindingTexts.names;
 
 import io.weirlog.metadata.core.TopicConfigs;
-import io.weirlog.mirror.readers.DelayedJobs;
 import io.weirlog.mirror.readers.StandbyReaders;
 import io.weirlog.mirror.schemas.StandbySubjects;
 import io.weirlog.mirror.site.TopicView;
@@ -25,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /// Opens a cluster whose role is PROMOTING. Not thread-safe.
@@ -43,17 +43,20 @@ final class Opening {
     private final Standby standby;
     private final StandbyReaders readers;
     private final Barrier barrier;
+    private final Leftovers leftovers;
     private final List<String> failures = new ArrayList<>();
 
-    Opening(RoleChange change) {
+    Opening(RoleChange change, Remedies remedies) {
         this.change = change;
         this.standby = new Standby(change.log.state());
         this.readers = new StandbyReaders(change.site, change.log);
         this.barrier = new Barrier(change);
+        this.leftovers = new Leftovers(change, standby, readers, remedies);
     }
 
-    /// @throws RoleChangeFailed after it has opened all that it can, if something is left
-    void run() throws RoleChangeFailed {
+    /// @return the number of warnings
+    /// @throws RoleChangeFailed after it has opened all that it can, if something is left for a repetition
+    int run() throws RoleChangeFailed {
         if (!change.role().getPrepared()) {
             change.step(this::createPending);
         }
@@ -62,12 +65,15 @@ final class Opening {
             change.notes.accept("all topics are open, except " + names(left.keySet()));
             left = openReady(false);
         }
-        if (!left.isEmpty()) {
+        if (left.isEmpty()) {
+            leftovers.settle().ifPresent(failures::add);
+        } else {
             failures.add("all topics are open, except " + Marks.describe(left));
         }
         if (!failures.isEmpty()) {
             throw change.failed(String.join("; ", failures));
         }
+        return leftovers.warnings();
     }
 
     /// A late `run` could otherwise create such a topic after the promotion, as a closed copy (Y5).
@@ -90,7 +96,8 @@ final class Opening {
                         Set.of(ErrorReason.ERROR_REASON_TOPIC_EXISTS));
             } catch (ProblemException e) {
                 change.site.checkCancelled();
-                change.notes.accept("the source's topic '" + name + "' cannot be created: " + e.getMessage());
+                leftovers.warn("the source's topic '" + name + "' cannot be created (" + e.getMessage()
+                        + "). Run: weirlog topic create " + name);
             }
         });
     }
@@ -110,15 +117,15 @@ final class Opening {
         }
         left.putAll(Marks.changeAll(change, topic -> isSealed(topic) && isPrepared(topic), Marks::opening));
         change.step(() -> {
-            var topics = topics(standby::isPromotable);
+            var topics = change.catalog.topics().values();
             var closed = topics.stream()
-                    .filter(TopicView::isClosed)
+                    .filter(standby::isLeftClosed)
                     .map(TopicView::name)
                     .toList();
             left.keySet().retainAll(Set.copyOf(closed));
             closed.forEach(name -> left.putIfAbsent(name, barrier.waiting().getOrDefault(name, "it is not ready")));
             readers.resume();
-            DelayedJobs.putAll(change.site, change.log, topics).forEach(change.notes);
+            leftovers.putJobs(topics);
         });
         return left;
     }
@@ -129,7 +136,12 @@ final class Opening {
         var ready = unprepared.stream()
                 .filter(topic -> barrier.passed().containsKey(topic.name()))
                 .toList();
+        var names = unprepared.stream()
+                .map(TopicView::name)
+                .filter(name -> !barrier.passed().containsKey(name))
+                .toList();
         var forks = new Changes();
+        var failed = new TreeMap<String, String>();
         if (change.role().getWasStandby()) {
             if (!change.role().getPrepared()) {
                 // Older forks would describe topics that have been deleted or have stopped since.
@@ -137,15 +149,18 @@ final class Opening {
             }
             ready.forEach(topic -> fork(topic).ifPresent(fork -> forks.put(Kind.FORK, topic.name(), fork)));
             if (!ready.isEmpty() || !change.role().getPrepared()) {
-                readers.setUp(ready, barrier.passed()).forEach(change.notes);
+                var report = readers.setUp(ready, barrier.passed(), Set.copyOf(names));
+                leftovers.add(report);
+                failed.putAll(report.failedQueues());
             }
         }
-        var names = unprepared.stream()
-                .map(TopicView::name)
-                .filter(name -> !barrier.passed().containsKey(name))
-                .toList();
         change.write(
-                forks, role -> role.setPrepared(true).clearUnpreparedTopics().addAllUnpreparedTopics(names));
+                forks,
+                role -> role.setPrepared(true)
+                        .clearUnpreparedTopics()
+                        .addAllUnpreparedTopics(names)
+                        .addAllUnpreparedQueues(failed.keySet()));
+        leftovers.addQueues(failed);
     }
 
     private Optional<MirrorEnds> fork(TopicView topic) {

@@ -2,6 +2,7 @@ package io.weirlog.mirror.role;
 
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.state.MirrorState;
+import io.weirlog.server.explain.text.FindingTexts;
 import io.weirlog.storage.v1.MirrorPhase;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,9 +20,15 @@ public final class Promotion {
     private final Site site;
     private final boolean isForced;
     private final Duration timeout;
+    private final Remedies remedies;
+
+    public Promotion(Site site, boolean isForced, Duration timeout) {
+        this(site, isForced, timeout, Remedies.NONE);
+    }
 
     /// @param timeout the limit of each wait
-    public Promotion(Site site, boolean isForced, Duration timeout) {
+    public Promotion(Site site, boolean isForced, Duration timeout, Remedies remedies) {
+        this.remedies = remedies;
         this.site = site;
         this.isForced = isForced;
         this.timeout = timeout;
@@ -37,13 +44,14 @@ public final class Promotion {
         change.step(() -> {
             if (hasWork(change, change.log.read())) {
                 change.requireRights();
-                plan.addAll(PromotionPlan.of(change, isForced));
+                plan.addAll(PromotionPlan.of(change, isForced, remedies));
             }
         });
         return plan;
     }
 
     /// @param notes gets a sentence for each wait and each warning
+    /// @throws RoleChangeFailed also if the cluster is promoted, but has not taken over everything
     public void run(Consumer<String> notes) throws RoleChangeFailed {
         var change = new RoleChange(site, timeout, notes);
         var isNeeded = new AtomicBoolean();
@@ -71,11 +79,17 @@ public final class Promotion {
                     .setWasStandby(state.phase() == MirrorPhase.MIRROR_PHASE_STANDBY)
                     .clearPrepared()
                     .clearUnpreparedTopics()
+                    .clearUnpreparedQueues()
                     .clearSubjectsOpen());
         });
-        if (hasWork) {
-            new Opening(change).run();
-            change.end(role -> role.setPhase(MirrorPhase.MIRROR_PHASE_UNSPECIFIED));
+        if (!hasWork) {
+            return;
+        }
+        int warnings = new Opening(change, remedies).run();
+        change.end(role -> role.setPhase(MirrorPhase.MIRROR_PHASE_UNSPECIFIED));
+        if (warnings > 0) {
+            throw new RoleChangeFailed("the cluster is promoted and takes records, but you must act on "
+                    + FindingTexts.count(warnings, "warning") + " above");
         }
     }
 

@@ -33,7 +33,7 @@ final class PromotionPlan {
         this.closed = topics.values().stream().filter(standby::isLeftClosed).toList();
     }
 
-    static List<String> of(RoleChange change, boolean isForced) {
+    static List<String> of(RoleChange change, boolean isForced, Remedies remedies) {
         var plan = new PromotionPlan(change);
         if (change.site.hasOpenRecovery()) {
             plan.sentences.add(
@@ -47,6 +47,11 @@ final class PromotionPlan {
             case MIRROR_PHASE_PROMOTING -> plan.sentences.add("An unfinished promotion goes on.");
             case MIRROR_PHASE_UNSPECIFIED, MIRROR_PHASE_DEMOTING, MIRROR_PHASE_DEMOTED, UNRECOGNIZED ->
                 plan.sentences.add("Undoes the demotion. If the other site has been promoted, both will take records.");
+        }
+        plan.add("These topics take the delayed jobs of the source's topics with their names", remedies.namesakes());
+        if (remedies.acceptsLoss()) {
+            plan.sentences.add(
+                    "Drops the delayed jobs that it cannot put, and gives up the queues that it cannot set up.");
         }
         plan.addTopics();
         return plan.sentences;
@@ -71,6 +76,7 @@ final class PromotionPlan {
         }
         add("Stopped subjects of the schema registry", standby.stoppedSubjects().keySet());
         standby.refusedGroups().ifPresent(groups -> sentences.add("This cluster lacks the offsets of " + groups + "."));
+        add("These groups have members here, so their offsets do not follow", standby.skippedGroups());
         add("These copies have been deleted", standby.deletedCopies(topics));
         var extents = extents();
         add("These partitions end before the checkpoint", standby.shortPartitions(topics, extents));

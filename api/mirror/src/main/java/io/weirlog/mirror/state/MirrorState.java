@@ -6,9 +6,11 @@ import io.weirlog.storage.v1.MirrorPhase;
 import io.weirlog.storage.v1.MirrorRole;
 import io.weirlog.wire.MirrorMark;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
@@ -54,13 +56,36 @@ public final class MirrorState {
 
     /// Returns the entries by their names.
     public <T> SortedMap<String, T> all(Kind<T> kind) {
-        var prefix = kind.key("");
         var all = new TreeMap<String, T>();
-        // The character after the slash ends the range.
-        entries.subMap(prefix, kind.prefix() + "0")
-                .forEach((key, one) ->
-                        all.put(key.substring(prefix.length()), kind.reader().apply(one.entry())));
+        stream(kind).forEach(one -> all.put(one.getKey(), one.getValue()));
         return all;
+    }
+
+    /// As [#all], without a copy.
+    public <T> Stream<Map.Entry<String, T>> stream(Kind<T> kind) {
+        return range(kind).entrySet().stream().map(one -> named(kind, one));
+    }
+
+    public int count(Kind<?> kind) {
+        return range(kind).size();
+    }
+
+    /// Returns the last entry in a half-open range of names.
+    public <T> Optional<Map.Entry<String, T>> last(Kind<T> kind, String from, String to) {
+        var range = entries.subMap(kind.key(from), kind.key(to));
+        // An empty TreePMap throws instead of returning null.
+        return range.isEmpty() ? Optional.empty() : Optional.of(named(kind, range.lastEntry()));
+    }
+
+    private PSortedMap<String, Stored> range(Kind<?> kind) {
+        // The character after the slash ends the range.
+        return entries.subMap(kind.key(""), kind.prefix() + "0");
+    }
+
+    private static <T> Map.Entry<String, T> named(Kind<T> kind, Map.Entry<String, Stored> one) {
+        return Map.entry(
+                one.getKey().substring(kind.prefix().length() + 1),
+                kind.reader().apply(one.getValue().entry()));
     }
 
     /// Returns the removal of all that a standby has stored about its source. The checkpoint goes first.

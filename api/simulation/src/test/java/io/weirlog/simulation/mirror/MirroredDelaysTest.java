@@ -3,11 +3,15 @@ package io.weirlog.simulation.mirror;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.TrashRestore;
 import io.weirlog.mirror.core.MirrorOptions;
 import io.weirlog.mirror.readers.DelayedJobs;
+import io.weirlog.mirror.role.Demotion;
+import io.weirlog.mirror.role.MirrorStatus;
+import io.weirlog.mirror.role.Remedies;
 import io.weirlog.mirror.site.Catalog;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.state.Changes;
@@ -33,7 +37,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -143,11 +149,108 @@ class MirroredDelaysTest {
         a.create("other", 1);
         sites.awaitCheckpoint(sites.follow());
 
-        sites.promote(sites.b, true);
+        sites.assertFails(() -> sites.promote(sites.b, true), "keeping 1 delayed job of topic 'other'");
+        sites.promote(sites.b, true, new Remedies(Set.of(), true));
         sites.b.runFor(Duration.ofSeconds(70));
 
         assertEquals(List.of("restored"), delivered(b));
         assertEquals(List.of(), b.committedValues("other", 0));
+        assertEquals(Map.of(), log().state().all(Kind.PARCELS));
+        assertEquals(List.of(), sites.status(sites.b).problems());
+    }
+
+    @Test
+    void jobsWithoutACopyWaitForATopicWithTheirName() throws Exception {
+        put(a, 30, "kept");
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+        // A promotion would create the topic as long as its entry is pending.
+        await(() -> log().state().get(Kind.TOPIC, "mail").orElseThrow().getPendingConfigsCount() == 0);
+        mirror.close();
+        b.deleteTopic("mail");
+
+        sites.assertFails(() -> sites.promote(sites.b, true), "--put-jobs mail", "--accept-loss");
+        b.create("mail", 1);
+        sites.assertFails(() -> sites.promote(sites.b, true), "--put-jobs mail");
+        sites.promote(sites.b, true, new Remedies(Set.of("mail"), false));
+
+        sites.b.runFor(Duration.ofSeconds(40));
+        assertEquals(List.of("kept"), delivered(b));
+    }
+
+    @Test
+    void aPlannedSwitchKeepsARefusedJobUntilARepetitionPutsIt() throws Exception {
+        var large = "x".repeat(5_000);
+        put(a, 40, large);
+        put(a, 45, "small");
+        sites.demote(sites.b);
+        var limit = Map.of("max.message.bytes", "2048");
+        sites.awaitCheckpoint(sites.run(
+                sites.a, sites.b, new MirrorOptions(_ -> false, OptionalInt.empty(), limit, TwoSites.INTERVAL)));
+        sites.demote(sites.a);
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            sites.assertFails(
+                    () -> sites.promote(sites.b, false),
+                    "keeping 1 delayed job of topic 'mail'",
+                    "has not taken over 1 delayed job");
+        }
+        sites.assertFails(() -> sites.demote(sites.b), "the promotion is unfinished");
+        b.admin().alterTopic(SomeRequests.configRequest("mail", "max.message.bytes", "100000"));
+        sites.b.awaitServing();
+        sites.promote(sites.b, false);
+
+        sites.b.runFor(Duration.ofSeconds(50));
+        assertEquals(List.of(large, "small"), delivered(b));
+        assertEquals(Map.of(), log().state().all(Kind.PARCELS));
+    }
+
+    @Test
+    void aDemotionNeedsTheOperatorsWordForASilentBroker() throws Exception {
+        var cluster = new VirtualCluster(2, 1).startAll();
+        cluster.createTopic("mail", 1);
+        put(cluster.node(1), 3_000, "first");
+        cluster.pause(2);
+        cluster.runFor(Duration.ofSeconds(30));
+        var site = new Site(cluster.node(1).client());
+        var timeout = Duration.ofMinutes(1);
+
+        sites.assertFails(() -> new Demotion(site, timeout).run(_ -> {}), "--without-broker 2");
+
+        assertEquals(List.of(), MirrorStatus.read(site, timeout).problems(), "nothing is changed");
+        new Demotion(site, timeout, Set.of(2)).run(_ -> {});
+        assertEquals("demoted", MirrorStatus.read(site, timeout).role());
+        cluster.resume(2);
+    }
+
+    @Test
+    void entriesGrowWithTheIndexUntilItIsFull() {
+        log().create();
+        var log = log();
+        IntConsumer fill = count -> {
+            var changes = new Changes();
+            IntStream.range(log.state().count(Kind.PARCELS), count)
+                    .forEach(number -> changes.put(Kind.PARCELS, "99/" + number, MirrorParcels.getDefaultInstance()));
+            log.write(changes);
+        };
+        var source = sites.site(sites.a);
+        fill.accept(4_096);
+        IntStream.range(0, 4).forEach(_ -> put(a, 3_000, "x".repeat(10_000)));
+
+        DelayedJobs.copyNew(source, log, _ -> true);
+        assertEquals(4_097, log.state().count(Kind.PARCELS));
+
+        var large = log.state().stream(Kind.PARCELS).findFirst().orElseThrow().getKey();
+        var removals = new Changes();
+        log.state().all(Kind.PARCELS).tailMap("99/").keySet().forEach(name -> removals.remove(Kind.PARCELS, name));
+        log.write(removals);
+        put(a, 3_000, "later");
+        DelayedJobs.copyNew(source, log, _ -> true);
+        assertEquals(4, log.parcels(large).size(), "a kill between two writes would lose parcels that change entries");
+
+        fill.accept(32_768);
+        var failure = assertThrows(ProblemException.class, () -> DelayedJobs.copyNew(source, log, _ -> true));
+        assertTrue(failure.toString().contains("--skip-topic"), failure::toString);
     }
 
     @Test
@@ -209,7 +312,7 @@ class MirroredDelaysTest {
                         MirrorDelays.newBuilder().setPuts(progress).build()));
         var site = sites.site(sites.b);
 
-        DelayedJobs.putAll(site, log, new Catalog(site, "mail"::equals).topics().values());
+        DelayedJobs.putAll(site, log, new Catalog(site, "mail"::equals).topics().values(), List.of());
 
         assertEquals(List.of("left"), delivered(b));
     }
@@ -288,7 +391,7 @@ class MirroredDelaysTest {
         for (int calls = 0; DelayedJobs.count(log.state()) > 0; calls += 1 + calls) {
             var left = new AtomicInteger(calls);
             try {
-                DelayedJobs.putAll(new Site(b.client(), () -> left.getAndDecrement() <= 0), log, topics);
+                DelayedJobs.putAll(new Site(b.client(), () -> left.getAndDecrement() <= 0), log, topics, List.of());
             } catch (ProblemException e) {
                 assertEquals("the call has ended", e.problem().getMessage());
             }
@@ -305,19 +408,33 @@ class MirroredDelaysTest {
     }
 
     @Test
-    void aRefusedJobFailsAloneAndIsNamed() {
-        var log = promotedWith(List.of("one", "x".repeat(5_000), "three"), number -> 1 + number);
+    void aRefusedJobFailsAloneAndOutlastsAKillAtEachCall() {
+        var large = "x".repeat(5_000);
+        var log = promotedWith(List.of("one", large, "three"), number -> 1 + number);
         b.admin().alterTopic(SomeRequests.configRequest("mail", "max.message.bytes", "2048"));
         b.admin().alterTopic(SomeRequests.configRequest("mail", "compression.type", "uncompressed"));
         sites.b.awaitServing();
         var site = sites.site(sites.b);
+        var topics = new Catalog(site, "mail"::equals).topics().values();
 
-        var notes = DelayedJobs.putAll(
-                site, log, new Catalog(site, "mail"::equals).topics().values());
+        var kept = List.<DelayedJobs.Kept>of();
+        for (int calls = 0; kept.isEmpty(); calls++) {
+            assertTrue(calls < 100, "no call names the job");
+            var left = new AtomicInteger(calls);
+            var dying = new Site(b.client(), () -> left.getAndDecrement() <= 0);
+            try {
+                kept = DelayedJobs.putAll(dying, new StateLog(dying, log.read()), topics, List.of());
+            } catch (ProblemException e) {
+                assertEquals("the call has ended", e.problem().getMessage());
+            }
+        }
 
-        assertEquals(1, notes.size());
-        assertTrue(notes.getFirst().startsWith("1 delayed jobs of topic mail are dropped: "), notes::toString);
+        assertEquals(List.of(1L), kept.stream().map(DelayedJobs.Kept::jobs).toList());
         assertEquals(List.of("one", "three"), delivered(b));
+        b.admin().alterTopic(SomeRequests.configRequest("mail", "max.message.bytes", "100000"));
+        sites.b.awaitServing();
+        assertEquals(List.of(), DelayedJobs.putAll(site, log(), topics, List.of()));
+        assertEquals(List.of("one", "three", large), delivered(b));
     }
 
     /// Returns a state that has each job in two steps, and one more of a void generation.

@@ -2,12 +2,14 @@ package io.weirlog.simulation.mirror;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.mirror.core.MirrorOptions;
 import io.weirlog.mirror.readers.Readers;
 import io.weirlog.mirror.readers.StandbyReaders;
+import io.weirlog.mirror.role.Remedies;
 import io.weirlog.mirror.site.Catalog;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.site.TopicView;
@@ -226,10 +228,12 @@ class MirroredQueuesTest {
         assertEquals(1, take(a, 1).size());
         sites.follow();
 
-        switchTo(sites.b, sites.a);
+        sites.assertFails(
+                () -> switchTo(sites.b, sites.a),
+                "queue 'q' had 2 unfinished jobs from a kick",
+                "the cluster is promoted");
 
-        assertTrue(
-                sites.notes.toString().contains("queue 'q' had 2 unfinished jobs from a kick"), sites.notes::toString);
+        assertEquals(List.of(), sites.status(sites.b).problems());
         assertEquals(2, kick(b));
         assertEquals(List.of("leased", "ready"), finishAll(b));
     }
@@ -253,21 +257,80 @@ class MirroredQueuesTest {
     }
 
     @Test
-    void aQueueWithoutItsDeadTopicStaysPausedAlone() throws Exception {
+    void aQueueWithoutItsDeadTopicStaysPausedAloneUntilARepetition() throws Exception {
         queues(a)
-                .createQueue(creation("lacking", QueueSettings.newBuilder().setDeadTopic("dead"))
+                .createQueue(creation("q", QueueSettings.newBuilder().setDeadTopic("dead"))
                         .build());
-        queues(a).createQueue(creation("q", QueueSettings.newBuilder()).build());
+        queues(a).createQueue(creation("whole", QueueSettings.newBuilder()).build());
+        a.append("mail", 0, "done", "ready");
+        settle(a, take(a, 1), JobOutcome.JOB_OUTCOME_DONE);
+        followWithout("dead");
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            sites.assertFails(
+                    () -> sites.promote(sites.b, true), "queue 'q' is not set up", "weirlog topic create dead");
+        }
+        assertFalse(describe(b, "whole").getSettings().getPaused());
+        assertEquals(List.of(), finishAll(b));
+        b.append("mail", 0, "new");
+        b.create("dead", 1);
+        sites.promote(sites.b, true);
+
+        assertEquals(definition(a, "q"), definition(b, "q"));
+        assertEquals(List.of("ready", "new"), finishAll(b));
+    }
+
+    @Test
+    void aRepetitionDoesNotRewindAQueueThatWasResumedByHand() throws Exception {
+        queues(a)
+                .createQueue(creation("q", QueueSettings.newBuilder().setDeadTopic("dead"))
+                        .build());
         a.append("mail", 0, "one");
-        sites.demote(sites.b);
-        sites.awaitCheckpoint(sites.run(
-                sites.a, sites.b, new MirrorOptions("dead"::equals, OptionalInt.empty(), Map.of(), TwoSites.INTERVAL)));
+        followWithout("dead");
+        sites.assertFails(() -> sites.promote(sites.b, true), "queue 'q'");
+        b.client().queues().resume("q");
+        assertEquals(List.of("one"), finishAll(b));
 
         sites.promote(sites.b, true);
 
-        assertTrue(sites.notes.toString().contains("weirlog queue resume lacking"), sites.notes::toString);
-        assertTrue(describe(b, "lacking").getSettings().getPaused());
-        assertEquals(List.of("one"), finishAll(b));
+        b.append("mail", 0, "two");
+        assertEquals(List.of("two"), finishAll(b));
+    }
+
+    @Test
+    void aRefusedQueueKeepsThePromotionUnfinishedUntilItIsGivenUp() throws Exception {
+        queues(a).createQueue(creation("q", QueueSettings.newBuilder()).build());
+        a.append("mail", 0, "one");
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+        mirror.close();
+        var log = log(sites.site(sites.b));
+        var stored = log.state().get(Kind.QUEUE, "q").orElseThrow().toBuilder();
+        stored.getQueueSettingsBuilder().setMaxAttempts(-1);
+        log.write(new Changes().put(Kind.QUEUE, "q", stored.build()));
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            sites.assertFails(
+                    () -> sites.promote(sites.b, true), "has not taken over queue 'q'", "the promotion is unfinished");
+        }
+        sites.promote(sites.b, true, new Remedies(Set.of(), true));
+
+        assertEquals(List.of(), sites.status(sites.b).problems());
+    }
+
+    @Test
+    void aQueueThatLacksATopicFailsTheCommand() throws Exception {
+        queues(a).createQueue(creation("q", QueueSettings.newBuilder()).build());
+        followWithout("mail");
+
+        sites.assertFails(
+                () -> sites.promote(sites.b, true), "weirlog queue alter q --topic mail=0", "the cluster is promoted");
+    }
+
+    private void followWithout(String topic) throws Exception {
+        sites.demote(sites.b);
+        sites.awaitCheckpoint(sites.run(
+                sites.a, sites.b, new MirrorOptions(topic::equals, OptionalInt.empty(), Map.of(), TwoSites.INTERVAL)));
     }
 
     @Test
@@ -320,7 +383,7 @@ class MirroredQueuesTest {
         for (int calls = 1; calls < 7; calls++) {
             var left = new AtomicInteger(calls);
             var dying = new StandbyReaders(new Site(b.client(), () -> left.getAndDecrement() <= 0), log);
-            assertThrows(ProblemException.class, () -> dying.setUp(topics, extents));
+            assertThrows(ProblemException.class, () -> dying.setUp(topics, extents, Set.of()));
             if (queues(b).listQueues(ListQueuesRequest.getDefaultInstance()).getQueuesCount() > 0) {
                 assertEquals(List.of(), finishAll(b));
             }

@@ -1,11 +1,15 @@
 package io.weirlog.simulation.mirror;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.mirror.Mirror;
 import io.weirlog.mirror.core.MirrorOptions;
 import io.weirlog.mirror.role.Demotion;
 import io.weirlog.mirror.role.MirrorStatus;
 import io.weirlog.mirror.role.Promotion;
+import io.weirlog.mirror.role.Remedies;
 import io.weirlog.mirror.role.RoleChangeFailed;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.simulation.VirtualCluster;
@@ -14,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.function.Executable;
 
 /// Two clusters in virtual time, and the commands of `weirlog mirror`.
 final class TwoSites implements AutoCloseable {
@@ -67,7 +72,20 @@ final class TwoSites implements AutoCloseable {
     }
 
     void promote(VirtualCluster cluster, boolean isForced) throws RoleChangeFailed {
-        new Promotion(site(cluster), isForced, TIMEOUT).run(notes::add);
+        promote(cluster, isForced, Remedies.NONE);
+    }
+
+    void promote(VirtualCluster cluster, boolean isForced, Remedies remedies) throws RoleChangeFailed {
+        new Promotion(site(cluster), isForced, TIMEOUT, remedies).run(notes::add);
+    }
+
+    /// Expects a failure, and each of these texts in its message or in the notes.
+    void assertFails(Executable command, String... texts) {
+        notes.clear();
+        var said = assertThrows(RoleChangeFailed.class, command).getMessage() + " after " + notes;
+        for (var text : texts) {
+            assertTrue(said.contains(text), said);
+        }
     }
 
     MirrorStatus status(VirtualCluster cluster) {
