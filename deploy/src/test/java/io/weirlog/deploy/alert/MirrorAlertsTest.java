@@ -44,6 +44,7 @@ class MirrorAlertsTest implements Watched {
                 prometheus().value("ALERTS{alertname=~'WeirlogMirror.*'}"),
                 "a mirror that waits for a demotion raises nothing");
         succeed(target, "mirror demote --yes");
+        mirror.line(line -> line.contains("the first checkpoint is stored"));
         prometheus().awaitValue("weirlog_mirror_recovery_point_age_seconds < 10 and weirlog_mirror_standby == 1");
     }
 
