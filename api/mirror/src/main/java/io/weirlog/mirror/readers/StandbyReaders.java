@@ -89,7 +89,7 @@ public final class StandbyReaders {
         boolean isFirst = !state.role().getPrepared();
         var names = topics.stream().map(TopicView::name).collect(Collectors.toSet());
         var stored = state.all(Kind.QUEUE);
-        state.role().getUnpreparedQueuesList().forEach(stored::remove);
+        stored.keySet().removeAll(state.role().getUnpreparedQueuesList());
         stored.values()
                 .removeIf(queue -> !isFirst && QueueSetup.allTopics(queue).noneMatch(names::contains));
         log.write(resuming(stored.keySet()));
