@@ -167,7 +167,8 @@ class ReleaseScriptTest {
         assertBuilds("./check all; commit docs/guides/topics.md" + release);
         assertEquals(
                 List.of("EachGuideTest", "EachPageTest", "TopicsTest"),
-                checkout.run("grep -oP '^log/.*/\\K\\w+' target/check/classes | sort").success());
+                checkout.run("grep -oP '^log/.*/\\K\\w+' target/check/classes | sort")
+                        .success());
 
         assertRefuses("export FAILING=NAMED" + release, "the tests of the changed pages have failed");
         assertRefuses("commit README.md pom.xml" + release, "other sources");
