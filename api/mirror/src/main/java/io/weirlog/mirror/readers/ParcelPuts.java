@@ -13,12 +13,14 @@ import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.backup.RestoreProblems;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.DelayParcel;
 import io.weirlog.storage.v1.MirrorEnds;
 import io.weirlog.storage.v1.MirroredTopic;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.Problem;
 import io.weirlog.v1.PutRequest;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.RecordList;
@@ -133,18 +135,23 @@ final class ParcelPuts {
         return refused;
     }
 
-    /// Halves a refused request, so that a parcel fails alone.
+    /// Halves a refused request, so that a parcel fails alone. A full quota would refuse each half too.
     private void putOrSplit(Lane lane, List<DelayParcel> parcels, List<Failure> refused) {
         var refusal = send(lane, parcels);
-        if (refusal.isPresent() && parcels.size() == 1) {
-            refused.add(new Failure(parcels.getFirst(), refusal));
+        if (refusal.isPresent() && (parcels.size() == 1 || isOfQuota(refusal.get()))) {
+            parcels.forEach(parcel -> refused.add(new Failure(parcel, refusal.map(Problem::getMessage))));
         } else if (refusal.isPresent()) {
             Lists.partition(parcels, Math.ceilDiv(parcels.size(), 2)).forEach(half -> putOrSplit(lane, half, refused));
         }
     }
 
-    /// Returns why the records are invalid. All other failures may pass, so they are thrown.
-    private Optional<String> send(Lane lane, List<DelayParcel> parcels) {
+    private static boolean isOfQuota(Problem problem) {
+        return problem.getReason() == ErrorReason.ERROR_REASON_QUOTA_FULL;
+    }
+
+    /// Returns why the records are invalid or have no room. All other failures may pass by themselves, so they are
+    /// thrown.
+    private Optional<Problem> send(Lane lane, List<DelayParcel> parcels) {
         var id = promotion + "/" + parcels.getFirst().getId() + "/" + parcels.size();
         var request = PutRequest.newBuilder()
                 .setTopic(lane.target().topic().name())
@@ -156,20 +163,21 @@ final class ParcelPuts {
                 request.addAllRecords(RecordList.parseFrom(parcel.getRecords()).getRecordsList());
             }
         } catch (InvalidProtocolBufferException _) {
-            return Optional.of("their records are damaged");
+            return Optional.of(
+                    RestoreProblems.refused("their records are damaged").problem());
         }
         var whole = request.build();
         return site.retry(() -> attempt(whole));
     }
 
-    private Optional<String> attempt(PutRequest request) {
+    private Optional<Problem> attempt(PutRequest request) {
         try {
-            site.call(QueueServiceGrpc.getPutMethod(), request);
+            site.callOnce(QueueServiceGrpc.getPutMethod(), request);
             return Optional.empty();
         } catch (ProblemException e) {
             var problem = e.problem();
-            if (problem.getCode() == Status.Code.INVALID_ARGUMENT.value()) {
-                return Optional.of(problem.getMessage());
+            if (problem.getCode() == Status.Code.INVALID_ARGUMENT.value() || isOfQuota(problem)) {
+                return Optional.of(problem);
             }
             // A leader may not know yet that the topic is open.
             if (problem.getReason() == ErrorReason.ERROR_REASON_POLICY_VIOLATION

@@ -5,6 +5,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.weirlog.common.Backoff;
 import io.weirlog.server.request.ProblemException;
@@ -114,16 +115,22 @@ public class ServiceCalls {
     /// @param problems extracts the problem of each part of a response; a successful part has the default instance
     public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Function<R, Stream<Problem>> problems) {
         return retry(() -> {
-            var response = ClientCalls.blockingUnaryCall(
-                    services(),
-                    method,
-                    CallOptions.DEFAULT.withDeadlineAfter(attemptMax.toMillis(), TimeUnit.MILLISECONDS),
-                    request);
+            var response = callOnce(method, request);
             ProblemException.throwIfPresent(problems.apply(response)
                     .filter(problem -> problem.getCode() != 0)
                     .findFirst());
             return response;
         });
+    }
+
+    /// Makes one attempt, for a caller that judges the failure itself within [#retry].
+    public <Q, R> R callOnce(MethodDescriptor<Q, R> method, Q request) {
+        var options = CallOptions.DEFAULT.withDeadlineAfter(attemptMax.toMillis(), TimeUnit.MILLISECONDS);
+        try {
+            return ClientCalls.blockingUnaryCall(services(), method, options, request);
+        } catch (StatusRuntimeException e) {
+            throw new ProblemException(RestoreProblems.of(e));
+        }
     }
 
     /// Returns empty if the call is refused for one of the reasons in `absent`.

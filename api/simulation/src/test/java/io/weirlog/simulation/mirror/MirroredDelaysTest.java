@@ -206,6 +206,30 @@ class MirroredDelaysTest {
     }
 
     @Test
+    void aFullQuotaHoldsBackOnlyTheJobsOfItsTopics() throws Exception {
+        a.create("free", 1);
+        a.append("mail", 0, "x".repeat(1_000));
+        put(a, 20, "overdue 1");
+        put(a, 21, "overdue 2");
+        put(a, 150, "later");
+        put(a, "free", Instant.now().plusSeconds(150), "free");
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+        mirror.close();
+        b.limitStoredBytes("mail", 1);
+        sites.b.runFor(Duration.ofSeconds(40));
+
+        sites.assertFails(() -> sites.promote(sites.b, true), "keeping 3 delayed jobs of topic 'mail'", "quota");
+        b.limitStoredBytes("mail", 1_000_000);
+        sites.b.runFor(Duration.ofSeconds(20));
+        sites.promote(sites.b, true);
+
+        sites.b.runFor(Duration.ofSeconds(100));
+        assertEquals(List.of("x".repeat(1_000), "overdue 1", "overdue 2", "later"), delivered(b));
+        assertEquals(List.of("free"), b.committedValues("free", 0));
+    }
+
+    @Test
     void aDemotionNeedsTheOperatorsWordForASilentBroker() throws Exception {
         var cluster = new VirtualCluster(2, 1).startAll();
         cluster.createTopic("mail", 1);
