@@ -122,6 +122,12 @@ class MirrorRightsTest {
         assertTrue(
                 String.valueOf(refusal.getMessage()).contains("lacks DESCRIBE on the topic 'hidden'"),
                 refusal::getMessage);
+        run(a, "acl remove" + denial);
+        run(a, "acl add reader --deny --operation describe:topic:__delayed");
+        refusal = assertThrows(RoleChangeFailed.class, () -> new Demotion(source, timeout).run(_ -> {}));
+        assertTrue(String.valueOf(refusal.getMessage()).contains("the topic '__delayed'"), refusal::getMessage);
+        run(a, "acl remove reader --deny --operation describe:topic:__delayed");
+        run(a, "acl add" + denial);
         assertEquals(0, new StateLog(source).read().end());
 
         run(a, "mirror demote --yes");

@@ -84,6 +84,8 @@ public final class Rights {
                 ACL_OPERATION_DELETE);
         login.needsOnCluster(ACL_OPERATION_DESCRIBE, ACL_OPERATION_ALTER, ACL_OPERATION_ALTER_CONFIGS);
         login.needsToSeeAll();
+        // A demotion asks no broker if it does not see this topic.
+        login.needs(ACL_RESOURCE_TYPE_TOPIC, List.of(Login.EVERY_NAME, InternalTopics.DELAYED), ACL_OPERATION_DESCRIBE);
         return login.missing();
     }
 
