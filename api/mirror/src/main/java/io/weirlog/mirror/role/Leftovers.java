@@ -33,6 +33,7 @@ final class Leftovers {
     private final Remedies remedies;
     private final Set<String> warnings = new HashSet<>();
     private final Set<String> queues = new TreeSet<>();
+    private final Set<String> absentNamesakes = new TreeSet<>();
     private List<DelayedJobs.Kept> jobs = List.of();
 
     Leftovers(RoleChange change, Standby standby, StandbyReaders readers, Remedies remedies) {
@@ -71,6 +72,8 @@ final class Leftovers {
         var namesakes = topics.stream()
                 .filter(topic -> remedies.namesakes().contains(topic.name()) && !topic.isClosed())
                 .toList();
+        absentNamesakes.addAll(remedies.namesakes());
+        namesakes.forEach(topic -> absentNamesakes.remove(topic.name()));
         var promoted = topics.stream().filter(standby::isPromotable).toList();
         jobs = DelayedJobs.putAll(change.site, change.log, promoted, namesakes);
     }
@@ -80,6 +83,10 @@ final class Leftovers {
     /// @return why the promotion must not end
     Optional<String> settle() throws RoleChangeFailed {
         change.require(this::setUpQueuesAgain);
+        if (!jobs.isEmpty() && !absentNamesakes.isEmpty()) {
+            return Optional.of("all topics are open, but delayed jobs are left, and `--put-jobs` names no open topic: "
+                    + names(absentNamesakes) + ". No job was dropped");
+        }
         boolean isLoss = remedies.acceptsLoss();
         for (var kept : jobs) {
             var cause = kept.refusal().orElse("the source's topic has no promoted copy, and may have been deleted");
