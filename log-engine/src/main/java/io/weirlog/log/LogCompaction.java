@@ -29,6 +29,9 @@ public final class LogCompaction {
     /// Written by the owner only.
     private volatile long firstDirtyOffset;
 
+    /// See [#compactedEnd]. Owner thread only.
+    private long compactedEnd;
+
     private volatile long limit;
     private final AtomicInteger truncations = new AtomicInteger();
     /// Whether a cleaning or a repair is writing segments.
@@ -52,6 +55,7 @@ public final class LogCompaction {
             OffsetFile.FIRST_DIRTY.write(context.storage(), context.directory(), 0);
             firstDirtyOffset = 0;
         }
+        this.compactedEnd = firstDirtyOffset;
         this.deletes = new DroppedDeletes(context, state, firstDirtyOffset);
         deletes.forgetIfEmpty();
         if (!deletes.isNoted() && context.offsetsMayHaveGaps()) {
@@ -62,6 +66,12 @@ public final class LogCompaction {
     /// Returns how far compaction has dropped this log's tombstones and transaction markers.
     public DroppedDeletes deletes() {
         return deletes;
+    }
+
+    /// Returns the end of the records in favour of which compaction may have removed older ones. A truncation below it
+    /// can leave a key without its latest record. Owner thread only.
+    public Offset compactedEnd() {
+        return new Offset(compactedEnd);
     }
 
     /// Lets a [limited][CompactionConfig#limited] log be cleaned up to the offset, until it is truncated or closed.
@@ -262,6 +272,7 @@ public final class LogCompaction {
                     }
                     deletes.noteUpTo(end);
                 }
+                compactedEnd = Math.max(compactedEnd, committedEnd.value());
                 return swap.replace(old, endOffset, cleaned);
             });
         }
@@ -288,6 +299,7 @@ public final class LogCompaction {
         state.checkWritable();
         truncations.incrementAndGet();
         limit = 0;
+        compactedEnd = Math.min(compactedEnd, offset.value());
         if (offset.value() < firstDirtyOffset) {
             try {
                 note(0);

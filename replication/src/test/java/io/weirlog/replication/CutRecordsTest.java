@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Offset;
+import io.weirlog.log.CompactionMemory;
 import io.weirlog.log.LogConfig;
+import io.weirlog.log.OwnerThread;
 import io.weirlog.log.PartitionIdentity;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.inspect.LogFiles;
@@ -103,6 +105,46 @@ class CutRecordsTest extends ThreeBrokers {
         var files = LogFiles.find(broker(ONE).disks().keptTails().getFirst().directory())
                 .getFirst();
         assertEquals(-1, Arrays.mismatch(whole, Files.readAllBytes(files.segmentFile(0, LogFiles.LOG))));
+    }
+
+    @Test
+    void aKeyReturnsIfCompactionReplacedItWithARecordThatIsCut() throws Exception {
+        var config = LogConfig.builder().compacted(true).wasCompacted(true).build();
+        start(config, 1);
+        controller().allowUncleanElections();
+        appendKeys(1, 2);
+        awaitSameLogs(ALL, 4);
+        Objects.requireNonNull(brokers.remove(TWO)).close();
+        Objects.requireNonNull(brokers.remove(THREE)).close();
+        controller().restartWith(List.of(ONE));
+        await(() -> broker(ONE).view(ID).orElseThrow() instanceof PartitionView.Leading leading
+                && leading.epoch().value() == 1);
+        appendKeys(1);
+        Objects.requireNonNull(brokers.remove(ONE)).close();
+        var identity = new PartitionIdentity("orders", ID);
+        try (var log = PartitionLog.open(disk.storage(), folder.resolve("1/orders-0"), identity, config)) {
+            log.roll();
+            var memory = new CompactionMemory(1 << 20, 0.75, 3, 4);
+            log.compaction()
+                    .clean(OwnerThread.Step::run, memory, _ -> {}, log.logEndOffset(), System.currentTimeMillis());
+        }
+        controller().restartWith(List.of(TWO));
+        start(TWO);
+        start(ONE);
+        controller().publish();
+
+        awaitLeader(TWO);
+        appended(TWO);
+        awaitSameLogs(List.of(ONE, TWO), 6);
+    }
+
+    /// The batch also gets two records without a key.
+    private void appendKeys(int... keys) throws Exception {
+        var builder = new RecordBatchBuilder(Compression.NONE, 128);
+        for (int key : keys) {
+            builder.append(System.currentTimeMillis(), new byte[] {(byte) key}, new byte[1], List.of());
+        }
+        append(ONE, Acks.ALL, builder).get(20, TimeUnit.SECONDS);
     }
 
     /// The third broker is away for two epochs, and misses a tombstone that its leader drops.

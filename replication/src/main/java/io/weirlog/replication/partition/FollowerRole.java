@@ -24,6 +24,7 @@ import io.weirlog.replication.link.FromLeader;
 import io.weirlog.replication.link.LeaderLink;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -288,12 +289,20 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
         }
     }
 
+    /// Empties the log if the cut records may have replaced or deleted older ones, which only the leader still has
+    /// (C1).
     private void truncateTo(Offset end) {
-        // Truncating below the end of the dropped tombstones empties the whole log.
-        var isWhole = end.isBefore(log.compaction().deletes().end()) && end.isBefore(log.logEndOffset());
+        var deletes = log.compaction().deletes();
+        var compactedEnd =
+                Collections.max(List.of(deletes.end(), log.compaction().compactedEnd()));
+        var isWhole = end.isBefore(compactedEnd) && end.isBefore(log.logEndOffset());
         var from = isWhole ? log.logStartOffset() : end;
         cut("truncate its log", from, riskOfCut(from), () -> {
             LOG.info("{}: truncating its log from {} to {}", host.name(), log.logEndOffset(), end);
+            if (isWhole) {
+                // A truncation below this offset empties the log, also when it is repeated after a crash.
+                deletes.noteUpTo(compactedEnd);
+            }
             log.cuts().truncateTo(end);
             return afterCut();
         });
