@@ -2,6 +2,7 @@ package io.weirlog.server.coordinator;
 
 import io.weirlog.common.Fork;
 import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.TrashedTopics;
 import io.weirlog.coordinator.group.Topics;
 import io.weirlog.metadata.MetadataImage;
@@ -57,6 +58,15 @@ public final class FollowedTopics {
     /// See [CoordinatorKind#follow].
     public void follow(MetadataImage image, boolean topicsChanged) {
         newest = new Newest(image, newest.changes() + (topicsChanged ? 1 : 0));
+    }
+
+    /// Returns whether the image has a partition of which a machine has yet to be told.
+    public static boolean misses(Topics told, MetadataImage image, TopicPartition partition) {
+        return image.partition(partition).isPresent()
+                && partition.partition()
+                        >= told.topic(partition.topicId())
+                                .map(Topics.Topic::partitions)
+                                .orElse(0);
     }
 
     private static Map<Integer, List<Fork>> forks(TopicImage topic) {

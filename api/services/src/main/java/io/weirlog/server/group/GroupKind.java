@@ -1,5 +1,6 @@
 package io.weirlog.server.group;
 
+import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.group.ClassicRequest;
 import io.weirlog.coordinator.group.GroupConfig;
@@ -18,6 +19,7 @@ import io.weirlog.v1.Problem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The coordinator kind for consumer groups.
 public final class GroupKind implements CoordinatorKind<GroupRequest, GroupReply> {
@@ -55,13 +57,30 @@ public final class GroupKind implements CoordinatorKind<GroupRequest, GroupReply
         return config.memoryBytes();
     }
 
+    @Override
+    public boolean needsNewestMetadata(MetadataImage image, GroupRequest request) {
+        return mayMissFork(image, request)
+                || restored(request)
+                        .anyMatch(partition -> image.partition(partition).isEmpty());
+    }
+
+    /// Returns the partitions of a commit that may come from a restore or a mirror, which have just created them. Other
+    /// commits must not wait for a controller because of a deleted topic.
+    static Stream<TopicPartition> restored(GroupRequest request) {
+        return request instanceof GroupRequest.From(var caller, GroupRequest.CommitOffsets commit)
+                        && caller.isKafka()
+                        && commit.by().isEmpty()
+                        && commit.transaction().isEmpty()
+                ? commit.offsets().stream().map(GroupRequest.OffsetCommit::partition)
+                : Stream.empty();
+    }
+
     /// A fork trusts some epochs of the lost history. A member may reach one with a position from the other log, before
     /// this broker hears of the fork. So its commit must meet the fork, which removes the member (M7).
     ///
     /// An image without the recovery needs no check. A stopped partition resumes only after each broker has
     /// reported its logs, unless an operator has skipped that broker.
-    @Override
-    public boolean needsNewestMetadata(MetadataImage image, GroupRequest request) {
+    private static boolean mayMissFork(MetadataImage image, GroupRequest request) {
         return image.isRecovering()
                 && request.committedOffsets().stream()
                         .flatMap(List::stream)

@@ -17,6 +17,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.server.coordinator.CoordinatorEvent;
 import io.weirlog.server.coordinator.CoordinatorMachine;
+import io.weirlog.server.coordinator.FollowedTopics;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -86,7 +87,10 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
 
     @Override
     public boolean lagsBehind(MetadataImage image, GroupRequest request) {
-        return missesGrowth(image, request) || missesFork(image, request);
+        return missesGrowth(image, request)
+                || missesFork(image, request)
+                || GroupKind.restored(request)
+                        .anyMatch(partition -> FollowedTopics.misses(told.orElse(Topics.NONE), image, partition));
     }
 
     /// A commit that precedes the rewind would replace the position that is in doubt (M7).

@@ -1,5 +1,6 @@
 package io.weirlog.server.queue;
 
+import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.group.Topics;
 import io.weirlog.coordinator.queue.QueueMachine;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// Plugs the queue coordinator into the generic coordinator runtime.
 public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply> {
@@ -150,6 +152,24 @@ public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply
         return reply instanceof QueueReply.Refused refused
                 ? Optional.of(QueueProblems.of(refused, queue))
                 : Optional.empty();
+    }
+
+    /// The broker that has looked up the positions may know topics that this one has yet to learn of.
+    @Override
+    public boolean needsNewestMetadata(MetadataImage image, QueueRequest request) {
+        return positioned(request)
+                .anyMatch(partition -> image.partition(partition).isEmpty());
+    }
+
+    /// Returns the partitions in which the request sets a position.
+    static Stream<TopicPartition> positioned(QueueRequest request) {
+        if (request instanceof QueueRequest.Create create) {
+            return create.offsets().keySet().stream();
+        }
+        if (request instanceof QueueRequest.Alter alter) {
+            return alter.offsets().keySet().stream();
+        }
+        return request instanceof QueueRequest.Seek seek ? seek.starts().keySet().stream() : Stream.empty();
     }
 
     @Override

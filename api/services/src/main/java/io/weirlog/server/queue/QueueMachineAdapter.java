@@ -9,9 +9,11 @@ import io.weirlog.coordinator.queue.message.Offer;
 import io.weirlog.coordinator.queue.message.QueueEvent;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.server.coordinator.CoordinatorEvent;
 import io.weirlog.server.coordinator.CoordinatorMachine;
+import io.weirlog.server.coordinator.FollowedTopics;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -44,6 +46,11 @@ final class QueueMachineAdapter implements CoordinatorMachine<QueueRequest, Queu
     @Override
     public void replay(KeyedRecord record) throws MalformedRecordException {
         machine.replay(QueueRecordCodec.decode(record.key(), record.value()));
+    }
+
+    @Override
+    public boolean lagsBehind(MetadataImage image, QueueRequest request) {
+        return QueueKind.positioned(request).anyMatch(partition -> FollowedTopics.misses(followed, image, partition));
     }
 
     @Override
