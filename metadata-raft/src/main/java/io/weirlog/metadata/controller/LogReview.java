@@ -284,18 +284,32 @@ public final class LogReview {
 
     /// The current log's epochs vouch for no reader, which may have arrived with a position from the lost log.
     private Fork forkOfChoice(Log kept) {
-        long offset = firstFork(kept, answers()).orElse(kept.end().endOffset());
+        long offset = hasSkippedRival(kept)
+                ? forksOf(kept).start()
+                : firstFork(kept, answers()).orElse(kept.end().endOffset());
         boolean isTrusted = isForeign(kept) && answers().noneMatch(other -> differ(kept, other));
         return isTrusted ? forksOf(kept).lenient(offset, false) : LogForks.strict(offset);
     }
 
     /// A log can continue another one whose deleted records differed. A skipped broker may have had more records.
     private Optional<Fork> forkOfLeader(Log kept) {
+        if (hasSkippedRival(kept)) {
+            return Optional.of(forkOfChoice(kept));
+        }
         boolean mayLackRecords =
                 review.isStopped() && !image.history().recovery().excused().isEmpty();
         return firstFork(kept, answers().filter(other -> isForeign(other) != isForeign(kept)))
                 .map(offset -> forksOf(kept).lenient(offset, !review.isStopped()))
                 .or(() -> Optional.of(LogForks.strict(kept.end().endOffset())).filter(_ -> mayLackRecords));
+    }
+
+    /// Whether the partition resumes without a log that is known to be of the other history. That log is set aside and
+    /// never compared, so it may differ from the first record on (M7).
+    private boolean hasSkippedRival(Log kept) {
+        return review.isStopped()
+                && BrokerLists.union(review.holders(), review.foreign()).stream()
+                        .anyMatch(replica ->
+                                !logs.containsKey(replica) && review.foreign().contains(replica) != isForeign(kept));
     }
 
     private Optional<Long> firstFork(Log kept, Stream<Log> others) {

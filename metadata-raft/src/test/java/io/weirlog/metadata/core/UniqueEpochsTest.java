@@ -203,6 +203,28 @@ class UniqueEpochsTest extends RecoveryScenario {
         assertEquals(List.of(new Fork(0, 0, Map.of())), forks());
     }
 
+    private void skipAfterStop(int broker) {
+        secondBrokerReturnsFromAnotherHistory();
+        report(3, false);
+        assertEquals("STOP 2 []", review(log(1, 5, LOWER, 4), log(2, 5, HIGHER, 6)));
+        cluster.fence(broker);
+        cluster.accepted(command(new HistoryRequest.Proceed()));
+    }
+
+    @Test
+    void skippingTheLostLogAfterItsReportSendsReadersToTheStart() {
+        skipAfterStop(2);
+        assertEquals("LEAD 1 [2]", review(log(1, 5, LOWER, 4)));
+        assertEquals(List.of(new Fork(0, 0, Map.of())), forks());
+    }
+
+    @Test
+    void skippingTheCurrentLogAfterItsReportSendsItsReadersToTheStart() {
+        skipAfterStop(1);
+        assertEquals("LEAD 2 [1]", review(log(2, 5, HIGHER, 6)));
+        assertEquals(List.of(new Fork(0, 0, Map.of(HIGHER, 6L))), forks());
+    }
+
     @Test
     void anEmptiedLogNeedsNoChoiceButItsReadersGoBack() {
         secondBrokerReturnsFromAnotherHistory();
