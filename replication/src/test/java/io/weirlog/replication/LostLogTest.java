@@ -13,6 +13,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
 import io.weirlog.common.Offset;
 import io.weirlog.log.LogConfig;
+import io.weirlog.log.storage.FileStorage;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.directory.HighWatermarkCheckpoint;
 import io.weirlog.replication.directory.KeptTails;
@@ -226,6 +227,22 @@ class LostLogTest extends ThreeBrokers {
         Files.delete(first().resolve(HighWatermarkCheckpoint.FILE));
         restartWith(List.of(ONE));
         assertEquals(new Offset(4), appended(ONE).baseOffset());
+    }
+
+    /// The broker may die between its election and the start of its epoch. The former watermark would then keep the
+    /// only complete replica offline.
+    @Test
+    void aShortenedLogSavesItsLoweredWatermarkBeforeItCanBeElected() throws Exception {
+        writeAndStop(Durability.PAGE_CACHE);
+        putOlderLogBack();
+        watermarkCheckpointInterval = Duration.ofHours(1);
+        start(ONE);
+        controller().restartWith(List.of());
+        broker(ONE).assignments().assign(controller().current());
+        await(() -> view(ONE) instanceof PartitionView.Following);
+        assertEquals(
+                Offset.ZERO,
+                HighWatermarkCheckpoint.read(new FileStorage(), first()).get(ID));
     }
 
     /// Leaves what a crash does before the synced offset and the watermark are saved, with a wrong bit at offset 4.

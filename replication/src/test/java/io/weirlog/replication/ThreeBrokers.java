@@ -64,6 +64,7 @@ abstract class ThreeBrokers {
     Duration lagMax = Duration.ofSeconds(3);
 
     Duration retentionInterval = Duration.ofMinutes(1);
+    Duration watermarkCheckpointInterval = Duration.ofMillis(50);
 
     /// Brokers that the controller neither tells anything nor answers.
     final Set<BrokerId> withoutController = ConcurrentHashMap.newKeySet();
@@ -99,6 +100,7 @@ abstract class ThreeBrokers {
         setup.self = id;
         setup.storage = disk.storage();
         setup.retentionInterval = retentionInterval;
+        setup.watermarkCheckpointInterval = watermarkCheckpointInterval;
         setup.replicaLagMax = lagMax;
         setup.room = new Room(id);
         setup.clock = clock(id);

@@ -111,6 +111,9 @@ final class RoleManager implements RoleContext {
             promote(assignment, openLog);
             return;
         }
+        if (assignment.leader().isEmpty()) {
+            saveLoweredWatermark(assignment, openLog);
+        }
         published.publish(new PartitionView.Following(assignment.leaderEpoch(), published.highWatermark(), openLog));
         follow(openLog);
         if (assignment.leader().isEmpty()
@@ -119,6 +122,17 @@ final class RoleManager implements RoleContext {
                 && openLog.syncedOffset().isBefore(openLog.logEndOffset())) {
             // The controller prefers this log to a shorter complete one only if it is durable.
             log.requestSync();
+        }
+    }
+
+    /// An unclean election may choose a short log as soon as its view is published. If the broker then died with the
+    /// former watermark on disk, its next start would keep the only complete replica offline ([ShortLog]).
+    private void saveLoweredWatermark(PartitionAssignment assignment, PartitionLog openLog) {
+        try {
+            services.watermarks().cut(assignment.id(), openLog);
+        } catch (IOException e) {
+            // The election must still see this log. The next role saves the watermark, and handles a failure.
+            LOG.warn("{} cannot save its lowered watermark yet: {}", host.name(), e.toString());
         }
     }
 
