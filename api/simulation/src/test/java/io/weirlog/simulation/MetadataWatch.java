@@ -46,6 +46,7 @@ final class MetadataWatch {
 
     private void check(MetadataState state, List<MetadataEvent> events) {
         cluster.oracle.recovery.committed(state);
+        cluster.rot.metadataChanged();
         cluster.archive.ifPresent(archive -> archive.oracle.committed(state));
         cluster.schemas.ifPresent(schemas -> schemas.committed(state, events));
         for (var event : events) {

@@ -13,8 +13,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 
 /// Flips bits in the files of running and stopped brokers, and fails their reads, among all other faults of a run.
 /// Brokers must find the damage and repair it without an operator (L3).
@@ -25,6 +27,8 @@ final class SimRot implements Activity {
     private final Random random;
     private final List<Fault> kinds;
     private final int everyMicros;
+    /// The closed logs that have kept a flip beyond their synced offset, because another replica was complete.
+    private final Set<SimReplica> dispensable = new LinkedHashSet<>();
 
     SimRot(ClusterSim cluster) {
         this.cluster = cluster;
@@ -244,6 +248,20 @@ final class SimRot implements Activity {
         }
     }
 
+    /// The other replicas may stop being complete before a damaged log is opened. For example, a follower that restarts
+    /// leaves the in-sync set while its dead leader is not fenced yet.
+    void metadataChanged() {
+        for (var replica : List.copyOf(dispensable)) {
+            if (replica.log().isPresent() || !SimReplica.all(cluster).contains(replica)) {
+                dispensable.remove(replica);
+            } else if (replica.others().stream().noneMatch(SimReplica::isComplete)
+                    && !replica.node().disk().faults().hasCrashed()) {
+                dispensable.remove(replica);
+                takeBackTornEnds(replica);
+            }
+        }
+    }
+
     /// Whether no other replica needs this one's batches, and one of them stays complete. A full disk can end that at
     /// any moment, and only from feature level 4 on is the longer log elected all the same.
     private boolean isDispensable(SimReplica replica) {
@@ -270,6 +288,8 @@ final class SimRot implements Activity {
                     world.count("bit beyond the recorded synced offset kept");
                     if (cluster.plan.has(Fault.FULL_DISK)) {
                         cluster.comparisons.expectShort(replica);
+                    } else {
+                        dispensable.add(replica);
                     }
                 } else {
                     world.count("bit beyond the recorded synced offset taken back");
