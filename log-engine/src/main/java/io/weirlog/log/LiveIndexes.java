@@ -127,9 +127,10 @@ final class LiveIndexes implements MappedIndexes.Owner {
                 : indexFiles.openToContinue(cleanEnd.sizeBytes(), cleanEnd.endOffset());
     }
 
-    /// Whether the indexes are known to differ from the batches.
+    /// Whether the indexes are known to differ from the batches, or could not be checked.
     boolean areDoubtful() {
-        return indexesDamaged || batchesDamaged;
+        var open = indexes;
+        return indexesDamaged || batchesDamaged || (open != null && open.areTimesFrozen());
     }
 
     IndexFiles files() {
@@ -246,8 +247,10 @@ final class LiveIndexes implements MappedIndexes.Owner {
 
     /// Caches the largest timestamp of the finished indexes.
     void cacheLatestTimestamp() throws IOException {
-        var latest = get().largestTimestampMillis();
-        latestTimestampMillis = latest < 0 ? OptionalLong.empty() : OptionalLong.of(latest);
+        if (!get().areTimesFrozen()) {
+            var latest = get().largestTimestampMillis();
+            latestTimestampMillis = latest < 0 ? OptionalLong.empty() : OptionalLong.of(latest);
+        }
     }
 
     /// Closes all mappings. Requires the segment's lock.

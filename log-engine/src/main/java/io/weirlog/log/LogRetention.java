@@ -188,7 +188,9 @@ final class LogRetention {
                 closed.release();
             }
         }
-        var latest = view.active().indexes().get().largestTimestampMillis();
+        var indexes = view.active().indexes().get();
+        indexes.checkLargestIsKnown();
+        var latest = indexes.largestTimestampMillis();
         return latest < 0 ? OptionalLong.empty() : OptionalLong.of(latest);
     }
 

@@ -23,6 +23,7 @@ final class SegmentIndexes implements AutoCloseable {
     private int bytesSinceEntry;
     private long maxTimestampMillis;
     private long maxTimestampOffset;
+    private @Nullable CorruptLogException freezingDamage;
 
     /// Holds the mapped memory until [#close]. The arena is created on first use, because closing one briefly pauses
     /// every thread of the process, and most partitions have empty indexes.
@@ -207,6 +208,23 @@ final class SegmentIndexes implements AutoCloseable {
         return maxTimestampMillis;
     }
 
+    /// Notes that damage has stopped the check of the time index, which may therefore lack the latest timestamp. The
+    /// index takes no more entries, because the check after the next start would begin behind the damage.
+    void freezeTimes(CorruptLogException damage) {
+        freezingDamage = damage;
+    }
+
+    boolean areTimesFrozen() {
+        return freezingDamage != null;
+    }
+
+    /// @throws CorruptLogException if [#largestTimestampMillis] may be too small
+    void checkLargestIsKnown() throws CorruptLogException {
+        if (freezingDamage != null) {
+            throw freezingDamage;
+        }
+    }
+
     /// Whether both indexes are plausible for a segment of this size that ends before `endOffset`.
     boolean areSane(long logBytes, long endOffset) {
         return offsets.isSane(logBytes) && times.isSane(endOffset);
@@ -228,7 +246,7 @@ final class SegmentIndexes implements AutoCloseable {
             // An index that was rebuilt from a damaged last batch may end too late, until the segment is repaired.
             if (offsets.endsBefore(batch.lastOffset()) && haveMemory()) {
                 offsets.append(batch.lastOffset(), position);
-                times.appendIfLater(maxTimestampMillis, maxTimestampOffset);
+                addLatestTime();
             }
             bytesSinceEntry = 0;
         }
@@ -285,7 +303,9 @@ final class SegmentIndexes implements AutoCloseable {
 
     /// Adds the entry for the segment's largest timestamp.
     void addLatestTime() throws IOException {
-        times.appendIfLater(maxTimestampMillis, maxTimestampOffset);
+        if (!areTimesFrozen()) {
+            times.appendIfLater(maxTimestampMillis, maxTimestampOffset);
+        }
     }
 
     /// Makes the files of a segment's indexes durable.

@@ -52,11 +52,20 @@ final class SegmentLookup {
         return new SegmentLookup(segment, source, end, endOffset, Math.min(offset, endOffset));
     }
 
-    /// Whether appends can continue with these indexes: their last entries match the batches.
+    /// Whether appends can continue with these indexes: their last entries match the batches. If a damaged batch
+    /// stops the search for a later timestamp, they can, but their [times are frozen][SegmentIndexes#freezeTimes].
     static boolean canBeContinued(Segment segment, SegmentIndexes found, int end, long endOffset) throws IOException {
         var lookup = new SegmentLookup(segment, () -> found, end, endOffset, endOffset);
         var offsets = found.offsets().entries();
-        return (offsets == 0 || lookup.isTrue(found.offsets(), offsets - 1)) && lookup.endsWithLatest(found.times());
+        if ((offsets > 0 && !lookup.isTrue(found.offsets(), offsets - 1)) || !lookup.endsWithBatch(found.times())) {
+            return false;
+        }
+        try {
+            return lookup.endsWithLatest(found.times());
+        } catch (CorruptLogException e) {
+            found.freezeTimes(e);
+            return true;
+        }
     }
 
     private boolean isTrue(OffsetIndex offsets, int entry) throws IOException {
@@ -194,7 +203,7 @@ final class SegmentLookup {
         indexes.loadTimes();
         try {
             var times = indexes.times();
-            if (endsWithLatest(times)) {
+            if (endsWithBatch(times) && endsWithLatest(times)) {
                 return times.entries() == 0 ? OptionalLong.empty() : OptionalLong.of(times.lastTimestampMillis());
             }
             segment.indexes().reject(indexes);
@@ -212,19 +221,18 @@ final class SegmentLookup {
         return latest < 0 ? OptionalLong.empty() : OptionalLong.of(latest);
     }
 
+    private boolean endsWithBatch(TimeIndex times) throws IOException {
+        return times.entries() == 0 || isTrue(times, times.entries() - 1);
+    }
+
     /// Whether a finished time index ends with the segment's largest timestamp. A shortened index has only valid
     /// entries, so only the batches after its last entry reveal it. If timestamps do not rise, those are most of
     /// the segment. Appends wait for this check, so it reads only the first and the last of them.
+    ///
+    /// @throws CorruptLogException if a damaged batch may hide a later timestamp
     private boolean endsWithLatest(TimeIndex times) throws IOException {
-        if (times.entries() > 0 && !hasBatch(times.lastOffset(), times.lastTimestampMillis())) {
-            return false;
-        }
-        try {
-            return !findsLater(walkFrom(times.lastOffset()), times, CHECKED_BYTES_MAX)
-                    && !findsLater(walkFromPosition(Math.max(0, end - 1)), times, end);
-        } catch (CorruptLogException e) {
-            return true; // No better index can be made. A read of the damaged batch reports it.
-        }
+        return !findsLater(walkFrom(times.lastOffset()), times, CHECKED_BYTES_MAX)
+                && !findsLater(walkFromPosition(Math.max(0, end - 1)), times, end);
     }
 
     /// @param bytesMax limits the bytes checked after the last entry

@@ -65,6 +65,33 @@ class ShortenedTimeIndexTest {
         }
     }
 
+    /// The batch with the latest time has a wrong bit in its length (byte 8) or in its record (byte 100).
+    @ParameterizedTest
+    @CsvSource({"true, 8", "true, 100", "false, 8", "false, 100"})
+    void aDamagedBatchDoesNotHideTheLatestTimeFromRetention(boolean rolled, long damagedByte) throws IOException {
+        disk.useClock(() -> LATEST);
+        write(rolled);
+        try (var index = disk.openForWrite(LogFileNames.segmentFile(CrashRun.DIRECTORY, 0, LogFileNames.TIME_INDEX))) {
+            index.truncate(TimeIndex.ENTRY_BYTES * 2L);
+        }
+        var segment = LogFileNames.segmentFile(CrashRun.DIRECTORY, 0, LogFileNames.LOG);
+        var batchBytes = disk.sizeBytes(segment) / 24;
+        disk.flipBit(segment, (3 * batchBytes + damagedByte) * Byte.SIZE);
+        for (var start = 0; start < 3; start++) {
+            try (var log = CrashRun.open(disk, CONFIG)) {
+                append(log, TestLogs.NOW + 3 + start);
+                if (start == 1) {
+                    log.roll();
+                }
+                assertEquals(new RetentionResult(0, 0), log.applyRetention(LATEST + 1, log.logEndOffset()));
+            }
+        }
+        try (var log = CrashRun.open(disk, CONFIG)) {
+            log.applyRetention(LATEST + 1001, log.logEndOffset());
+            assertEquals(log.logEndOffset(), log.logStartOffset());
+        }
+    }
+
     /// The first batch is followed by 5 MB that are not later.
     private void writeLongPlateau(boolean rolled, long lastTimeMillis) throws IOException {
         try (var log = CrashRun.open(disk, CONFIG)) {
