@@ -226,8 +226,11 @@ public record StoredLog(FaultyStorage disk, Path directory) {
         return Optional.of(done);
     }
 
+    /// A crash during the creation of a log may leave garbage in the file's version, which a start ignores ([NewLog]).
     private long syncedOffset() throws IOException {
-        return SyncedOffsetFile.read(disk, directory).orElse(0L);
+        return SyncedOffsetFile.isBeyondStart(disk, directory)
+                ? SyncedOffsetFile.read(disk, directory).orElse(0L)
+                : 0;
     }
 
     /// Returns the log as the next start opens it, without changing this one.

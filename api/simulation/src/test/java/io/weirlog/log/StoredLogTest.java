@@ -12,8 +12,10 @@ import io.weirlog.log.fault.LossMode;
 import io.weirlog.record.BatchFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -70,6 +72,26 @@ class StoredLogTest {
             }
         }
         assertTrue(noticed > 0);
+    }
+
+    @Test
+    void aLogWhoseCreationLeftGarbageHasNothingSynced() throws IOException {
+        var log = logWith();
+        SyncedOffsetFile.createUnsynced(log.disk(), log.directory());
+        try (var out = log.disk().openForWrite(log.directory().resolve(LogFileNames.SYNCED_OFFSET))) {
+            // The garbage begins in the first slot's version.
+            var garbage = new byte[17];
+            new Random(1).nextBytes(garbage);
+            out.write(15, ByteBuffer.wrap(garbage));
+        }
+
+        assertEquals(0, log.recordedSyncedEnd());
+        assertEquals(Optional.empty(), log.damageTail(new Random(1)));
+
+        var identity = new PartitionIdentity("t", new TopicPartition(new TopicId(new UUID(1, 1)), 0));
+        try (var opened = PartitionLog.open(log.disk(), log.directory(), identity, LogConfig.defaults())) {
+            assertEquals(Offset.ZERO, opened.logEndOffset());
+        }
     }
 
     private record Waiter(PartitionLog log) implements SharedSync.Waiter {
