@@ -11,4 +11,9 @@ public final class HostPort {
     public static Optional<PartitionHost> find(ReplicaManager partitions, TopicPartition id) {
         return partitions.hosted().find(id);
     }
+
+    /// The first half of a release: the broker no longer lists the partition, but its shard still runs it.
+    public static void forget(ReplicaManager partitions, TopicPartition id) {
+        var _ = partitions.hosted().remove(id);
+    }
 }

@@ -1,10 +1,12 @@
 package io.weirlog.simulation;
 
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.replication.partition.PartitionHost;
 import io.weirlog.simulation.LogContent.Entry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -36,6 +38,15 @@ final class PartitionTruth {
     /// The highest watermark with which a leader lost its log or its life. It may have risen in that very event.
     /// The oracle then reads the records from the first replica that shows them as committed.
     long finalWatermark;
+    /// The leaders that their brokers no longer list. Each can still commit until its shard reaches the release.
+    final List<PartitionHost> releasedLeaders = new ArrayList<>();
+
+    /// Whether a leader has reached the watermark although none of its broker's views showed that.
+    boolean wasReachedUnseen(long watermark) {
+        return watermark <= finalWatermark
+                || releasedLeaders.stream()
+                        .anyMatch(host -> watermark <= host.highWatermark().value());
+    }
 
     /// From now on two histories may write the partition, and only [RecoveryOracle] judges their leaders.
     void fork() {

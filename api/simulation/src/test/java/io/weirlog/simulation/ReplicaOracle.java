@@ -112,6 +112,9 @@ final class ReplicaOracle {
             var truth = truth(copy.id());
             truth.finalWatermark =
                     Math.max(truth.finalWatermark, host.highWatermark().value());
+            if (!HostPort.find(copy.life().partitions(), copy.id()).equals(Optional.of(host))) {
+                truth.releasedLeaders.add(host);
+            }
         }
     }
 
@@ -322,7 +325,7 @@ final class ReplicaOracle {
             return;
         }
         if (end.value() > truth.committed.size()
-                && (end.value() <= truth.finalWatermark || hasLedMeanwhile(copy, former, view))) {
+                && (truth.wasReachedUnseen(end.value()) || hasLedMeanwhile(copy, former, view))) {
             commit(copy, view.log(), truth, end.value());
         }
         check(end.value() <= truth.committed.size(), "R7: %s follows to watermark %s, nobody announced it", copy, end);

@@ -29,42 +29,53 @@ class ReplicaOracleTest {
 
     @Test
     void aLeaderCommitsAndClosesItsLogInOneEvent() throws Exception {
-        assertEquals(1, committedAfterRestart(1, true));
+        assertEquals(1, committedAfterRestart(1, "closes"));
     }
 
     @Test
     void aLeaderCommitsAndDiesInOneEvent() throws Exception {
-        assertEquals(1, committedAfterRestart(1, false));
+        assertEquals(1, committedAfterRestart(1, "dies"));
+    }
+
+    @Test
+    void aLeaderCommitsAfterItsBrokerHasReleasedIt() throws Exception {
+        assertEquals(1, committedAfterRestart(1, "released"));
+    }
+
+    @Test
+    void aReleasedLeaderDoesNotExcuseAWatermarkThatItNeverReached() {
+        var violation = assertThrows(RuntimeException.class, () -> committedAfterRestart(2, "released"));
+        assertTrue(violation.toString().contains("watermark 1, nobody announced it"), violation::toString);
     }
 
     @Test
     void aSavedWatermarkThatNoLeaderReachedIsAViolation() {
-        var violation = assertThrows(RuntimeException.class, () -> committedAfterRestart(2, true));
+        var violation = assertThrows(RuntimeException.class, () -> committedAfterRestart(2, "closes"));
         assertTrue(violation.toString().contains("watermark 1, nobody announced it"), violation::toString);
     }
 
     @SuppressWarnings("unchecked")
-    private static int committedAfterRestart(int replicas, boolean closesLog) throws ReflectiveOperationException {
+    private static int committedAfterRestart(int replicas, String ending) throws ReflectiveOperationException {
         var scenario = Class.forName(LastEvent.class.getName(), true, CLASSES)
                 .getConstructor()
                 .newInstance();
-        return ((BiFunction<Integer, Boolean, Integer>) scenario).apply(replicas, closesLog);
+        return ((BiFunction<Integer, String, Integer>) scenario).apply(replicas, ending);
     }
 
     /// A leader appends a record in its last event, and restarts with a saved watermark after it. The record is
     /// committed only if the leader has no follower. The JDK's types let the test call this in [PatchedClasses].
-    public static final class LastEvent implements BiFunction<Integer, Boolean, Integer> {
+    public static final class LastEvent implements BiFunction<Integer, String, Integer> {
         private static final TopicPartition ID = new TopicPartition(ClusterSim.TOPIC, 0);
 
         @Override
-        public Integer apply(Integer replicas, Boolean closesLog) {
+        public Integer apply(Integer replicas, String ending) {
             var world = new SimWorld(0, Optional.empty());
             var cluster = new ClusterSim("", world, plan(replicas), new SimSwitches(), Optional.empty());
-            cluster.clients.enter(() -> play(cluster, closesLog));
+            cluster.clients.enter(() -> play(cluster, ending));
             return cluster.oracle.truth(ID).committed.size();
         }
 
-        private static void play(ClusterSim cluster, boolean closesLog) {
+        private static void play(ClusterSim cluster, String ending) {
             cluster.setCalm(true);
             new SimSetUp(cluster).setUp();
             cluster.nodes().forEach(SimNode::start);
@@ -73,14 +84,17 @@ class ReplicaOracleTest {
             var leader = cluster.node(
                     cluster.latestPartition(ID).leader().orElseThrow().value());
             cluster.nodes().stream().filter(node -> !node.equals(leader)).forEach(SimNode::kill);
-            var host =
-                    HostPort.find(leader.life().orElseThrow().partitions(), ID).orElseThrow();
+            var life = leader.life().orElseThrow();
+            var host = HostPort.find(life.partitions(), ID).orElseThrow();
             var log = host.soundLog().orElseThrow();
             leader.stayAway(true);
+            if (ending.equals("released")) {
+                life.here(() -> HostPort.forget(life.partitions(), ID));
+            }
             host.later(() -> {
                 host.collect(oneRecord());
                 host.endTurn();
-                if (closesLog) {
+                if (ending.equals("closes")) {
                     assertTrue(host.handover().take(log));
                 } else {
                     leader.kill();
