@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 /// | of records | those without a key, and of each key the latest; a tombstone only until the delete horizon |
 /// | of records of an aborted transaction | none of them |
 /// | a marker | all of it, until its transaction has nothing left and after that its horizon has passed |
-/// | without a record left, an epoch's first, a new segment's last, or of a producer's last five | its header |
+/// | without a record left, an epoch's first or last, a new segment's last, or of a producer's last five | its header |
 /// | without a record left | nothing |
 ///
 /// The first cleaning that keeps a tombstone, or finds a marker's transaction without anything left, sets the
 /// horizon (C3, KIP-534). Headers are kept so that a replica that copies the log learns where each epoch began
-/// (R4), so that it recognises a live producer's retries (P2), and so that a segment ends where the next begins: a
-/// lost one is then missed (L3).
+/// and ended (R4), so that it recognises a live producer's retries (P2), and so that a segment ends where the next
+/// begins: a lost one is then missed (L3).
 ///
 /// A batch that keeps all its records stays as it is, byte for byte.
 final class BatchFilter {
@@ -54,7 +54,8 @@ final class BatchFilter {
     ///
     /// @param logStartOffset records before it are gone for readers
     /// @param mappedEnd one past the last record whose key is in the map; a boundary between batches
-    record Bounds(long logStartOffset, long mappedEnd, int decompressedBytesMax) {}
+    /// @param epochStarts the offsets at which the log's leader epochs begin
+    record Bounds(long logStartOffset, long mappedEnd, Set<Long> epochStarts, int decompressedBytesMax) {}
 
     /// The producer and transaction state that the filter needs.
     interface Transactions {
@@ -232,7 +233,10 @@ final class BatchFilter {
     }
 
     private boolean isNeeded(RecordBatch batch) {
-        return beginsEpoch || batch.nextOffset() == segmentEnd || transactions.isLastOfLiveProducer(batch);
+        return beginsEpoch
+                || bounds.epochStarts().contains(batch.nextOffset())
+                || batch.nextOffset() == segmentEnd
+                || transactions.isLastOfLiveProducer(batch);
     }
 
     private void noteRecords(RecordBatch batch, int count) {

@@ -53,6 +53,7 @@ final class Compactor {
             var bounds = new BatchFilter.Bounds(
                     retained.view().logStartOffset(),
                     mappedEnd,
+                    retained.view().epochs().starts(),
                     context.config().decompressedBytesMax());
             var deletes = new DeleteOrder(deleteLimits, mappedEnd);
             var filter = new BatchFilter(map, bounds, deletes, transactions);

@@ -7,6 +7,8 @@ import io.weirlog.record.RecordBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Which leader epoch wrote from which offset on (KIP-101): epochs and start offsets both strictly increase (R4).
 /// Immutable.
@@ -43,6 +45,11 @@ record EpochHistory(List<Entry> entries) {
     /// Returns the start offset of the earliest epoch.
     Optional<Offset> start() {
         return entries.stream().findFirst().map(Entry::start);
+    }
+
+    /// Returns the start offsets of all epochs.
+    Set<Long> starts() {
+        return entries.stream().map(entry -> entry.start().value()).collect(Collectors.toSet());
     }
 
     /// The epoch that wrote an offset; empty before the first known one.

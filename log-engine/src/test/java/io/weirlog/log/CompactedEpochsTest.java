@@ -59,6 +59,26 @@ class CompactedEpochsTest {
         }
     }
 
+    /// With an earlier end, the copy would as a leader make a returning replica cut committed records (R13).
+    @Test
+    void aCopyKnowsWhereAnEpochEndedWhoseLastRecordsWereReplaced() throws Exception {
+        try (var leader = TestLogs.open(directory.resolve("leader"), CONFIG);
+                var copy = TestLogs.open(directory.resolve("copy"), CONFIG)) {
+            leader.beginEpoch(FIRST);
+            append(leader, FIRST, "a=1");
+            append(leader, FIRST, "b=1");
+            append(leader, FIRST, "b=2");
+            leader.beginEpoch(SECOND);
+            append(leader, SECOND, "b=3");
+            leader.roll();
+            CompactionTest.clean(leader, TestLogs.NOW);
+
+            copy.appendAsFollower(bytesOf(leader));
+
+            assertEquals(new EpochEnd(FIRST, new Offset(3)), copy.endOffsetForEpoch(FIRST));
+        }
+    }
+
     /// As logs are that were compacted before such batches were kept.
     private static ByteBuffer withoutFirstOfSecondEpoch(ByteBuffer batches) throws Exception {
         var left = ByteBuffer.allocate(batches.remaining());
