@@ -10,12 +10,15 @@ import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.directory.StoredDirectory;
 import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.v1.StoppedPartition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -29,6 +32,7 @@ final class RecoveryOracle {
     private final Set<Acknowledged> archivedOnly = new HashSet<>();
 
     private final Set<TopicPartition> chosen = new HashSet<>();
+    private final LeapConflicts leaps = new LeapConflicts();
     private boolean hasExcused;
     private boolean hasJumped;
     private boolean hasAdoptedLogs;
@@ -40,6 +44,9 @@ final class RecoveryOracle {
     }
 
     void committed(MetadataState state) {
+        if (cluster.plan.has(Fault.FORCE_SINGLE)) {
+            leaps.committed(state);
+        }
         hasExcused |= !state.history().recovery().excused().isEmpty();
         hasAdoptedLogs |= state.history().recovery().adopted().logs() > 0;
         if (state.history().hasHadRecovery() && !hasJumped) {
@@ -77,6 +84,18 @@ final class RecoveryOracle {
 
     boolean hasAdoptedLogs() {
         return hasAdoptedLogs;
+    }
+
+    /// Checks a conflict in a run in which only one history has written.
+    void checkConflictOfOneHistory(StoppedPartition partition) {
+        var topic = cluster.metadata.latest().topics().byName(partition.getTopic());
+        var id = new TopicPartition(topic.orElseThrow().id(), partition.getPartition());
+        var logs = partition.getLogsList().stream()
+                .map(log -> cluster.node(log.getBrokerId()))
+                .flatMap(node -> new SimReplica(cluster, node, id, partition.getTopic() + "-" + id.partition())
+                        .directory().map(directory -> batches(node, directory)).stream())
+                .toList();
+        check(leaps.explains(id, logs), "M6: one history has caused the conflict %s", partition);
     }
 
     /// Notes that the operator decides with which log a partition goes on.
@@ -173,14 +192,25 @@ final class RecoveryOracle {
         }
     }
 
-    /// Reads the records that stay with or without a power failure, which may bring a deleted segment back.
     private void read(SimNode node, TopicPartition id, Path directory, Set<Acknowledged> found) {
+        for (var batch : batches(node, directory)) {
+            LogContent.visit(
+                    batch,
+                    0,
+                    Long.MAX_VALUE,
+                    (offset, entry) -> found.add(new Acknowledged(id.partition(), offset, entry.value())));
+        }
+    }
+
+    /// Reads the batches that stay with or without a power failure, which may bring a deleted segment back.
+    private List<RecordBatch> batches(SimNode node, Path directory) {
         var durable = node.disk().recoverAs(LossMode.ALL_LOST, 0);
         if (!durable.exists(directory)) {
-            return;
+            return List.of();
         }
         try {
             var log = new StoredLog(durable, directory).afterReplay();
+            var found = new ArrayList<RecordBatch>();
             for (var file : log.segments(0, Long.MAX_VALUE)) {
                 if (!node.disk().exists(file)) {
                     continue;
@@ -188,14 +218,22 @@ final class RecoveryOracle {
                 cluster.rot.flips.batches(node, file, ByteBuffer.wrap(log.disk().content(file))).stream()
                         .map(FlippedBatches.Stored::batch)
                         .takeWhile(RecordBatch::crcIsValid)
-                        .forEach(batch -> LogContent.visit(
-                                batch,
-                                0,
-                                Long.MAX_VALUE,
-                                (offset, entry) -> found.add(new Acknowledged(id.partition(), offset, entry.value()))));
+                        .forEach(found::add);
             }
+            return beforeTear(found, log.recordedSyncedEnd());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /// A power failure may tear an unsynced segment and spare later ones. The next start must cut those too (L2).
+    static List<RecordBatch> beforeTear(List<RecordBatch> batches, long syncedEnd) {
+        for (var i = 1; i < batches.size(); i++) {
+            long end = batches.get(i - 1).nextOffset();
+            if (end >= syncedEnd && batches.get(i).baseOffset() > end) {
+                return batches.subList(0, i);
+            }
+        }
+        return batches;
     }
 }

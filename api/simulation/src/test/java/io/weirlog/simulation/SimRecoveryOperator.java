@@ -105,8 +105,11 @@ record SimRecoveryOperator(ClusterSim cluster, SimCaller caller, boolean isImpat
     }
 
     private void choose(StoppedPartition partition) {
-        ClusterOracle.check(
-                cluster.plan.has(Fault.OLDER_NODES), "M6: one history has caused the conflict %s", partition);
+        if (!cluster.plan.has(Fault.OLDER_NODES)) {
+            cluster.oracle.recovery.checkConflictOfOneHistory(partition);
+            chooseMostComplete(partition);
+            return;
+        }
         cluster.oracle.recovery.decides(partition.getTopic(), partition.getPartition());
         var log = worstLog(partition)
                 .orElseGet(() -> partition.getLogs(caller.random().nextInt(partition.getLogsCount())));
@@ -119,6 +122,18 @@ record SimRecoveryOperator(ClusterSim cluster, SimCaller caller, boolean isImpat
                         && partition.getTopic().equals(ClusterSim.TOPIC_NAME))
                 .ifPresent(tier -> tier.truth(new TopicPartition(ClusterSim.TOPIC, partition.getPartition()))
                         .leaveInFormerFolder(log.getLogStartOffset()));
+        choose(partition, log);
+    }
+
+    /// The other oracles still know one history, so they expect every committed record in the chosen log.
+    private void chooseMostComplete(StoppedPartition partition) {
+        var logs = partition.getLogsList();
+        if (logs.stream().allMatch(ConflictingLog::hasLogEndOffset)) {
+            logs.stream().filter(ConflictingLog::getMostComplete).findFirst().ifPresent(log -> choose(partition, log));
+        }
+    }
+
+    private void choose(StoppedPartition partition, ConflictingLog log) {
         call(
                 RecoveryServiceGrpc.getChooseLogMethod(),
                 ChooseLogRequest.newBuilder()
