@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
@@ -61,6 +62,16 @@ class ClusterTest {
             cluster.node(3).deleteTopic("topic-1");
             assertEquals(List.of("topic-2", "topic-3"), names(cluster.node(3)));
             await(() -> names(cluster.node(1)).size() == 2);
+        }
+    }
+
+    @Test
+    void aControllerDescribesItselfByTheAddressForOtherNodes() throws Exception {
+        try (var cluster = new TestCluster(folder, 1, 1).with(NodeKeys.INTERNAL_ADVERTISED_HOST, "localhost")) {
+            cluster.start(1);
+            var described = cluster.node(1).cluster().describeCluster(DescribeClusterRequest.getDefaultInstance());
+            var address = described.getControllers(0).getAddress();
+            assertTrue(address.startsWith("localhost:"), address);
         }
     }
 

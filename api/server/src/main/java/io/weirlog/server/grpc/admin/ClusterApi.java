@@ -188,7 +188,11 @@ public final class ClusterApi {
         return answer;
     }
 
-    private static ControllerNode.Builder controller(MetadataImage image, BrokerId id, Endpoint address) {
+    /// @param route the address that this node calls, which is a loopback address for the node itself
+    private static ControllerNode.Builder controller(MetadataImage image, BrokerId id, Endpoint route) {
+        var address = image.controller(id)
+                .map(known -> known.endpoints().get(ListenerNames.INTERNAL))
+                .orElse(route);
         var controller = ControllerNode.newBuilder().setNodeId(id.value()).setAddress(address.toString());
         image.controller(id)
                 .ifPresent(known -> controller
