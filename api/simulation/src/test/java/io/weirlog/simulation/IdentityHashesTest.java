@@ -15,7 +15,17 @@ class IdentityHashesTest {
 
         private static final class Answer extends CompletableFuture<String> {}
 
+        private enum Lane {
+            ONLY
+        }
+
+        private record Route(int to, Lane lane) {}
+
         private Keys() {}
+
+        public static Object route() {
+            return new Route(1, Lane.ONLY);
+        }
 
         public static List<Object> create(String name) {
             return List.of(
@@ -38,5 +48,18 @@ class IdentityHashesTest {
                     first.get(i).getClass().getName());
         }
         assertNotEquals(first.hashCode(), create.invoke(null, "b").hashCode(), "a record's other components count");
+    }
+
+    /// Each loader has its own constants, as each JVM does.
+    @Test
+    void aRecordWithAnEnumRepeatsItsHash() throws ReflectiveOperationException {
+        assertEquals(routeOfNewLoader().hashCode(), routeOfNewLoader().hashCode());
+    }
+
+    private static Object routeOfNewLoader() throws ReflectiveOperationException {
+        return new PatchedClasses(List.of(), Map.of())
+                .loadClass(Keys.class.getName())
+                .getMethod("route")
+                .invoke(null);
     }
 }

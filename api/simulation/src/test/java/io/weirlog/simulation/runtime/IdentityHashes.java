@@ -19,7 +19,7 @@ import java.lang.constant.MethodTypeDesc;
 /// of streams or waiters would differ between runs.
 ///
 /// The JDK's classes cannot be changed. So `new Object()` creates a [Plain], and the hash of a record leaves out
-/// futures, lambdas and the like. A set of bare futures, lambdas or enums still needs an order of its own.
+/// enums, futures, lambdas and the like. A set of bare futures, lambdas or enums still needs an order of its own.
 public final class IdentityHashes {
     private static final String FIELD = "simulatedHash";
 
@@ -80,8 +80,12 @@ public final class IdentityHashes {
     }
 
     private static boolean getsIdentity(ConstantDesc argument) {
-        return argument instanceof DirectMethodHandleDesc getter
-                && isForeignWithoutHash(getter.invocationType().returnType());
+        if (!(argument instanceof DirectMethodHandleDesc getter)) {
+            return false;
+        }
+        var type = getter.invocationType().returnType();
+        return isForeignWithoutHash(type)
+                || (type.isClassOrInterface() && load(type).isEnum());
     }
 
     private static boolean isForeignWithoutHash(ClassDesc type) {
@@ -92,13 +96,16 @@ public final class IdentityHashes {
             return true;
         }
         try {
-            var name = type.packageName() + "." + type.displayName();
-            return Class.forName(name, false, IdentityHashes.class.getClassLoader())
-                    .getMethod("hashCode")
-                    .getDeclaringClass()
-                    .equals(Object.class);
+            return load(type).getMethod("hashCode").getDeclaringClass().equals(Object.class);
         } catch (NoSuchMethodException _) {
             return true; // An interface has the method only if it declares it, as List does.
+        }
+    }
+
+    private static Class<?> load(ClassDesc type) {
+        try {
+            var name = type.packageName() + "." + type.displayName();
+            return Class.forName(name, false, IdentityHashes.class.getClassLoader());
         } catch (ClassNotFoundException e) {
             throw new LinkageError(type.displayName() + " cannot be loaded", e);
         }
