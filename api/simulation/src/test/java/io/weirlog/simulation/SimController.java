@@ -175,6 +175,14 @@ final class SimController {
                 });
     }
 
+    /// Returns 0 if no broker is demoted.
+    long longestHoldMillis() {
+        return late.demotions().stream()
+                .mapToLong(demotion -> demotion.holdMillis())
+                .max()
+                .orElse(0);
+    }
+
     boolean hasDemotion() {
         return !late.demotions().isEmpty();
     }

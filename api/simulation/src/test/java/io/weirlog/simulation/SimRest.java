@@ -10,6 +10,10 @@ import java.util.stream.Stream;
 /// Brings the cluster to rest once the faults are over, and checks that it stays at rest.
 final class SimRest {
     private static final long REST_MICROS = 60_000_000;
+    /// The longest hold time of a demotion. It repeats the documented value, so that a longer one fails.
+    private static final long HOLD_MICROS_MAX = 72_000_000;
+    /// The part of the minute that remains after the second longest hold time.
+    private static final long AFTER_HOLD_MICROS = REST_MICROS - HOLD_MICROS_MAX / 2;
     /// A lower limit of the lag counts as this one.
     private static final long LAG_MILLIS_LEAST = 750;
 
@@ -121,16 +125,24 @@ final class SimRest {
     }
 
     void awaitRest() {
-        var untilMicros = world.nowMicros() + REST_MICROS;
+        var sinceMicros = world.nowMicros();
+        var untilMicros = sinceMicros;
         var unrest = unrest();
         while (unrest.isPresent()) {
+            untilMicros = Math.max(untilMicros, sinceMicros + restMicrosMax(cluster.controller.longestHoldMillis()));
             var step = Math.min(untilMicros, world.nowMicros() + 200_000);
             while (world.runNext(step)) {}
             unrest = unrest();
             if (unrest.isPresent() && world.nowMicros() >= untilMicros) {
-                throw new ClusterOracle.Violation("liveness: no rest after 60 s of peace: " + unrest.get());
+                throw new ClusterOracle.Violation("liveness: no rest after " + (untilMicros - sinceMicros) / 1_000_000
+                        + " s of peace: " + unrest.get());
             }
         }
+    }
+
+    /// A demoted broker stays out of the in-sync sets until its links have been good for its hold time.
+    static long restMicrosMax(long holdMillis) {
+        return Math.max(REST_MICROS, Math.min(holdMillis * 1000, HOLD_MICROS_MAX) + AFTER_HOLD_MICROS);
     }
 
     private Optional<String> unrest() {

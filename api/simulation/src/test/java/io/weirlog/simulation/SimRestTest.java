@@ -9,6 +9,14 @@ class SimRestTest {
     private static final long ROUND_MICROS = 1_000;
 
     @Test
+    void onlyTheLongestHoldOfADemotionProlongsTheMinute() {
+        assertEquals(60_000_000, SimRest.restMicrosMax(0));
+        assertEquals(60_000_000, SimRest.restMicrosMax(36_000));
+        assertEquals(96_000_000, SimRest.restMicrosMax(72_000));
+        assertEquals(96_000_000, SimRest.restMicrosMax(144_000));
+    }
+
+    @Test
     void onlyTheRoundsBeforeTheLastDuplicateAreAdded() {
         var world = new SimWorld(0, Optional.empty());
         var usual = SimRest.stillRoundsMax(world, ROUND_MICROS);
