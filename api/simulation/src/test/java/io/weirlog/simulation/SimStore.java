@@ -175,7 +175,11 @@ final class SimStore implements ObjectStore {
             life.checkAlive();
             life.sleep(delayMicros());
         }
-        sound.inject(this::faultOf);
+        // Only this call gets a fault. Other events run while a put waits for its body, and the oracles read then too.
+        sound.inject((call, key) -> {
+            sound.calm();
+            return faultOf(call, key);
+        });
         try {
             return request.send();
         } finally {
