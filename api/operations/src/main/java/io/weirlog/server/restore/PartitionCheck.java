@@ -69,20 +69,33 @@ final class PartitionCheck {
 
     /// Reads and validates the next object, and returns false if none was left or the time is up.
     boolean readNext(LongConsumer progress, BooleanSupplier hasTime) throws IOException {
-        if (isRead() || !hasTime.getAsBoolean()) {
+        if (isRead() || !hasTime.getAsBoolean() || !read(objects.get(objectsRead), progress, hasTime)) {
             return false;
-        }
-        var object = objects.get(objectsRead);
-        try {
-            if (!isLost(object) && !readBlocks(object, progress, hasTime)) {
-                return false;
-            }
-        } catch (IOException e) {
-            lost(object, object.offsets(), e);
-            damagedBlocks.remove(object);
         }
         objectsRead++;
         return true;
+    }
+
+    /// Makes [#writeRepaired] copy the objects that the rebuild has only guessed, because a sweep may delete them (A4).
+    /// A copy fails at a damaged block, so their losses are found now, even if the restore reads no other object.
+    void distrustRebuilt() throws IOException {
+        draft.distrustRebuilt();
+        var unread = draft.unread().stream().map(Loss::key).toList();
+        for (var object : objects) {
+            if (unread.contains(object.key())) {
+                var _ = read(object, _ -> {}, () -> true);
+            }
+        }
+    }
+
+    private boolean read(ArchivedObject object, LongConsumer progress, BooleanSupplier hasTime) throws IOException {
+        try {
+            return isLost(object) || readBlocks(object, progress, hasTime);
+        } catch (IOException e) {
+            lost(object, object.offsets(), e);
+            damagedBlocks.remove(object);
+            return true;
+        }
     }
 
     private boolean readBlocks(ArchivedObject object, LongConsumer progress, BooleanSupplier hasTime)

@@ -168,6 +168,9 @@ final class TopicRestore implements ReaderRestore.Target {
                     if (readsObjects()) {
                         read(check, progress, hasTime);
                     }
+                    if (sweepsSource()) {
+                        check.distrustRebuilt();
+                    }
                     // Another restore may have finished the topic, whose heads then belong to its leaders.
                     skipIfFinished(context.image());
                     describe(partition, check);
@@ -178,6 +181,12 @@ final class TopicRestore implements ReaderRestore.Target {
                     return check;
                 },
                 headsSeen::size);
+    }
+
+    /// In a folder that this cluster does not sweep, the restore's mark protects even the objects that no head names.
+    private boolean sweepsSource() {
+        var swept = context.image().state().archives().sweptPrefixes();
+        return swept.contains(plan.from().backup().name());
     }
 
     /// Copying validates each block anyway. The objects are read beforehand only to find all losses.

@@ -19,8 +19,10 @@ import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class PartitionCheckTest {
@@ -40,11 +42,15 @@ class PartitionCheckTest {
         }
     }
 
-    @Test
-    void anEarlierBackupIsNotCopiedWhileTheManifestAndAnObjectAreMissing() throws Exception {
+    private static TopicImage topic(Map<String, String> configs) {
         var brokers = List.of(new BrokerId(1));
         var partition = new PartitionImage(0, brokers, brokers, Optional.of(brokers.getFirst()), EPOCH, 0);
-        var topic = new TopicImage("prices", ID, List.of(partition), Map.of("cleanup.policy", "compact"));
+        return new TopicImage("prices", ID, List.of(partition), configs);
+    }
+
+    @Test
+    void anEarlierBackupIsNotCopiedWhileTheManifestAndAnObjectAreMissing() throws Exception {
+        var topic = topic(Map.of("cleanup.policy", "compact"));
         var _ = put(1, 0, 3);
         var current = put(2, 0, 5);
         var lostManifest = new ArchiveKey(2, 0, ArchiveKey.Kind.MANIFEST).in(FOLDER);
@@ -59,5 +65,29 @@ class PartitionCheckTest {
         var check = new PartitionCheck(store, topic, 0, head, System.currentTimeMillis());
         assertTrue(check.hasLosses());
         assertEquals(List.of(), check.soundObjects(false));
+    }
+
+    @Test
+    void aDamagedObjectOfARebuiltManifestIsALossAndTheOthersAreCopied() throws Exception {
+        var objects = List.of(put(1, 0, 1), put(2, 1, 2), put(3, 2, 3), put(4, 3, 4));
+        var first = objects.getFirst();
+        var lostManifest = new ArchiveKey(4, 0, ArchiveKey.Kind.MANIFEST).in(FOLDER);
+        var contents =
+                new ArchiveHead.Contents(lostManifest, 4 * first.sizeBytes(), 0, first.end(), first.sizeBytes(), 0);
+        var head = new ArchiveHead(Offset.ZERO, new Offset(4), Optional.of(EPOCH), 5, Optional.of(contents));
+        // The search for leader epochs skips this object.
+        Objects.requireNonNull(store.objects().get(objects.get(1).key()))[30] ^= 1;
+
+        var check = new PartitionCheck(store, topic(Map.of()), 0, head, System.currentTimeMillis());
+        check.distrustRebuilt();
+        assertTrue(check.hasLosses());
+
+        var keys = new AtomicLong();
+        var repaired = check.writeRepaired(kind -> new ArchiveKey(5, keys.incrementAndGet(), kind).in(FOLDER));
+        objects.forEach(object -> store.objects().remove(object.key()));
+        var after = new PartitionCheck(store, topic(Map.of()), 0, repaired, System.currentTimeMillis());
+        assertEquals(
+                List.of(false, true, false, false),
+                after.soundObjects(true).stream().map(ArchivedObject::isGap).toList());
     }
 }

@@ -102,6 +102,29 @@ class RestoreAftermathTest {
         }
     }
 
+    /// The lost manifest may have named other objects with the same records, and then a sweep deletes the ones found.
+    @Test
+    void aManifestRebuiltInTheOwnFolderNamesNoObjectThatASweepMayDelete() throws Exception {
+        try (var node = scene.startNode("one")) {
+            var client = node.client();
+            node.create("orders", 1, TIERED);
+            scene.archive(node, "orders", 100);
+            client.admin().deleteTopic("orders");
+            var found = scene.files("", ".records");
+            for (var manifest : scene.files("", ".manifest")) {
+                Files.delete(manifest);
+            }
+
+            assertEquals(
+                    List.of(),
+                    restore(client, RestoreOptions.deletedTopic("orders")).problems());
+            for (var object : found) {
+                Files.delete(object);
+            }
+            assertEquals(100, records(client, "orders").size());
+        }
+    }
+
     @Test
     void aRestoredTopicNeedsNoManifestOfTheOldCluster() throws Exception {
         var options = lostCluster();
