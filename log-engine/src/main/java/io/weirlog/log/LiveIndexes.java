@@ -130,7 +130,7 @@ final class LiveIndexes implements MappedIndexes.Owner {
     /// Whether the indexes are known to differ from the batches, or could not be checked.
     boolean areDoubtful() {
         var open = indexes;
-        return indexesDamaged || batchesDamaged || (open != null && open.areTimesFrozen());
+        return indexesDamaged || batchesDamaged || (open != null && open.areTimesDoubtful());
     }
 
     IndexFiles files() {
@@ -247,7 +247,7 @@ final class LiveIndexes implements MappedIndexes.Owner {
 
     /// Caches the largest timestamp of the finished indexes.
     void cacheLatestTimestamp() throws IOException {
-        if (!get().areTimesFrozen()) {
+        if (!get().areTimesDoubtful()) {
             var latest = get().largestTimestampMillis();
             latestTimestampMillis = latest < 0 ? OptionalLong.empty() : OptionalLong.of(latest);
         }

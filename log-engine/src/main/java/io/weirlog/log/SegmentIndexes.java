@@ -23,7 +23,8 @@ final class SegmentIndexes implements AutoCloseable {
     private int bytesSinceEntry;
     private long maxTimestampMillis;
     private long maxTimestampOffset;
-    private @Nullable CorruptLogException freezingDamage;
+    private @Nullable CorruptLogException hidingDamage;
+    private boolean areTimesFrozen;
 
     /// Holds the mapped memory until [#close]. The arena is created on first use, because closing one briefly pauses
     /// every thread of the process, and most partitions have empty indexes.
@@ -208,20 +209,26 @@ final class SegmentIndexes implements AutoCloseable {
         return maxTimestampMillis;
     }
 
-    /// Notes that damage has stopped the check of the time index, which may therefore lack the latest timestamp. The
-    /// index takes no more entries, because the check after the next start would begin behind the damage.
-    void freezeTimes(CorruptLogException damage) {
-        freezingDamage = damage;
+    /// Notes that damage has stopped the check of the time index, which may therefore lack the latest timestamp.
+    void doubtTimes(CorruptLogException damage) {
+        hidingDamage = damage;
     }
 
-    boolean areTimesFrozen() {
-        return freezingDamage != null;
+    /// As [#doubtTimes], for damage just after the last entry. The index takes no more entries, so that every later
+    /// check meets the same damage.
+    void freezeTimes(CorruptLogException damage) {
+        doubtTimes(damage);
+        areTimesFrozen = true;
+    }
+
+    boolean areTimesDoubtful() {
+        return hidingDamage != null;
     }
 
     /// @throws CorruptLogException if [#largestTimestampMillis] may be too small
     void checkLargestIsKnown() throws CorruptLogException {
-        if (freezingDamage != null) {
-            throw freezingDamage;
+        if (hidingDamage != null) {
+            throw hidingDamage;
         }
     }
 
@@ -303,7 +310,7 @@ final class SegmentIndexes implements AutoCloseable {
 
     /// Adds the entry for the segment's largest timestamp.
     void addLatestTime() throws IOException {
-        if (!areTimesFrozen()) {
+        if (!areTimesFrozen) {
             times.appendIfLater(maxTimestampMillis, maxTimestampOffset);
         }
     }

@@ -53,7 +53,7 @@ final class SegmentLookup {
     }
 
     /// Whether appends can continue with these indexes: their last entries match the batches. If a damaged batch
-    /// stops the search for a later timestamp, they can, but their [times are frozen][SegmentIndexes#freezeTimes].
+    /// stops the search for a later timestamp, they can, but their [times are in doubt][SegmentIndexes#doubtTimes].
     static boolean canBeContinued(Segment segment, SegmentIndexes found, int end, long endOffset) throws IOException {
         var lookup = new SegmentLookup(segment, () -> found, end, endOffset, endOffset);
         var offsets = found.offsets().entries();
@@ -61,9 +61,18 @@ final class SegmentLookup {
             return false;
         }
         try {
-            return lookup.endsWithLatest(found.times());
+            if (lookup.findsLaterAfterEntry(found.times())) {
+                return false;
+            }
         } catch (CorruptLogException e) {
             found.freezeTimes(e);
+            return true;
+        }
+        try {
+            return !lookup.findsLaterAtEnd(found.times());
+        } catch (CorruptLogException e) {
+            // Appends move the end away from this damage, so later checks would trust a frozen index.
+            found.doubtTimes(e);
             return true;
         }
     }
@@ -231,8 +240,15 @@ final class SegmentLookup {
     ///
     /// @throws CorruptLogException if a damaged batch may hide a later timestamp
     private boolean endsWithLatest(TimeIndex times) throws IOException {
-        return !findsLater(walkFrom(times.lastOffset()), times, CHECKED_BYTES_MAX)
-                && !findsLater(walkFromPosition(Math.max(0, end - 1)), times, end);
+        return !findsLaterAfterEntry(times) && !findsLaterAtEnd(times);
+    }
+
+    private boolean findsLaterAfterEntry(TimeIndex times) throws IOException {
+        return findsLater(walkFrom(times.lastOffset()), times, CHECKED_BYTES_MAX);
+    }
+
+    private boolean findsLaterAtEnd(TimeIndex times) throws IOException {
+        return findsLater(walkFromPosition(Math.max(0, end - 1)), times, end);
     }
 
     /// @param bytesMax limits the bytes checked after the last entry

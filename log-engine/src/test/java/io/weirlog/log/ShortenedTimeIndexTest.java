@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.common.Offset;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.Operation;
+import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;
 import java.io.IOException;
 import java.util.List;
@@ -129,6 +130,22 @@ class ShortenedTimeIndexTest {
             index.truncate(TimeIndex.ENTRY_BYTES);
         }
         try (var log = CrashRun.open(disk, CONFIG)) {
+            assertEquals(new RetentionResult(0, 0), log.applyRetention(LATEST + 1, log.logEndOffset()));
+        }
+    }
+
+    /// The index is intact, and the last batch has a wrong bit in its time. Appends then hide it from the check.
+    @Test
+    void timesThatAreAppendedBehindADamagedEndAreIndexed() throws IOException {
+        disk.useClock(() -> LATEST);
+        writeLongPlateau(false, TestLogs.NOW);
+        var segment = LogFileNames.segmentFile(CrashRun.DIRECTORY, 0, LogFileNames.LOG);
+        var batchBytes = disk.sizeBytes(segment) / 1002;
+        disk.flipBit(segment, (1001 * batchBytes + BatchFormat.MAX_TIMESTAMP_AT + 1) * Byte.SIZE);
+        try (var log = CrashRun.open(disk, CONFIG)) {
+            append(log, LATEST);
+            append(log, TestLogs.NOW);
+            log.roll();
             assertEquals(new RetentionResult(0, 0), log.applyRetention(LATEST + 1, log.logEndOffset()));
         }
     }
