@@ -262,6 +262,9 @@ final class SegmentLookup {
                     return true;
                 }
                 bytes += header.baseOffset() > times.lastOffset() ? header.sizeBytes() : 0;
+                if (bytes >= bytesMax) {
+                    headers.validateCrc(); // A damaged length must not end the check.
+                }
             }
             return false;
         }

@@ -150,6 +150,27 @@ class ShortenedTimeIndexTest {
         }
     }
 
+    /// The second batch claims 64 KiB too many. That exceeds the file at the first start, but not at the second.
+    @Test
+    void aDamagedLengthStopsTheCheckAlsoAfterTheSegmentHasGrown() throws IOException {
+        try (var log = CrashRun.open(disk, CONFIG)) {
+            log.beginEpoch(TestLogs.EPOCH);
+            for (var i = 0; i < 3; i++) {
+                append(log, TestLogs.NOW);
+            }
+        }
+        var segment = LogFileNames.segmentFile(CrashRun.DIRECTORY, 0, LogFileNames.LOG);
+        disk.flipBit(segment, (disk.sizeBytes(segment) / 3 + BatchFormat.LENGTH_AT + 1) * Byte.SIZE);
+        for (var start = 1; start <= 2; start++) {
+            try (var log = CrashRun.open(disk, CONFIG)) {
+                for (var i = 0; i < 20; i++) {
+                    append(log, LATEST);
+                }
+                assertEquals(new Offset(3 + 20L * start), log.logEndOffset());
+            }
+        }
+    }
+
     @Test
     void aSegmentThatIsCompletedAnewHasItsNewTime() throws IOException {
         write(true);
