@@ -167,6 +167,7 @@ final class IndexFiles {
     private SegmentIndexes fill(SegmentIndexes empty, int sizeBytes) throws IOException {
         try (var headers = new HeaderCursor(segment, sizeBytes)) {
             while (headers.next()) {
+                headers.validateOddTime();
                 empty.add(headers.header(), headers.position());
             }
             return empty;

@@ -222,6 +222,7 @@ final class SegmentLookup {
         var latest = -1L;
         try (var headers = walk()) {
             while (headers.next()) {
+                headers.validateOddTime();
                 if (headers.header().recordCount() > 0) {
                     latest = Math.max(latest, headers.header().maxTimestamp());
                 }
@@ -256,6 +257,7 @@ final class SegmentLookup {
         try (var headers = walk) {
             var bytes = 0;
             while (bytes < bytesMax && headers.next()) {
+                headers.validateOddTime();
                 var header = headers.header();
                 if (header.recordCount() > 0 && header.maxTimestamp() > times.lastTimestampMillis()) {
                     headers.validateCrc();

@@ -93,6 +93,28 @@ class ShortenedTimeIndexTest {
         }
     }
 
+    /// The batch with the latest time is 35 years older (byte 37), or has no record (byte 60).
+    @ParameterizedTest
+    @CsvSource({"lost, 37", "lost, 60", "0, 37", "0, 60", "2, 37", "2, 60"})
+    void retentionDoesNotBelieveAHeaderThatLostItsTime(String entriesKept, long damagedByte) throws IOException {
+        disk.useClock(() -> LATEST);
+        write(true);
+        var times = LogFileNames.segmentFile(CrashRun.DIRECTORY, 0, LogFileNames.TIME_INDEX);
+        if (entriesKept.equals("lost")) {
+            disk.delete(times);
+        } else {
+            try (var index = disk.openForWrite(times)) {
+                index.truncate(Long.parseLong(entriesKept) * TimeIndex.ENTRY_BYTES);
+            }
+        }
+        var segment = LogFileNames.segmentFile(CrashRun.DIRECTORY, 0, LogFileNames.LOG);
+        var batchBytes = disk.sizeBytes(segment) / 24;
+        disk.flipBit(segment, (3 * batchBytes + damagedByte) * Byte.SIZE);
+        try (var log = CrashRun.open(disk, CONFIG)) {
+            assertEquals(new RetentionResult(0, 0), log.applyRetention(LATEST + 1, log.logEndOffset()));
+        }
+    }
+
     /// The first batch is followed by 5 MB that are not later.
     private void writeLongPlateau(boolean rolled, long lastTimeMillis) throws IOException {
         try (var log = CrashRun.open(disk, CONFIG)) {
