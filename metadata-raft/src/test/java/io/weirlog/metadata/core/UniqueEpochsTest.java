@@ -16,12 +16,14 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.metadata.controller.LogReview;
+import io.weirlog.metadata.image.HistoryPosition;
 import io.weirlog.metadata.image.Leaps;
 import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.metadata.image.PartitionLineage;
 import io.weirlog.metadata.image.Recovery;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -223,6 +225,20 @@ class UniqueEpochsTest extends RecoveryScenario {
         skipAfterStop(1);
         assertEquals("LEAD 2 [1]", review(log(2, 5, HIGHER, 6)));
         assertEquals(List.of(new Fork(0, 0, Map.of(HIGHER, 6L))), forks());
+    }
+
+    /// An exception of M7: the skipped log may as well be of the lost history, with the same records.
+    @Test
+    void skippingABrokerBeforeItsReportSendsReadersOnlyToTheEnd() {
+        cluster.fence(2);
+        cluster.accepted(command(new HistoryRequest.Open(Optional.of(new HistoryPosition(1, 2, 99)), NOW)));
+        cluster.fence(1);
+        report(2, true, id());
+        cluster.unfence(2);
+        report(3, false);
+        cluster.accepted(command(new HistoryRequest.Proceed()));
+        assertEquals("LEAD 2 [1]", review(log(2, 5, 0, 6)));
+        assertEquals(List.of(new Fork(6, 0, Map.of())), forks());
     }
 
     @Test
