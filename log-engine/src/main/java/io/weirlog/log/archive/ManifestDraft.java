@@ -148,9 +148,18 @@ public final class ManifestDraft {
 
     /// Makes [#write] copy the newest rebuilt objects that no digest proves, as many as a page holds. A sweep may
     /// be deleting them, while the store hides every trace of the objects that the head really names.
-    /// Damaged ones become [#unread].
-    public void distrustRebuilt() throws IOException {
+    public void contestUnproven() {
         List.copyOf(unproven).reversed().stream().limit(Manifest.PAGE_ENTRIES).forEach(contested::add);
+    }
+
+    /// Returns the objects that [#write] still has to copy.
+    public List<ArchivedObject> uncopied() {
+        return contested.stream().map(Manifest.Entry::object).toList();
+    }
+
+    /// Calls [#contestUnproven], and reads the objects to copy. Damaged ones become [#unread].
+    public void distrustRebuilt() throws IOException {
+        contestUnproven();
         for (var entry : contested) {
             if (!withoutEpochs.contains(entry.object())) {
                 withoutEpochs.addAll(new EpochSearch(store, List.of(entry.object()), _ -> {}).run());
@@ -277,7 +286,7 @@ public final class ManifestDraft {
         }
     }
 
-    /// Stores the changed pages and the manifest.
+    /// Stores the changed pages and the manifest. A call after a failure does not repeat the finished copies.
     ///
     /// @param newKey returns a key that was never used
     /// @return the head that names them, with the offsets and the version of the former one
@@ -286,10 +295,11 @@ public final class ManifestDraft {
             return head;
         }
         completeEpochs();
-        for (var entry : contested) {
+        for (var entry : List.copyOf(contested)) {
             add(new Manifest.Entry(
                     ObjectCopy.put(store, entry.object(), newKey.apply(ArchiveKey.Kind.RECORDS)),
                     entry.uploadedMillis()));
+            contested.remove(entry);
         }
         var writer = new ManifestWriter(store, head, newKey, nowMillis);
         return writer.write(

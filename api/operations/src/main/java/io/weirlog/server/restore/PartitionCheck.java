@@ -20,6 +20,7 @@ import io.weirlog.v1.MissingRange;
 import io.weirlog.v1.RestoredPartition;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,15 +78,24 @@ final class PartitionCheck {
     }
 
     /// Makes [#writeRepaired] copy the objects that the rebuild has only guessed, because a sweep may delete them (A4).
-    /// A copy fails at a damaged block, so their losses are found now, even if the restore reads no other object.
-    void distrustRebuilt() throws IOException {
-        draft.distrustRebuilt();
-        var unread = draft.unread().stream().map(Loss::key).toList();
-        for (var object : objects) {
-            if (unread.contains(object.key())) {
-                var _ = read(object, _ -> {}, () -> true);
-            }
-        }
+    ///
+    /// @return the objects that need [#readWhole] first, because a copy fails at a damaged block
+    List<ArchivedObject> distrustRebuilt() {
+        draft.contestUnproven();
+        var needed = new HashSet<String>();
+        draft.uncopied().forEach(object -> needed.add(object.key()));
+        draft.unread().forEach(loss -> needed.add(loss.key()));
+        return objects.subList(objectsRead, objects.size()).stream()
+                .filter(object -> needed.contains(object.key()))
+                .toList();
+    }
+
+    void readWhole(ArchivedObject object) throws IOException {
+        var _ = read(object, _ -> {}, () -> true);
+    }
+
+    int copiesLeft() {
+        return draft.uncopied().size();
     }
 
     private boolean read(ArchivedObject object, LongConsumer progress, BooleanSupplier hasTime) throws IOException {

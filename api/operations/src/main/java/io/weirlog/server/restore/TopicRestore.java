@@ -36,6 +36,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
@@ -169,7 +170,7 @@ final class TopicRestore implements ReaderRestore.Target {
                         read(check, progress, hasTime);
                     }
                     if (sweepsSource()) {
-                        check.distrustRebuilt();
+                        distrustRebuilt(check);
                     }
                     // Another restore may have finished the topic, whose heads then belong to its leaders.
                     skipIfFinished(context.image());
@@ -187,6 +188,15 @@ final class TopicRestore implements ReaderRestore.Target {
     private boolean sweepsSource() {
         var swept = context.image().state().archives().sweptPrefixes();
         return swept.contains(plan.from().backup().name());
+    }
+
+    private void distrustRebuilt(PartitionCheck check) {
+        for (var object : check.distrustRebuilt()) {
+            calls.retry(() -> {
+                check.readWhole(object);
+                return object;
+            });
+        }
     }
 
     /// Copying validates each block anyway. The objects are read beforehand only to find all losses.
@@ -253,8 +263,13 @@ final class TopicRestore implements ReaderRestore.Target {
                 && !check.wasRebuilt()) {
             return;
         }
-        var written = calls.retry(() -> check.writeRepaired(kind ->
-                new ArchiveKey(head.version(), ThreadLocalRandom.current().nextLong(), kind).in(folder)));
+        Function<ArchiveKey.Kind, String> newKey = kind -> {
+            // The copies may take long, and this broker runs no other restore meanwhile.
+            calls.checkCancelled();
+            long random = ThreadLocalRandom.current().nextLong();
+            return new ArchiveKey(head.version(), random, kind).in(folder);
+        };
+        var written = calls.retry(() -> check.writeRepaired(newKey), check::copiesLeft);
         var epoch = created().partitions().get(partition).leaderEpoch();
         calls.propose(new MetadataCommand.AlterArchive(
                 Uuids.newRequestId(),

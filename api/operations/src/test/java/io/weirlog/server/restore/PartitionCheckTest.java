@@ -1,6 +1,7 @@
 package io.weirlog.server.restore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.ArchiveHead;
@@ -15,6 +16,7 @@ import io.weirlog.log.archive.ArchivedObject;
 import io.weirlog.log.archive.ObjectWriter;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.log.store.ObjectStore;
+import io.weirlog.log.store.StoreException;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.List;
@@ -31,6 +33,7 @@ class PartitionCheckTest {
     private static final LeaderEpoch EPOCH = new LeaderEpoch(0);
 
     private final FaultyStore store = new FaultyStore();
+    private final AtomicLong keys = new AtomicLong();
 
     private ArchivedObject put(long version, long start, long end) throws Exception {
         try (var writer = new ObjectWriter(new Offset(start), 100)) {
@@ -67,23 +70,51 @@ class PartitionCheckTest {
         assertEquals(List.of(), check.soundObjects(false));
     }
 
+    /// Checks a head whose manifest is lost, as a restore does that skips the reading.
+    private PartitionCheck rebuilt(Offset start, List<ArchivedObject> objects) throws Exception {
+        var first = objects.getFirst();
+        var lostManifest = new ArchiveKey(4, 0, ArchiveKey.Kind.MANIFEST).in(FOLDER);
+        long sizeBytes = objects.stream().mapToLong(ArchivedObject::sizeBytes).sum();
+        var contents = new ArchiveHead.Contents(lostManifest, sizeBytes, 0, first.end(), first.sizeBytes(), 0);
+        var head = new ArchiveHead(start, objects.getLast().end(), Optional.of(EPOCH), 5, Optional.of(contents));
+        var check = new PartitionCheck(store, topic(Map.of()), 0, head, System.currentTimeMillis());
+        for (var object : check.distrustRebuilt()) {
+            check.readWhole(object);
+        }
+        return check;
+    }
+
+    private String newKey(ArchiveKey.Kind kind) {
+        return new ArchiveKey(5, keys.incrementAndGet(), kind).in(FOLDER);
+    }
+
+    @Test
+    void aFailureOfTheStoreRepeatsNoFinishedCopy() throws Exception {
+        var check = rebuilt(Offset.ZERO, List.of(put(1, 0, 1), put(2, 1, 2), put(3, 2, 3), put(4, 3, 4)));
+        var puts = new AtomicLong();
+        store.inject((call, _) -> {
+            boolean fails = call == FaultyStore.Call.PUT && puts.incrementAndGet() % 2 == 0;
+            return fails ? FaultyStore.Fault.UNAVAILABLE : FaultyStore.Fault.NONE;
+        });
+        for (int left = 3; left >= 0; left--) {
+            assertThrows(StoreException.class, () -> check.writeRepaired(this::newKey));
+            assertEquals(left, check.copiesLeft());
+        }
+
+        var _ = check.writeRepaired(this::newKey);
+        assertEquals(9, store.objects().size(), "four objects, their copies and the manifest");
+    }
+
     @Test
     void aDamagedObjectOfARebuiltManifestIsALossAndTheOthersAreCopied() throws Exception {
         var objects = List.of(put(1, 0, 1), put(2, 1, 2), put(3, 2, 3), put(4, 3, 4));
-        var first = objects.getFirst();
-        var lostManifest = new ArchiveKey(4, 0, ArchiveKey.Kind.MANIFEST).in(FOLDER);
-        var contents =
-                new ArchiveHead.Contents(lostManifest, 4 * first.sizeBytes(), 0, first.end(), first.sizeBytes(), 0);
-        var head = new ArchiveHead(Offset.ZERO, new Offset(4), Optional.of(EPOCH), 5, Optional.of(contents));
         // The search for leader epochs skips this object.
         Objects.requireNonNull(store.objects().get(objects.get(1).key()))[30] ^= 1;
 
-        var check = new PartitionCheck(store, topic(Map.of()), 0, head, System.currentTimeMillis());
-        check.distrustRebuilt();
+        var check = rebuilt(Offset.ZERO, objects);
         assertTrue(check.hasLosses());
 
-        var keys = new AtomicLong();
-        var repaired = check.writeRepaired(kind -> new ArchiveKey(5, keys.incrementAndGet(), kind).in(FOLDER));
+        var repaired = check.writeRepaired(this::newKey);
         objects.forEach(object -> store.objects().remove(object.key()));
         var after = new PartitionCheck(store, topic(Map.of()), 0, repaired, System.currentTimeMillis());
         assertEquals(
