@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Finds out which records of one head the store still has. It blocks.
@@ -70,7 +71,7 @@ final class PartitionCheck {
 
     /// Reads and validates the next object, and returns false if none was left or the time is up.
     boolean readNext(LongConsumer progress, BooleanSupplier hasTime) throws IOException {
-        if (isRead() || !hasTime.getAsBoolean() || !read(objects.get(objectsRead), progress, hasTime)) {
+        if (isRead() || !hasTime.getAsBoolean() || !read(objects.get(objectsRead), head.start(), progress, hasTime)) {
             return false;
         }
         objectsRead++;
@@ -85,22 +86,30 @@ final class PartitionCheck {
         var needed = new HashSet<String>();
         draft.uncopied().forEach(object -> needed.add(object.key()));
         draft.unread().forEach(loss -> needed.add(loss.key()));
-        return objects.subList(objectsRead, objects.size()).stream()
+        // The earlier reading has left out the blocks of deleted records.
+        return IntStream.range(0, objects.size())
+                .filter(index -> index >= objectsRead || hasDeletedRecords(objects.get(index)))
+                .mapToObj(objects::get)
                 .filter(object -> needed.contains(object.key()))
                 .toList();
     }
 
+    private boolean hasDeletedRecords(ArchivedObject object) {
+        return object.start().isBefore(head.start());
+    }
+
     void readWhole(ArchivedObject object) throws IOException {
-        var _ = read(object, _ -> {}, () -> true);
+        var _ = read(object, object.start(), _ -> {}, () -> true);
     }
 
     int copiesLeft() {
         return draft.uncopied().size();
     }
 
-    private boolean read(ArchivedObject object, LongConsumer progress, BooleanSupplier hasTime) throws IOException {
+    private boolean read(ArchivedObject object, Offset from, LongConsumer progress, BooleanSupplier hasTime)
+            throws IOException {
         try {
-            return isLost(object) || readBlocks(object, progress, hasTime);
+            return isLost(object) || readBlocks(object, from, progress, hasTime);
         } catch (IOException e) {
             lost(object, object.offsets(), e);
             damagedBlocks.remove(object);
@@ -108,7 +117,7 @@ final class PartitionCheck {
         }
     }
 
-    private boolean readBlocks(ArchivedObject object, LongConsumer progress, BooleanSupplier hasTime)
+    private boolean readBlocks(ArchivedObject object, Offset from, LongConsumer progress, BooleanSupplier hasTime)
             throws IOException {
         var reader = ObjectReader.open(store, object);
         var blocks = reader.footer().blocks();
@@ -118,14 +127,18 @@ final class PartitionCheck {
                 return false;
             }
             try {
-                if (block.end().isAfter(head.start()) && !isDamaged(block)) {
+                if (block.end().isAfter(from) && !isDamaged(block)) {
                     reader.copy(block, _ -> {});
                 }
             } catch (DamagedObjectException e) {
-                var offsets =
-                        new OffsetRange(block.start(), block.equals(blocks.getLast()) ? object.end() : block.end());
-                lost(object, offsets, e);
-                damagedBlocks.computeIfAbsent(object, _ -> new ArrayList<>()).add(offsets);
+                // A block of deleted records is no loss, but its object must be copied without it.
+                var damaged = damagedBlocks.computeIfAbsent(object, _ -> new ArrayList<>());
+                if (block.end().isAfter(head.start())) {
+                    var end = block.equals(blocks.getLast()) ? object.end() : block.end();
+                    var offsets = new OffsetRange(block.start(), end);
+                    lost(object, offsets, e);
+                    damaged.add(offsets);
+                }
             }
             progress.accept(block.sizeBytes());
         }

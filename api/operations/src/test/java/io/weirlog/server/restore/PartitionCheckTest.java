@@ -1,6 +1,7 @@
 package io.weirlog.server.restore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.log.EmptyBatch;
 import io.weirlog.log.LogSlice;
+import io.weirlog.log.OffsetRange;
 import io.weirlog.log.archive.ArchiveKey;
 import io.weirlog.log.archive.ArchivedObject;
 import io.weirlog.log.archive.ObjectWriter;
@@ -19,6 +21,7 @@ import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreException;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.record.BatchFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,9 +38,12 @@ class PartitionCheckTest {
     private final FaultyStore store = new FaultyStore();
     private final AtomicLong keys = new AtomicLong();
 
+    /// Stores an object with one block for each offset.
     private ArchivedObject put(long version, long start, long end) throws Exception {
-        try (var writer = new ObjectWriter(new Offset(start), 100)) {
-            writer.append(LogSlice.ofCopy(EmptyBatch.of(start, end, EPOCH), new Offset(start), new Offset(end)));
+        try (var writer = new ObjectWriter(new Offset(start), 1)) {
+            for (long at = start; at < end; at++) {
+                writer.append(LogSlice.ofCopy(EmptyBatch.of(at, at + 1, EPOCH), new Offset(at), new Offset(at + 1)));
+            }
             var object = writer.finish(new Offset(end), List.of())
                     .describe(new ArchiveKey(version, start, ArchiveKey.Kind.RECORDS).in(FOLDER));
             store.put(object.key(), new ObjectStore.Body(object.sizeBytes(), writer::open));
@@ -103,6 +109,25 @@ class PartitionCheckTest {
 
         var _ = check.writeRepaired(this::newKey);
         assertEquals(9, store.objects().size(), "four objects, their copies and the manifest");
+    }
+
+    @Test
+    void aDamagedBlockOfDeletedRecordsIsNoLossAndIsNotCopied() throws Exception {
+        var objects = List.of(put(1, 0, 3), put(2, 3, 4));
+        var bytes = store.objects().get(objects.getFirst().key());
+        // The search for leader epochs skips the second block.
+        Objects.requireNonNull(bytes)[BatchFormat.HEADER_BYTES + 30] ^= 1;
+
+        var check = rebuilt(new Offset(2), objects);
+        assertFalse(check.hasLosses());
+
+        var repaired = check.writeRepaired(this::newKey);
+        objects.forEach(object -> store.objects().remove(object.key()));
+        var after = new PartitionCheck(store, topic(Map.of()), 0, repaired, System.currentTimeMillis());
+        assertEquals(
+                List.of(OffsetRange.of(2, 3), OffsetRange.of(3, 4)),
+                after.soundObjects(true).stream().map(ArchivedObject::offsets).toList());
+        assertFalse(after.soundObjects(true).stream().anyMatch(ArchivedObject::isGap));
     }
 
     @Test
