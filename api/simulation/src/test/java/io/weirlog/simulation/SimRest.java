@@ -129,7 +129,8 @@ final class SimRest {
         var untilMicros = sinceMicros;
         var unrest = unrest();
         while (unrest.isPresent()) {
-            untilMicros = Math.max(untilMicros, sinceMicros + restMicrosMax(cluster.controller.longestHoldMillis()));
+            var limitMicros = restMicrosMax(cluster.controller.longestHoldMillis(), world.nowMicros() - sinceMicros);
+            untilMicros = Math.max(untilMicros, sinceMicros + limitMicros);
             var step = Math.min(untilMicros, world.nowMicros() + 200_000);
             while (world.runNext(step)) {}
             unrest = unrest();
@@ -140,9 +141,11 @@ final class SimRest {
         }
     }
 
-    /// A demoted broker stays out of the in-sync sets until its links have been good for its hold time.
-    static long restMicrosMax(long holdMillis) {
-        return Math.max(REST_MICROS, Math.min(holdMillis * 1000, HOLD_MICROS_MAX) + AFTER_HOLD_MICROS);
+    /// A demoted broker stays out of the in-sync sets until its links have been good for its hold time. Only the part
+    /// of a hold that has passed counts, because a restart or another controller may end the demotion early.
+    static long restMicrosMax(long holdMillis, long waitedMicros) {
+        long heldMicros = Math.min(waitedMicros, Math.min(holdMillis * 1000, HOLD_MICROS_MAX));
+        return Math.max(REST_MICROS, heldMicros + AFTER_HOLD_MICROS);
     }
 
     private Optional<String> unrest() {

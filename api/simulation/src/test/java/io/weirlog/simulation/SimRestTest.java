@@ -10,10 +10,16 @@ class SimRestTest {
 
     @Test
     void onlyTheLongestHoldOfADemotionProlongsTheMinute() {
-        assertEquals(60_000_000, SimRest.restMicrosMax(0));
-        assertEquals(60_000_000, SimRest.restMicrosMax(36_000));
-        assertEquals(96_000_000, SimRest.restMicrosMax(72_000));
-        assertEquals(96_000_000, SimRest.restMicrosMax(144_000));
+        assertEquals(60_000_000, SimRest.restMicrosMax(0, 90_000_000));
+        assertEquals(60_000_000, SimRest.restMicrosMax(36_000, 90_000_000));
+        assertEquals(96_000_000, SimRest.restMicrosMax(72_000, 90_000_000));
+        assertEquals(96_000_000, SimRest.restMicrosMax(144_000, 90_000_000));
+    }
+
+    @Test
+    void aHoldProlongsTheMinuteOnlyWhileItLasts() {
+        assertEquals(60_000_000, SimRest.restMicrosMax(72_000, 1_000_000));
+        assertEquals(74_000_000, SimRest.restMicrosMax(72_000, 50_000_000));
     }
 
     @Test
