@@ -63,21 +63,18 @@ record BrokerRegistration(
 
     private MetadataReply.BrokerRegistered register(Optional<BrokerEpoch> cleanlyStopped)
             throws NodeStartException, InterruptedException {
-        long occupiedMaxNanos =
-                TimeUnit.MILLISECONDS.toNanos(2L * config.cluster().liveness().sessionTimeoutMillis() + 2_000);
-        var reply = propose(cleanlyStopped);
-        // Start the timeout after the first reply: there may have been no active controller for hours.
-        long answeredNanos = System.nanoTime();
+        // Answers are counted instead of time, because nobody fences the former process while no controller is active.
+        long occupiedAnswersMax = (2L * config.cluster().liveness().sessionTimeoutMillis() + 2_000) / RETRY_MILLIS;
         var logged = "";
-        while (true) {
-            switch (reply) {
+        for (long answers = 0; ; answers++) {
+            boolean mayYetBeFenced = answers < occupiedAnswersMax;
+            switch (propose(cleanlyStopped)) {
                 case MetadataReply.BrokerRegistered registered -> {
                     return registered;
                 }
                 case MetadataReply.Rejected(var reason, var message)
                 when reason == RejectReason.STALE_BROKER_EPOCH
-                        || (reason == RejectReason.BROKER_IN_SERVICE
-                                && System.nanoTime() - answeredNanos < occupiedMaxNanos) -> {
+                        || (reason == RejectReason.BROKER_IN_SERVICE && mayYetBeFenced) -> {
                     if (!message.equals(logged)) {
                         LOG.info("waiting to register: {}", message);
                         logged = message;
@@ -93,7 +90,6 @@ record BrokerRegistration(
             if (stopping.await(RETRY_MILLIS, TimeUnit.MILLISECONDS)) {
                 throw new NodeStartException("the node stops");
             }
-            reply = propose(cleanlyStopped);
         }
     }
 

@@ -80,8 +80,8 @@ class BrokerRegistrationTest {
                 new CountDownLatch(1));
     }
 
-    /// After a loss of power: the metadata still have the broker in service, and the controllers are a majority
-    /// later than it asks.
+    /// After a loss of power: the metadata still have the broker in service, and the first active controller
+    /// resigns before it has fenced the broker.
     @Test
     @Tag("slow")
     void howLongTheControllersWereAwayDoesNotCount() throws Exception {
@@ -89,11 +89,10 @@ class BrokerRegistrationTest {
         var _ = CompletableFuture.runAsync(
                 () -> unavailable.completeExceptionally(new MetadataUnavailableException("none leads", true, null)),
                 CompletableFuture.delayedExecutor(OUTAGE_MILLIS, TimeUnit.MILLISECONDS));
+        var occupied = CompletableFuture.<MetadataReply>completedFuture(
+                new MetadataReply.Rejected(RejectReason.BROKER_IN_SERVICE, "it may still live"));
         var answers = new ArrayDeque<>(List.<CompletableFuture<MetadataReply>>of(
-                unavailable,
-                CompletableFuture.completedFuture(
-                        new MetadataReply.Rejected(RejectReason.BROKER_IN_SERVICE, "it may still live")),
-                CompletableFuture.completedFuture(REGISTERED)));
+                occupied, unavailable, occupied, CompletableFuture.completedFuture(REGISTERED)));
         assertEquals(REGISTERED, registration(_ -> answers.remove()).register(cleanStop));
     }
 
