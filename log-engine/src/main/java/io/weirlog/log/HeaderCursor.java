@@ -139,10 +139,11 @@ final class HeaderCursor implements AutoCloseable {
     }
 
     /// Validates the CRC if the header's latest timestamp may have been lost or lowered. Sound batches rarely have no
-    /// records or end before their base timestamp, so a walk still skips most records.
+    /// records or end before their first timestamp, so a walk still skips most records.
     void validateOddTime() throws IOException {
         var header = header();
-        if (header.recordCount() <= 0 || header.maxTimestamp() < header.baseTimestamp()) {
+        if (header.recordCount() <= 0
+                || header.maxTimestamp() < header.firstTimestamp().orElse(-1)) {
             validateCrc();
         }
     }

@@ -256,7 +256,8 @@ final class SegmentLookup {
     private static boolean findsLater(HeaderCursor walk, TimeIndex times, int bytesMax) throws IOException {
         try (var headers = walk) {
             var bytes = 0;
-            while (bytes < bytesMax && headers.next()) {
+            // The step beyond the limit reveals a damaged length, which must not end the check.
+            while (headers.next() && bytes < bytesMax) {
                 headers.validateOddTime();
                 var header = headers.header();
                 if (header.recordCount() > 0 && header.maxTimestamp() > times.lastTimestampMillis()) {
@@ -264,9 +265,6 @@ final class SegmentLookup {
                     return true;
                 }
                 bytes += header.baseOffset() > times.lastOffset() ? header.sizeBytes() : 0;
-                if (bytes >= bytesMax) {
-                    headers.validateCrc(); // A damaged length must not end the check.
-                }
             }
             return false;
         }

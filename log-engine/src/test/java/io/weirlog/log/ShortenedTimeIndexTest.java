@@ -8,6 +8,7 @@ import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.Operation;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;
+import io.weirlog.record.TimestampType;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -190,6 +191,38 @@ class ShortenedTimeIndexTest {
                 }
                 assertEquals(new Offset(3 + 20L * start), log.logEndOffset());
             }
+        }
+    }
+
+    /// The index is intact. One of these batches reaches the check's limit.
+    @ParameterizedTest
+    @ValueSource(ints = {12, 13, 14, 15})
+    void aDamagedRecordDoesNotFailTheSearchOfLaterSegments(long damagedBatch) throws IOException {
+        writeLongPlateau(true, TestLogs.NOW);
+        var segment = LogFileNames.segmentFile(CrashRun.DIRECTORY, 0, LogFileNames.LOG);
+        disk.flipBit(segment, (damagedBatch * (disk.sizeBytes(segment) / 1002) + 100) * Byte.SIZE);
+        try (var log = CrashRun.open(disk, CONFIG)) {
+            append(log, LATEST);
+            assertEquals(
+                    Optional.of(new TimestampAndOffset(LATEST, new Offset(1002))),
+                    log.times().findByTimestamp(LATEST, log.logEndOffset()));
+        }
+    }
+
+    /// The producer's clock is ahead, so each batch has a latest timestamp before its base timestamp.
+    @Test
+    void aTruncationReadsNoRecordsOfBatchesWithAppendTimes() throws IOException {
+        var config =
+                LogConfig.builder().timestampType(TimestampType.LOG_APPEND_TIME).build();
+        try (var log = CrashRun.open(disk, config)) {
+            log.beginEpoch(TestLogs.EPOCH);
+            for (var i = 0; i < 3; i++) {
+                append(log, Long.MAX_VALUE / 2);
+            }
+            disk.flipBit(LogFileNames.segmentFile(CrashRun.DIRECTORY, 0, LogFileNames.LOG), 100L * Byte.SIZE);
+            log.cuts().truncateTo(new Offset(2));
+            append(log, LATEST);
+            assertEquals(new Offset(3), log.logEndOffset());
         }
     }
 
