@@ -79,10 +79,12 @@ final class PartitionCheck {
     }
 
     /// Makes [#writeRepaired] copy the objects that the rebuild has only guessed, because a sweep may delete them (A4).
-    ///
-    /// @return the objects that need [#readWhole] first, because a copy fails at a damaged block
-    List<ArchivedObject> distrustRebuilt() {
+    void contestUnproven() {
         draft.contestUnproven();
+    }
+
+    /// Returns the objects that need [#readWhole] before [#writeRepaired], which would fail at a damaged block of them.
+    List<ArchivedObject> suspects() {
         var needed = new HashSet<String>();
         draft.uncopied().forEach(object -> needed.add(object.key()));
         draft.unread().forEach(loss -> needed.add(loss.key()));

@@ -170,8 +170,9 @@ final class TopicRestore implements ReaderRestore.Target {
                         read(check, progress, hasTime);
                     }
                     if (sweepsSource()) {
-                        distrustRebuilt(check);
+                        check.contestUnproven();
                     }
+                    readSuspects(check);
                     // Another restore may have finished the topic, whose heads then belong to its leaders.
                     skipIfFinished(context.image());
                     describe(partition, check);
@@ -190,8 +191,8 @@ final class TopicRestore implements ReaderRestore.Target {
         return swept.contains(plan.from().backup().name());
     }
 
-    private void distrustRebuilt(PartitionCheck check) {
-        for (var object : check.distrustRebuilt()) {
+    private void readSuspects(PartitionCheck check) {
+        for (var object : check.suspects()) {
             calls.retry(() -> {
                 check.readWhole(object);
                 return object;

@@ -77,14 +77,17 @@ class PartitionCheckTest {
     }
 
     /// Checks a head whose manifest is lost, as a restore does that skips the reading.
-    private PartitionCheck rebuilt(Offset start, List<ArchivedObject> objects) throws Exception {
+    private PartitionCheck rebuilt(Offset start, List<ArchivedObject> objects, boolean isSwept) throws Exception {
         var first = objects.getFirst();
         var lostManifest = new ArchiveKey(4, 0, ArchiveKey.Kind.MANIFEST).in(FOLDER);
         long sizeBytes = objects.stream().mapToLong(ArchivedObject::sizeBytes).sum();
         var contents = new ArchiveHead.Contents(lostManifest, sizeBytes, 0, first.end(), first.sizeBytes(), 0);
         var head = new ArchiveHead(start, objects.getLast().end(), Optional.of(EPOCH), 5, Optional.of(contents));
         var check = new PartitionCheck(store, topic(Map.of()), 0, head, System.currentTimeMillis());
-        for (var object : check.distrustRebuilt()) {
+        if (isSwept) {
+            check.contestUnproven();
+        }
+        for (var object : check.suspects()) {
             check.readWhole(object);
         }
         return check;
@@ -96,7 +99,7 @@ class PartitionCheckTest {
 
     @Test
     void aFailureOfTheStoreRepeatsNoFinishedCopy() throws Exception {
-        var check = rebuilt(Offset.ZERO, List.of(put(1, 0, 1), put(2, 1, 2), put(3, 2, 3), put(4, 3, 4)));
+        var check = rebuilt(Offset.ZERO, List.of(put(1, 0, 1), put(2, 1, 2), put(3, 2, 3), put(4, 3, 4)), true);
         var puts = new AtomicLong();
         store.inject((call, _) -> {
             boolean fails = call == FaultyStore.Call.PUT && puts.incrementAndGet() % 2 == 0;
@@ -118,11 +121,28 @@ class PartitionCheckTest {
         // The search for leader epochs skips the second block.
         Objects.requireNonNull(bytes)[BatchFormat.HEADER_BYTES + 30] ^= 1;
 
-        var check = rebuilt(new Offset(2), objects);
+        var check = rebuilt(new Offset(2), objects, true);
         assertFalse(check.hasLosses());
 
         var repaired = check.writeRepaired(this::newKey);
         objects.forEach(object -> store.objects().remove(object.key()));
+        var after = new PartitionCheck(store, topic(Map.of()), 0, repaired, System.currentTimeMillis());
+        assertEquals(
+                List.of(OffsetRange.of(2, 3), OffsetRange.of(3, 4)),
+                after.soundObjects(true).stream().map(ArchivedObject::offsets).toList());
+        assertFalse(after.soundObjects(true).stream().anyMatch(ArchivedObject::isGap));
+    }
+
+    /// The search for leader epochs begins with the first block, although its records are deleted.
+    @Test
+    void aDamagedFirstBlockOfDeletedRecordsFailsNoRestoreFromAnotherCluster() throws Exception {
+        var objects = List.of(put(1, 0, 3), put(2, 3, 4));
+        Objects.requireNonNull(store.objects().get(objects.getFirst().key()))[30] ^= 1;
+
+        var check = rebuilt(new Offset(2), objects, false);
+        assertFalse(check.hasLosses());
+
+        var repaired = check.writeRepaired(this::newKey);
         var after = new PartitionCheck(store, topic(Map.of()), 0, repaired, System.currentTimeMillis());
         assertEquals(
                 List.of(OffsetRange.of(2, 3), OffsetRange.of(3, 4)),
@@ -136,7 +156,7 @@ class PartitionCheckTest {
         // The search for leader epochs skips this object.
         Objects.requireNonNull(store.objects().get(objects.get(1).key()))[30] ^= 1;
 
-        var check = rebuilt(Offset.ZERO, objects);
+        var check = rebuilt(Offset.ZERO, objects, true);
         assertTrue(check.hasLosses());
 
         var repaired = check.writeRepaired(this::newKey);
