@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 /// holds what it held then. A log that lost its end and grew again with other records does not. Therefore:
 ///
 /// - A watermark is lowered to the end of its log when the log is opened or truncated.
-/// - The lowered watermark is written before a truncation ([#beforeCut]), and before the log takes appends or is
-///   offered for an election ([#cut]).
+/// - The lowered watermark is written before a truncation ([#beforeCut]), before the log takes appends, and as soon
+///   as it waits for an election ([#cut]).
 ///
 /// Until then the file keeps the former value, through any number of starts: it is the only evidence that a log is
 /// missing or has lost its end ([ShortLog]).

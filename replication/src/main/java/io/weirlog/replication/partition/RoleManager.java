@@ -125,8 +125,8 @@ final class RoleManager implements RoleContext {
         }
     }
 
-    /// An unclean election may choose a short log as soon as its view is published. If the broker then died with the
-    /// former watermark on disk, its next start would keep the only complete replica offline ([ShortLog]).
+    /// An unclean election may choose a short log as soon as it is open. If the broker then died with the former
+    /// watermark on disk, its next start would keep the only complete replica offline ([ShortLog]).
     private void saveLoweredWatermark(PartitionAssignment assignment, PartitionLog openLog) {
         try {
             services.watermarks().cut(assignment.id(), openLog);
