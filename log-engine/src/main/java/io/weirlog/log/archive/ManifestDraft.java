@@ -270,6 +270,9 @@ public final class ManifestDraft {
     public void giveUpBlocks(ArchivedObject object, List<OffsetRange> damaged, Function<ArchiveKey.Kind, String> newKey)
             throws IOException {
         var parts = ObjectCopy.putSoundBlocks(store, object, damaged, start(), newKey);
+        if (withoutEpochs.contains(object)) {
+            parts.stream().filter(part -> !part.isGap()).forEach(withoutEpochs::add);
+        }
         var removed = remove(object.offsets());
         parts.forEach(part -> addInPlaceOf(removed, part, nowMillis));
     }

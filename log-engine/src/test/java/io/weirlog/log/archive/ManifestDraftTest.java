@@ -14,6 +14,7 @@ import io.weirlog.testing.Archives;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -242,6 +243,21 @@ class ManifestDraftTest {
         draft.giveUpBlocks(object, List.of(OffsetRange.of(10, 12)), archive::newKey);
 
         assertEquals(List.of(1000L, 13L, 1000L), uploadTimesFrom(8, draft));
+    }
+
+    @Test
+    void soundBlocksOfAnObjectThatTheRebuildCouldNotReadKeepTheirEpochs() throws Exception {
+        var head = archive.commitAndLoseManifest();
+        var first = archive.objects.getFirst();
+        var bytes = Objects.requireNonNull(store.objects().get(first.key()));
+        bytes[30] ^= 1;
+        var draft = open(head);
+        bytes[30] ^= 1;
+        draft.giveUpBlocks(first, List.of(), archive::newKey);
+
+        assertEquals(
+                archive.manifest.epochs(),
+                source.read(draft.write(archive::newKey)).epochs());
     }
 
     @Test
