@@ -4,10 +4,10 @@ import io.weirlog.common.Invariant;
 import io.weirlog.log.Segment.Extent;
 import io.weirlog.log.storage.MappedIndexes;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,12 +31,10 @@ final class LiveIndexes implements MappedIndexes.Owner {
     /// Whether the batches could not be indexed anew. The segment then keeps its indexes: lookups validate each entry.
     private volatile boolean batchesDamaged;
     /// Replaced indexes that readers may still use. Guarded by the segment's lock.
-    private final List<SegmentIndexes> replacedIndexes = new ArrayList<>();
-    /// Index mappings of a completed segment that new readers cannot reach, but earlier ones may still use. Guarded by
-    /// the segment's lock.
-    private final List<SegmentIndexes> leftIndexes = new ArrayList<>();
-
-    private volatile boolean hasLeftIndexes;
+    private List<SegmentIndexes> replacedIndexes = List.of();
+    /// Index mappings of a completed segment that new readers cannot reach, but earlier ones may still use. Changed
+    /// under the segment's lock.
+    private volatile List<SegmentIndexes> leftIndexes = List.of();
     /// The latest time of a completed segment's batches; null until it is known.
     private volatile @Nullable OptionalLong latestTimestampMillis;
 
@@ -90,8 +88,7 @@ final class LiveIndexes implements MappedIndexes.Owner {
         synchronized (segment) {
             var open = indexes;
             if (open != null && segment.isCompleted() && !segment.isMarkedLeaving() && !indexesDamaged) {
-                leftIndexes.add(open);
-                hasLeftIndexes = true;
+                leftIndexes = plus(leftIndexes, open);
                 indexes = null;
                 closeLeftIndexes();
             }
@@ -100,7 +97,7 @@ final class LiveIndexes implements MappedIndexes.Owner {
 
     /// Closes the mappings that only a finished reader kept open.
     void readerLeft() {
-        if (hasLeftIndexes) {
+        if (!leftIndexes.isEmpty()) {
             closeLeftIndexes();
         }
     }
@@ -110,8 +107,7 @@ final class LiveIndexes implements MappedIndexes.Owner {
         synchronized (segment) {
             if (segment.isHeldOnlyByLog()) {
                 leftIndexes.forEach(SegmentIndexes::close);
-                leftIndexes.clear();
-                hasLeftIndexes = false;
+                leftIndexes = List.of();
             }
         }
     }
@@ -187,7 +183,7 @@ final class LiveIndexes implements MappedIndexes.Owner {
             }
             try {
                 var rebuilt = indexFiles.buildInMemory(extent.sizeBytes());
-                replacedIndexes.add(seen);
+                replacedIndexes = plus(replacedIndexes, seen);
                 indexes = rebuilt;
             } catch (DamagedLogException e) {
                 keepIndexes(e);
@@ -225,7 +221,7 @@ final class LiveIndexes implements MappedIndexes.Owner {
                     ? indexFiles.buildSynced(sizeBytes)
                     : Optional.of(indexFiles.build(sizeBytes));
             if (rebuilt.isPresent()) {
-                replacedIndexes.add(old);
+                replacedIndexes = plus(replacedIndexes, old);
                 indexes = rebuilt.get();
                 indexesDamaged = false;
             }
@@ -257,13 +253,18 @@ final class LiveIndexes implements MappedIndexes.Owner {
     void close() {
         context.storage().mappedIndexes().closed(this);
         leftIndexes.forEach(SegmentIndexes::close);
-        leftIndexes.clear();
+        leftIndexes = List.of();
         var openIndexes = indexes;
         if (openIndexes != null) {
             indexes = null;
             openIndexes.close();
         }
         replacedIndexes.forEach(SegmentIndexes::close);
-        replacedIndexes.clear();
+        replacedIndexes = List.of();
+    }
+
+    /// The lists are immutable, because they are nearly always empty and then take no heap.
+    private static List<SegmentIndexes> plus(List<SegmentIndexes> list, SegmentIndexes added) {
+        return Stream.concat(list.stream(), Stream.of(added)).toList();
     }
 }
