@@ -39,7 +39,7 @@ class DocumentedCommandsTest {
     }
 
     private static final List<Elsewhere> ELSEWHERE = List.of(
-            new Elsewhere("^\\./check", "is the run that this test belongs to"),
+            new Elsewhere("^(\\./check|\\.ci/run)", "is the run that this test belongs to"),
             new Elsewhere("^mvn ", "ExamplesTest installs the library"),
             new Elsewhere("^(\\w+=\\S* )*bench/", "takes many minutes: LoadTest has small runs"),
             new Elsewhere(
@@ -61,6 +61,8 @@ class DocumentedCommandsTest {
             new Elsewhere(
                     " archive restore | log export | --keep-partitions < invoices\\.",
                     "needs a loss: the drills of api/cli run them"),
+            new Elsewhere(
+                    " restore mail --routine", "needs jobs that retention has deleted: TrashContentsTest has them"),
             new Elsewhere(" archive checkpoints", "needs a store: BackupDrillsTest runs it"),
             new Elsewhere(" archive status$", "needs a store: BackupDrillsTest runs it"),
             new Elsewhere(" cluster init --name ", "needs a cluster's folder: PlanChangesTest has one"),
