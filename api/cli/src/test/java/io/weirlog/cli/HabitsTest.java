@@ -138,10 +138,29 @@ class HabitsTest {
     })
     void theLauncherFindsTheCommandBehindOptions(String line, String heap) throws Exception {
         var script = ". ../../.mvn/jvm-options.sh; weirlog_jvm_options " + line + "; echo $options";
-        var shell = new ProcessBuilder("sh", "-euc", script).start();
-        var options = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, shell.waitFor());
+        var options = printedBy(script);
         assertTrue(options.contains(heap), options);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "WEIRLOG_JAVA_OPTS=-Dx=1, true",
+        "WEIRLOG_JAVA_OPTS=-Xmx40m, false",
+        "JAVA_TOOL_OPTIONS=-XX:InitialRAMPercentage=20, false",
+        "JDK_JAVA_OPTIONS=-XX:+UseSerialGC, false"
+    })
+    void aNodeStartsWithASmallHeapUnlessTheUserChooses(String variable, boolean small) throws Exception {
+        var script = "unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS WEIRLOG_JAVA_OPTS; " + variable
+                + "; . ../../.mvn/jvm-options.sh; weirlog_jvm_options server; echo $options";
+        var options = printedBy(script);
+        assertEquals(small, options.contains("-XX:InitialHeapSize="), options);
+    }
+
+    private static String printedBy(String script) throws Exception {
+        var shell = new ProcessBuilder("sh", "-euc", script).start();
+        var printed = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, shell.waitFor());
+        return printed;
     }
 
     /// Java 25 does not start with the option.
