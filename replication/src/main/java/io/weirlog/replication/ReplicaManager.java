@@ -5,7 +5,6 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.CleanerStats;
-import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ProducerTable;
 import io.weirlog.log.cache.ArchiveCache;
 import io.weirlog.log.storage.Storage;
@@ -15,85 +14,46 @@ import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.MarkerAppend;
 import io.weirlog.replication.append.MarkerAppendResult;
-import io.weirlog.replication.core.ReplicationStream;
 import io.weirlog.replication.execution.Execution;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.execution.ThreadedExecution;
-import io.weirlog.replication.link.FollowerStream;
 import io.weirlog.replication.link.FollowerStreams;
-import io.weirlog.replication.link.LeaderLink;
-import io.weirlog.replication.link.LeaderLinks;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.link.StreamSilence;
-import io.weirlog.replication.link.WindowMemory;
 import io.weirlog.replication.partition.ArchiveGuard;
-import io.weirlog.replication.partition.Backfill;
 import io.weirlog.replication.partition.BackfillRoom;
 import io.weirlog.replication.partition.DeletionResult;
 import io.weirlog.replication.partition.HostServices;
 import io.weirlog.replication.partition.IsrController;
-import io.weirlog.replication.partition.IsrProposals;
 import io.weirlog.replication.partition.PartitionHost;
 import io.weirlog.replication.partition.PartitionStatus;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.replication.partition.RepairQueue;
 import io.weirlog.replication.partition.ReplicationStats;
 import io.weirlog.replication.scrub.Scrubber;
-import io.weirlog.replication.sync.DiskShutdown;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The entry point for appends to the replicas on this broker and for reads of them. It also wires and closes the parts
-/// that do the other work: [ReplicaAssignments], [HostedPartitions], [ReplicaDisks] and [ReplicaRepairs].
+/// The entry point for appends to the replicas on this broker and for reads of them. It also hands out the parts that
+/// do the other work, such as [ReplicaAssignments], [HostedPartitions], [ReplicaDisks] and [ReplicaRepairs].
 public final class ReplicaManager implements AutoCloseable {
-    /// The maximum bytes of one partition in a message to a follower, unless a single batch is larger.
-    private static final int STREAM_SHARE_BYTES = 256 << 10;
-
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaManager.class);
 
-    /// The initial window of a stream, which followers of every version accept.
-    private static final long STREAM_WINDOW_BYTES = 4 << 20;
-
     private final ReplicaManagerConfig config;
+    private final ReplicationParts parts;
     private final HostServices services;
-    private final ReplicationStats stats;
-    private final TopicTraffic traffic = new TopicTraffic();
-    private final ReadFailures readFailures;
-    private final FollowerStreams followers;
     private final HostedPartitions hosted;
-    private final ReplicaDisks disks;
-    private final ReplicaAssignments assignments;
-    private final ReplicaRepairs repairs;
-    private final DirectoryMoves moves;
-    private final PartitionLogs logs;
-    /// Runs the streams to and from other brokers.
-    private final Execution.Pool streamers;
-
-    private final BacklogThreads loaders;
+    private final TopicTraffic traffic = new TopicTraffic();
     private final DeleteRecordsQueue deletions = new DeleteRecordsQueue();
     private final ProducerLookups producerLookups = new ProducerLookups();
-    private final Execution execution;
-    private final PeriodicTasks periodic;
-    private volatile Optional<ArchiveCache> archiveCache = Optional.empty();
-    private volatile ArchiveGuard archiveGuard = (_, wanted, _) -> wanted.to();
-    private final Scrubber scrubber;
-    private final TrashKeeper trashKeeper;
-
-    private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
-    private volatile boolean unclean;
 
     /// @see #ReplicaManager(BrokerId, Storage, ReplicaManagerConfig, ReplicationClock, ReplicaTransport,
     ///     IsrController, Execution)
@@ -129,68 +89,9 @@ public final class ReplicaManager implements AutoCloseable {
             Execution execution)
             throws IOException {
         this.config = config;
-        this.execution = execution;
-        this.stats = new ReplicationStats(clock::nanoTime);
-        var janitor = execution.timer();
-        var ticks = execution.timer();
-        var hosts = new ConcurrentHashMap<TopicPartition, PartitionHost>();
-        this.readFailures = new ReadFailures(clock::nanoTime, hosts::containsKey);
-        this.disks = new ReplicaDisks(storage, config, clock, execution, hosts.values(), failure::complete);
-        this.hosted = new HostedPartitions(hosts, config, clock, execution, failure::complete);
-        this.logs = new PartitionLogs(self, disks, config, clock, execution, janitor);
-        this.streamers = execution.pool(Execution.Job.STREAM, config.shards());
-        this.loaders = new BacklogThreads(hosted, config, execution, streamers);
-        var windows = new WindowMemory(execution.heapBytes());
-        this.services = new HostServices(
-                self,
-                config.shards(),
-                clock,
-                disks.syncer,
-                transport,
-                new LeaderLinks(
-                        transport, LeaderLink.Timing.DEFAULT, streamers::executeSoon, execution::random, windows),
-                new IsrProposals(controller),
-                config.replicaLagMax(),
-                disks.failures,
-                config.room(),
-                new RepairQueue(),
-                new RepairQueue(Backfill.PER_DIRECTORY_MAX),
-                new BackfillRoom(
-                        config.room(),
-                        () -> hosts.values().stream().flatMap(host -> host.soundLog().stream()),
-                        clock::nanoTime),
-                () -> archiveCache,
-                () -> archiveGuard,
-                disks.watermarks,
-                disks.tails,
-                stats,
-                config.account());
-        // A stream to a follower may read any disk, so with several it must not borrow a thread that serves only one.
-        Executor sending = config.dataDirectories().size() == 1 ? streamers::executeSoon : streamers;
-        this.followers = new FollowerStreams(
-                new LocalLeaders(hosted, stats),
-                new ReplicationStream.Limits(
-                        STREAM_WINDOW_BYTES,
-                        STREAM_SHARE_BYTES,
-                        config.reassignmentBytesPerSecond().isPresent()),
-                new FollowerStream.Threads(sending, streamers, loaders::of, transport.timer(ticks)),
-                windows,
-                clock::nanoTime);
-        this.moves = new DirectoryMoves(
-                new DirectoryMove.Services(disks, hosted, logs, config, execution, ticks),
-                clock,
-                this::reassignmentBytesPerSecond);
-        this.assignments = new ReplicaAssignments(hosted, disks, services, logs, moves, execution);
-        this.repairs = new ReplicaRepairs(hosted, transport);
-        this.periodic = new PeriodicTasks(janitor, ticks, hosted, disks, services, followers);
-        this.scrubber =
-                new Scrubber(disks.storage, hosted.byId(), disks.directories, clock, execution, repairs::damaged);
-        logs.whenOpenedUnread(scrubber::openedUnread);
-        periodic.start(config, execution, logs::reportRecovery);
-        ticks.every(RoomKeeper.INTERVAL_MILLIS, "room", new RoomKeeper(disks.logRoom, hosted, logs, clock)::tick);
-        this.trashKeeper = new TrashKeeper(disks, hosted, logs, config.room(), clock, execution);
-        trashKeeper.start();
-        logs.disposal().leftovers().finishDeletions();
+        this.parts = new ReplicationParts(self, storage, config, clock, transport, controller, execution);
+        this.services = parts.services;
+        this.hosted = parts.hosted;
     }
 
     /// Returns the node's account of its heap and its open files.
@@ -204,7 +105,7 @@ public final class ReplicaManager implements AutoCloseable {
     }
 
     public ReplicaAssignments assignments() {
-        return assignments;
+        return parts.assignments;
     }
 
     public HostedPartitions hosted() {
@@ -216,31 +117,31 @@ public final class ReplicaManager implements AutoCloseable {
     }
 
     public ReplicaDisks disks() {
-        return disks;
+        return parts.disks;
     }
 
     public DirectoryMoves moves() {
-        return moves;
+        return parts.moves;
     }
 
     public TrashKeeper trashKeeper() {
-        return trashKeeper;
+        return parts.trashKeeper;
     }
 
     public ReplicaRepairs repairs() {
-        return repairs;
+        return parts.repairs;
     }
 
     /// Returns the progress in opening the partitions that this broker had at startup.
     public RecoveryState recovery() {
-        return logs.progress().state();
+        return parts.logs.progress().state();
     }
 
     /// Marks the end of startup, once all partitions that this broker had are open.
     public void recovered() {
-        logs.progress().end();
+        parts.logs.progress().end();
         hosted.expect(0);
-        scrubber.partitionsOpened();
+        parts.scrubber.partitionsOpened();
         var state = recovery();
         LOG.info(
                 "{} partitions are open after {} ms",
@@ -250,21 +151,21 @@ public final class ReplicaManager implements AutoCloseable {
 
     /// Returns the streams to the followers of the partitions that this broker leads.
     public FollowerStreams followers() {
-        return followers;
+        return parts.followers;
     }
 
     /// Completes with the cause if a shard has died or no data directory is left: the node should then stop.
     public CompletableFuture<Throwable> failure() {
-        return failure.copy();
+        return parts.failure.copy();
     }
 
     public Scrubber scrubber() {
-        return scrubber;
+        return parts.scrubber;
     }
 
     /// Returns the counters and current state of compaction.
     public CleanerStats cleanerStats() {
-        return logs.cleanerStats();
+        return parts.logs.cleanerStats();
     }
 
     /// Releases work that is stuck on a late disk: appends to partitions that are now led elsewhere, and the credit of
@@ -287,7 +188,7 @@ public final class ReplicaManager implements AutoCloseable {
     }
 
     public ReplicationStats replicationStats() {
-        return stats;
+        return services.stats();
     }
 
     /// Returns the counters of client writes and reads. The code that serves a request updates them.
@@ -297,12 +198,12 @@ public final class ReplicaManager implements AutoCloseable {
 
     /// Returns the failed reads of clients. The code that serves a request updates them.
     public ReadFailures readFailures() {
-        return readFailures;
+        return parts.readFailures;
     }
 
     /// Returns the unused flow-control credit of each follower's stream, in bytes.
     public Map<BrokerId, Long> followerCreditBytes() {
-        return followers.creditBytes();
+        return parts.followers.creditBytes();
     }
 
     /// Returns the partition's published view; empty if this broker does not host it.
@@ -433,12 +334,12 @@ public final class ReplicaManager implements AutoCloseable {
 
     /// Lets readers and repairs reach archived records. The node calls it before it serves clients.
     public void readArchiveThrough(ArchiveCache cache) {
-        archiveCache = Optional.of(cache);
+        parts.archiveCache = Optional.of(cache);
     }
 
     /// Makes replicas ask `guard` before they delete archived records. The node calls it before it assigns partitions.
     public void guardLocalCopies(ArchiveGuard guard) {
-        archiveGuard = guard;
+        parts.archiveGuard = guard;
     }
 
     public BackfillRoom backfillRoom() {
@@ -447,7 +348,7 @@ public final class ReplicaManager implements AutoCloseable {
 
     /// Empty on a broker without an archive.
     public Optional<ArchiveCache> archiveCache() {
-        return archiveCache;
+        return parts.archiveCache;
     }
 
     /// A reader's wait for records. Closing it cancels the wait.
@@ -459,77 +360,27 @@ public final class ReplicaManager implements AutoCloseable {
 
     /// Returns the rate limit for replicas that reassignments add; empty if there is none.
     public OptionalLong reassignmentBytesPerSecond() {
-        return periodic.moveRate();
+        return parts.moveRate();
     }
 
     /// Changes [#reassignmentBytesPerSecond], also for running moves.
     public void throttleMoves(OptionalLong bytesPerSecond) {
-        periodic.throttleMoves(bytesPerSecond);
+        parts.periodic.throttleMoves(bytesPerSecond);
     }
 
     /// Changes the rate of compaction, also for running cleanings. Empty: no limit.
     public void throttleCleaner(OptionalLong bytesPerSecond) {
-        logs.throttleCleaner(bytesPerSecond);
+        parts.logs.throttleCleaner(bytesPerSecond);
     }
 
     /// Refuses new appends, waits for pending acknowledgements, then closes all logs cleanly.
     @Override
     public void close() {
-        if (hosted.isClosing()) {
-            return;
-        }
-        hosted.startClosing();
-        unclean |= !moves.close();
-        periodic.stop();
-        trashKeeper.stop();
-        scrubber.close();
-        awaitQuiet();
-        followers.close();
-        services.links().close();
-        // Finish opening logs first: each is handed to a shard, and a closed shard would lose it.
-        logs.stop(config.closeGrace().toMillis() + 1000);
-        if (hosted.size() > 0) {
-            disks.watermarks.keepOnly(hosted.byId().keySet());
-        }
-        periodic.noteAllWatermarks();
-        List<CompletableFuture<Optional<PartitionLog>>> released = new ArrayList<>();
-        for (var host : hosted.all()) {
-            // A log without room was never opened. An unclean stop would cost its replica the right to lead.
-            unclean |= host.view() instanceof PartitionView.Failed failed
-                    && failed.cause() != PartitionView.Failed.Cause.NODE_FULL;
-            var log = new CompletableFuture<Optional<PartitionLog>>();
-            released.add(log);
-            host.later(() -> log.complete(host.release()));
-        }
-        hosted.closeOwners();
-        disks.syncer.close();
-        streamers.shutdown();
-        loaders.shutdown();
-        var closing = new ArrayList<PartitionLog>();
-        for (var log : released) {
-            unclean |= !log.isDone(); // The log's owner has died or hangs.
-            log.getNow(Optional.empty()).ifPresent(closing::add);
-        }
-        unclean |= !DiskShutdown.closeAll(closing, disks.logStorage, execution);
-        disks.syncer.closeJournals();
-        disks.logStorage.close();
-        hosted.clear();
+        parts.close();
     }
 
     /// Returns whether [#close] has closed all logs cleanly, so that none needs recovery.
     public boolean closedCleanly() {
-        return hosted.isClosing() && !unclean && !logs.disposal().leftUnclean();
-    }
-
-    private void awaitQuiet() {
-        try {
-            if (!execution.await(hosted.quiet(), config.closeGrace().toMillis())) {
-                LOG.warn("closing with appends that are not acknowledged yet: their producers get an error");
-            }
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        return parts.closedCleanly();
     }
 }

@@ -101,7 +101,7 @@ final class BugPatches {
                         former(LIVENESS, "registrationBarrier", "isIn", "isInNoLevel"),
                         former(LIVENESS, "tick", "isIn", "isInNoLevel"));
             case UNLIMITED_MOVES_STAND_STILL ->
-                List.of(former("io.weirlog.replication.ReplicaManager", "<init>", "isPresent", "isThrottled"));
+                List.of(former("io.weirlog.replication.ReplicationParts", "<init>", "isPresent", "isThrottled"));
             case TOPICS_OF_OLD_INDEX ->
                 List.of(former("io.weirlog.server.coordinator.FollowedTopics", "get", "at", "asTheyWere"));
             case READS_JUDGED_BY_OLD_WATERMARK ->
