@@ -34,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
@@ -186,6 +187,38 @@ class RestoreRemainsTest {
             for (var topic : TOPICS) {
                 assertEquals(4, records(node.client(), topic).size());
             }
+        }
+    }
+
+    /// The rebuild cannot read the object's leader epochs, so the restore must read the object to find its loss.
+    @Test
+    void aDamagedObjectOfALostManifestIsGivenUpAlthoughTheReadingIsSkipped() throws Exception {
+        BackupFolder backup;
+        String id;
+        Path object;
+        try (var old = startOld()) {
+            id = old.client().admin().describeTopic("orders").id().toString();
+            flush(old, 2, 1);
+            object = scene.files(id, ".records").getFirst();
+            // The rebuild would leave a hole for a damaged last object, which needs no reading.
+            flush(old, 2, 1);
+            backup = scene.backupOf(old.client());
+        }
+        for (var manifest : scene.files(id, ".manifest")) {
+            Files.delete(manifest);
+        }
+        var bytes = Files.readAllBytes(object);
+        bytes[30] ^= 1;
+        Files.write(object, bytes);
+        try (var node = scene.startNode("new")) {
+            var options =
+                    new RestoreOptions(Optional.of(backup.name()), Optional.of("orders"), Optional.empty(), false);
+            var skipsReading = new RestoreSettings(Optional.empty(), Map.of(), false, true, false, false);
+
+            var report = node.client().backups().restore(options, skipsReading.acceptingLoss(), TIMEOUT, _ -> {});
+
+            assertEquals(List.of("LOST 0-2"), missing(report), report::toString);
+            assertEquals(2, records(node.client(), "orders").size());
         }
     }
 
