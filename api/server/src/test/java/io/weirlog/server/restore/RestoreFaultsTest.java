@@ -54,8 +54,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.ReflectionSupport;
-/// A restore meets a damaged object, a store that refuses, a wrong clock, or its own end.
 
+/// A restore meets a damaged object, a store that refuses, a wrong clock, or its own end.
 @Tag("slow")
 @Timeout(120)
 class RestoreFaultsTest {

@@ -67,6 +67,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Deleted topics and lost clusters come back from the archive, and clusters share or adopt a backup.
 @Tag("slow")
 @Timeout(120)
 class RestoreTest {

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/// How two clusters change roles, and what happens if a demotion or a promotion is interrupted, undone or refused.
 @VirtualTime
 @Tag("slow")
 class MirrorRolesTest {
