@@ -44,16 +44,14 @@ weirlog_memory_options() {
     options="$options $weirlog_collector $weirlog_heap_max $weirlog_heap_min"
 }
 
-# Sets weirlog_memory_choices to those of the options $@ that size the heap or choose the collector.
-weirlog_find_memory_choices() {
-    weirlog_memory_choices=
-    for weirlog_option; do
-        case $weirlog_option in
-        -Xm[snx]* | -XX:*HeapSize=* | -XX:*NewSize=* | -XX:NewRatio=* | -XX:*RAM* | -XX:?Use*GC)
-            weirlog_memory_choices="$weirlog_memory_choices $weirlog_option"
-            ;;
-        esac
-    done
+# A node fills its initial heap with garbage before it collects, so on a large machine it would take far more memory
+# than it needs. A fixed size could contradict the user's choices, which may also be quoted or stand in a file.
+weirlog_small_initial_heap() {
+    case "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${WEIRLOG_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}" in
+    *-Xm[snx]* | *Heap*Size* | *NewSize=* | *NewRatio=* | *RAM* | *Use*GC* | *PreTouch*) ;;
+    *@* | *VMOptionsFile=* | *-XX:Flags=*) ;;
+    *) options="$options -XX:InitialHeapSize=48m" ;;
+    esac
 }
 
 # Succeeds if the JVM $1 can start with the cache $2 and the class path $3. The JVM ignores a cache that it cannot use,
@@ -62,11 +60,14 @@ weirlog_find_memory_choices() {
 weirlog_cache_fits() {
     [ -r "$2" ] || return 1
     [ -z "$weirlog_heap_min" ] || return 0
+    set -- "$1" "-XX:AOTCache=$2" -cp "$3"
+    for weirlog_option in ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $options ${WEIRLOG_JAVA_OPTS:-}; do
+        case $weirlog_option in
+        -Xm[snx]* | -XX:*HeapSize=* | -XX:*NewSize=* | -XX:NewRatio=* | -XX:*RAM* | -XX:?Use*GC) set -- "$@" "$weirlog_option" ;;
+        esac
+    done
     # shellcheck disable=SC2086
-    weirlog_find_memory_choices ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $options ${WEIRLOG_JAVA_OPTS:-}
-    # shellcheck disable=SC2086
-    JAVA_TOOL_OPTIONS='' JDK_JAVA_OPTIONS='' "$1" "-XX:AOTCache=$2" -cp "$3" $weirlog_memory_choices $common_options \
-        -version >/dev/null 2>&1
+    JAVA_TOOL_OPTIONS='' JDK_JAVA_OPTIONS='' "$@" $common_options -version >/dev/null 2>&1
 }
 
 # Succeeds if the Java in the folder $runtime is newer than 25. It uses only the shell, because the image has no grep.
@@ -97,14 +98,8 @@ weirlog_jvm_options() { # sets common_options, the same for all commands, and op
     # Netty would take a stack trace for one buffer in 128.
     weirlog_lasting="$weirlog_lasting -Dio.netty.leakDetection.level=disabled"
     case ${1:-} in
-    # The JVM chooses heap and collector by what the machine or container has. A node would fill the initial heap with
-    # garbage before it collects, so on a large machine it would take far more memory than it needs.
-    server | dev | quickstart)
-        options=$weirlog_lasting && weirlog_memory_options '' ''
-        # shellcheck disable=SC2086
-        weirlog_find_memory_choices ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${WEIRLOG_JAVA_OPTS:-}
-        [ -n "$weirlog_memory_choices" ] || options="$options -XX:InitialHeapSize=48m"
-        ;;
+    # The JVM chooses heap and collector by what the machine or container has.
+    server | dev | quickstart) options=$weirlog_lasting && weirlog_memory_options '' '' && weirlog_small_initial_heap ;;
     produce | consume | migrate) options='' && weirlog_memory_options -XX:+UseSerialGC -Xmx512m ;;
     # A mirror runs for months. Without heap it must end, so that its supervisor starts it again.
     mirror) options="$weirlog_lasting -XX:+ExitOnOutOfMemoryError" && weirlog_memory_options -XX:+UseSerialGC -Xmx512m ;;

@@ -147,10 +147,13 @@ class HabitsTest {
         "WEIRLOG_JAVA_OPTS=-Dx=1, true",
         "WEIRLOG_JAVA_OPTS=-Xmx40m, false",
         "JAVA_TOOL_OPTIONS=-XX:InitialRAMPercentage=20, false",
-        "JDK_JAVA_OPTIONS=-XX:+UseSerialGC, false"
+        "JDK_JAVA_OPTIONS=-XX:+UseSerialGC, false",
+        "JDK_JAVA_OPTIONS=@options, false",
+        "WEIRLOG_JAVA_OPTS=-XX:VMOptionsFile=options, false",
+        "_JAVA_OPTIONS=-XX:MinHeapSize=256m, false"
     })
     void aNodeStartsWithASmallHeapUnlessTheUserChooses(String variable, boolean small) throws Exception {
-        var script = "unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS WEIRLOG_JAVA_OPTS; " + variable
+        var script = "unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS WEIRLOG_JAVA_OPTS _JAVA_OPTIONS; " + variable
                 + "; . ../../.mvn/jvm-options.sh; weirlog_jvm_options server; echo $options";
         var options = printedBy(script);
         assertEquals(small, options.contains("-XX:InitialHeapSize="), options);
