@@ -1,8 +1,9 @@
 /// The replicas on one broker: it opens their logs, gives them their roles, and decides when an append is acknowledged.
 ///
-/// Begin with [ReplicaManager], the entry point. This package has the work that concerns all partitions together:
-/// following the metadata ([ReplicaAssignments]), opening and deleting logs ([PartitionLogs], [LogDisposal]), assigning
-/// partitions to owners ([HostedPartitions]) and timers ([PeriodicTasks]). Each package below uses only those after it:
+/// Begin with [ReplicaManager], the entry point, and [ReplicationParts], which wires the rest. This package has the
+/// work that concerns all partitions together: following the metadata ([ReplicaAssignments]), opening and deleting logs
+/// ([PartitionLogs], [LogDisposal]), assigning partitions to owners ([HostedPartitions]) and timers ([PeriodicTasks]).
+/// Each package below uses only those after it:
 ///
 /// | Package | Subject |
 /// |---|---|
