@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
@@ -159,8 +160,10 @@ class HabitsTest {
         assertEquals(small, options.contains("-XX:InitialHeapSize="), options);
     }
 
-    private static String printedBy(String script) throws Exception {
-        var shell = new ProcessBuilder("sh", "-euc", script).start();
+    private static String printedBy(String... scriptAndArguments) throws Exception {
+        var builder = new ProcessBuilder("sh", "-euc");
+        builder.command().addAll(List.of(scriptAndArguments));
+        var shell = builder.start();
         var printed = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, shell.waitFor());
         return printed;
@@ -173,9 +176,7 @@ class HabitsTest {
             throws Exception {
         Files.writeString(runtime.resolve("release"), "JAVA_VERSION=\"" + version + "\"\nJAVA_VERSION_DATE=\"2026\"\n");
         var script = ". ../../.mvn/jvm-options.sh; runtime=$0; weirlog_jvm_options server; echo $common_options";
-        var shell = new ProcessBuilder("sh", "-euc", script, runtime.toString()).start();
-        var options = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, shell.waitFor());
+        var options = printedBy(script, runtime.toString());
         assertEquals(allows, options.contains("--enable-final-field-mutation=ALL-UNNAMED"), options);
     }
 
