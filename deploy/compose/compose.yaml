@@ -9,7 +9,7 @@
 name: weirlog
 
 x-node: &node
-  image: ${WEIRLOG_IMAGE:-weirlog:0.6.0}
+  image: ${WEIRLOG_IMAGE:-weirlog:0.7.0}
   restart: unless-stopped
   read_only: true
   tmpfs: [/tmp]

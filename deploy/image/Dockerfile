@@ -10,7 +10,7 @@ COPY . .
 RUN SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH} deploy/image/rootfs /rootfs
 
 FROM scratch
-ARG VERSION=0.6.0
+ARG VERSION=0.7.0
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="Weirlog" \
       org.opencontainers.image.description="A partitioned, replicated, persistent log" \

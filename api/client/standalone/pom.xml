@@ -7,7 +7,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.weirlog</groupId>
   <artifactId>weirlog-client</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <name>Weirlog Java client</name>
   <description>Writes to, reads from and administers Weirlog, a replicated log broker.</description>
 

@@ -17,7 +17,7 @@
     <dependency>
       <groupId>io.weirlog</groupId>
       <artifactId>weirlog-client</artifactId>
-      <version>0.6.0</version>
+      <version>0.7.0</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
