@@ -52,7 +52,7 @@ public final class InternalTopicRules {
     /// The internal topics that exist.
     public static List<TopicImage> topics(MetadataImage image) {
         return ReservedTopics.ALL.stream()
-                .filter(name -> InternalTopics.isInternal(name, image.featureLevel()))
+                .filter(name -> InternalTopics.isInternal(name))
                 .flatMap(name -> image.topic(name).stream())
                 .toList();
     }

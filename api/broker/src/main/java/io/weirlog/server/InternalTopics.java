@@ -25,12 +25,11 @@ public final class InternalTopics {
 
     private InternalTopics() {}
 
-    /// Whether the name is that of an internal topic, at any feature level.
-    public static boolean isReserved(String topic) {
+    public static boolean isInternal(String topic) {
         return ReservedTopics.contains(topic);
     }
 
-    public static boolean isInternal(String topic, int featureLevel) {
+    private static boolean isInternal(String topic, int featureLevel) {
         return switch (topic) {
             case OFFSETS -> true;
             case TRANSACTIONS -> Feature.TRANSACTIONS.isIn(featureLevel);

@@ -74,7 +74,7 @@ final class MirrorOracle implements MirrorSite.Listener {
 
     @Override
     public void committed(WatchedLog log, Entry entry) {
-        if (InternalTopics.isReserved(log.topic.name)) {
+        if (InternalTopics.isInternal(log.topic.name)) {
             work.committedInternally(log, entry);
             return;
         }

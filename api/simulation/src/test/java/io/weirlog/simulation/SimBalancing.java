@@ -40,7 +40,7 @@ final class SimBalancing implements Activity {
     @Override
     public void start() {
         image().topics().stream()
-                .filter(topic -> !InternalTopics.isReserved(topic.name()))
+                .filter(topic -> !InternalTopics.isInternal(topic.name()))
                 .forEach(topic -> factors.put(topic.id(), topic.replicationFactor()));
         // A removed broker stays cordoned, so a run removes only one.
         var leaving = cluster.likelyLeader(cluster.anyPartition(random), random);

@@ -25,7 +25,7 @@ record SimInternalTopic(ClusterSim cluster, String name, TopicId id) {
                 TopicConfigs.SEGMENT_BYTES, "4096",
                 TopicConfigs.SEGMENT_INDEX_BYTES, "400"));
         configs.putAll(
-                InternalTopics.isReserved(name)
+                InternalTopics.isInternal(name)
                         ? Map.of(
                                 TopicConfigs.DURABILITY,
                                 cluster.plan.durability().configValue(),

@@ -148,7 +148,7 @@ record SimRecoveryOperator(ClusterSim cluster, SimCaller caller, boolean isImpat
         var topic = partition.getTopic();
         return partition.getLogsList().stream()
                 .filter(_ -> cluster.rollback.isStaged() && !topic.equals(ClusterSim.TOPIC_NAME))
-                .filter(log -> log.getLostHistory() == InternalTopics.isReserved(topic))
+                .filter(log -> log.getLostHistory() == InternalTopics.isInternal(topic))
                 .findFirst();
     }
 

@@ -231,7 +231,11 @@ public enum Feature {
     /// The trash's entry of a deleted topic keeps the transaction markers that its logs lack (ADR 107).
     TRASHED_MARKERS(6, "A restore from the trash brings back the transactions that commit after a topic's deletion."),
     /// Topics take the config [TopicConfigs#MIRROR], commands can depend on it, and rules can open `__delayed`.
-    MIRRORS(6, "A standby cluster can follow this one, or this one can be a standby: see weirlog mirror.");
+    MIRRORS(6, "A standby cluster can follow this one, or this one can be a standby: see weirlog mirror."),
+    /// The metadata machine gives every topic the safe rules, whatever `cluster.defaults` says ([SafeDefaults]).
+    ONE_SET_OF_DEFAULTS(7, "Writes need two copies, new topics grow to three, and the trash keeps a day."),
+    /// The metadata say which queues hold a topic.
+    QUEUE_HOLDS(7, "Retention and compaction stop at a queue's oldest unfinished job.");
 
     private static final String NO_CHANGE = "Nothing that users notice.";
 

@@ -12,7 +12,11 @@ public record FeatureRange(int min, int max) {
     public static final FeatureRange FIRST = new FeatureRange(FIRST_LEVEL, FIRST_LEVEL);
 
     /// The range that this version supports. Each release has its own level: 1 is 0.1.0, 2 is 0.2.0, and so on.
-    public static final FeatureRange SUPPORTED = new FeatureRange(FIRST_LEVEL, 6);
+    public static final FeatureRange SUPPORTED = new FeatureRange(FIRST_LEVEL, 7);
+
+    /// The lowest level at which a broker serves, which is that of the last release. Only the metadata machine and the
+    /// readers of stored formats know the levels below it.
+    public static final int FLOOR = 6;
 
     public boolean includes(int level) {
         return min <= level && level <= max;

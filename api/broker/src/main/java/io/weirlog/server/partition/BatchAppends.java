@@ -153,8 +153,7 @@ public final class BatchAppends {
     ///
     /// @param peer empty if a broker writes, or has validated its client's append
     public static boolean mayWrite(Optional<ClientIdentity> peer, String topic, MetadataImage image) {
-        return !InternalTopics.isInternal(topic, image.featureLevel())
-                || (peer.isEmpty() && topic.equals(InternalTopics.DELAYED));
+        return !InternalTopics.isInternal(topic) || (peer.isEmpty() && topic.equals(InternalTopics.DELAYED));
     }
 
     /// Returns the limits of an append. A broker's transactions may exceed `max.message.bytes` by the headers of a dead

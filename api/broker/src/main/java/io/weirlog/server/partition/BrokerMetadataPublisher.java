@@ -299,7 +299,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
         if (!Feature.EXPLAINED_CUTS.isIn(image.featureLevel())) {
             return CutDetails.NONE;
         }
-        return InternalTopics.isReserved(topic.name()) ? CutDetails.COMMON_PART : CutDetails.ALL;
+        return InternalTopics.isInternal(topic.name()) ? CutDetails.COMMON_PART : CutDetails.ALL;
     }
 
     /// Waits until this broker has followed the metadata up to `metadataIndex`, and its own partitions of these topics

@@ -77,7 +77,7 @@ public final class TopicSettings {
                                 topic.name(),
                                 effective.booleanValue(TopicConfigs.KEY_SCHEMA_REQUIRED),
                                 effective.booleanValue(TopicConfigs.VALUE_SCHEMA_REQUIRED))
-                        .filter(_ -> !InternalTopics.isReserved(topic.name())));
+                        .filter(_ -> !InternalTopics.isInternal(topic.name())));
     }
 
     /// Returns empty for `producer`, which leaves the choice to the writer.
@@ -101,7 +101,7 @@ public final class TopicSettings {
     private static boolean hasLostArchiveConfig(TopicImage topic, MetadataImage image) {
         return image.isRecovering()
                 && image.archivePrefix().isPresent()
-                && !InternalTopics.isReserved(topic.name())
+                && !InternalTopics.isInternal(topic.name())
                 && !topic.configs().containsKey(TopicConfigs.REMOTE_STORAGE_ENABLE)
                 && mayBeFound(topic, image.history().recovery().adopted());
     }

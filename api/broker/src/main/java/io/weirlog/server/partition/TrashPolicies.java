@@ -86,7 +86,7 @@ final class TrashPolicies {
     private static TrashPolicy.Topic topic(MetadataImage image, Supplier<Set<TopicId>> deleted, TopicId id) {
         var live = image.topic(id);
         if (live.isPresent()) {
-            return InternalTopics.isReserved(live.get().name()) ? new TrashPolicy.Internal() : live(image, live.get());
+            return InternalTopics.isInternal(live.get().name()) ? new TrashPolicy.Internal() : live(image, live.get());
         }
         var kept = image.trash().deletedTopic(id);
         if (kept.isPresent()) {

@@ -73,7 +73,7 @@ public record FixedRights(Set<String> superUsers, boolean hasAdminToken, Supplie
         // Internal topics hold the data of all users.
         return type == ResourceType.TOPIC
                         && operation == Operation.READ
-                        && InternalTopics.isReserved(name)
+                        && InternalTopics.isInternal(name)
                         && !isOfClient(name)
                         && !needsLiteralRule(metadata.get(), operation, type, name)
                 ? Result.DENIED
@@ -91,6 +91,6 @@ public record FixedRights(Set<String> superUsers, boolean hasAdminToken, Supplie
     /// A topic that a client created before its name was reserved keeps its readers.
     private boolean isOfClient(String topic) {
         var image = metadata.get();
-        return image.topic(topic).isPresent() && !InternalTopics.isInternal(topic, image.featureLevel());
+        return image.topic(topic).isPresent() && !InternalTopics.isInternal(topic);
     }
 }

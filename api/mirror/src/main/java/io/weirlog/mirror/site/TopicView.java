@@ -20,7 +20,7 @@ public record TopicView(
 
     /// Returns whether a mirror copies and closes such a topic. The others belong to one cluster.
     public static boolean isMirrorable(String name) {
-        return !InternalTopics.isReserved(name)
+        return !InternalTopics.isInternal(name)
                 && !name.equals(MirrorMark.STATE_TOPIC)
                 && !name.contains("weirlog-canary");
     }

@@ -24,7 +24,7 @@ public final class BackupTopics {
     /// Prefers an existing topic to a deleted one.
     public static TopicImage require(MetadataImage image, String nameOrId) {
         return image.topic(nameOrId)
-                .filter(topic -> !InternalTopics.isInternal(topic.name(), image.featureLevel()))
+                .filter(topic -> !InternalTopics.isInternal(topic.name()))
                 .or(() -> findDeleted(image, nameOrId))
                 .orElseThrow(() -> unknown(nameOrId, "the backup has no topic '%s'"));
     }

@@ -37,7 +37,7 @@ public final class EvacuationPlans {
                         survey -> ReassignmentPlan.evacuation(
                                 image.state(),
                                 broker,
-                                topic -> InternalTopics.isInternal(topic.name(), image.featureLevel()),
+                                topic -> InternalTopics.isInternal(topic.name()),
                                 EvacuationPlanner.targets(image, broker, survey, diskPercent)),
                         executor);
     }

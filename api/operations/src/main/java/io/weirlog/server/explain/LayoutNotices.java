@@ -34,7 +34,7 @@ public final class LayoutNotices {
     public static List<String> of(MetadataImage image, Predicate<String> seesTopic) {
         var notices = new ArrayList<String>();
         var topics = image.topics().stream()
-                .filter(topic -> !InternalTopics.isInternal(topic.name(), image.featureLevel()))
+                .filter(topic -> !InternalTopics.isInternal(topic.name()))
                 .filter(topic -> topic.replicationFactor() >= 3
                         && image.minInSync(topic, topic.partitions().getFirst()) < 2)
                 .map(TopicImage::name)

@@ -56,7 +56,7 @@ public final class ProductionChecks {
         this.brokers = image.brokers().stream().map(BrokerImage::id).toList();
         // The cluster replicates its internal topics itself, and the ordinary health check reports a shortfall.
         var all = image.topics().stream()
-                .filter(topic -> !InternalTopics.isInternal(topic.name(), image.featureLevel()))
+                .filter(topic -> !InternalTopics.isInternal(topic.name()))
                 .toList();
         this.topics = all.stream().filter(topic -> seesTopic.test(topic.name())).toList();
         this.seesTopic = seesTopic;
@@ -119,8 +119,7 @@ public final class ProductionChecks {
     /// Internal topics count too, because nothing moves their replicas when brokers get racks.
     private List<String> topicsInFewRacks() {
         return image.topics().stream()
-                .filter(topic ->
-                        InternalTopics.isInternal(topic.name(), image.featureLevel()) || seesTopic.test(topic.name()))
+                .filter(topic -> InternalTopics.isInternal(topic.name()) || seesTopic.test(topic.name()))
                 .filter(topic -> topic.partitions().stream()
                         .map(PartitionImage::settledReplicas)
                         .anyMatch(replicas -> racksOf(replicas) < Math.min(COPIES_MIN, replicas.size())))

@@ -194,7 +194,7 @@ record RestoreSource(
         if (request.getTopic().isEmpty() && !request.getNewName().isEmpty()) {
             throw ProblemException.invalid("a new name needs a topic");
         }
-        if (InternalTopics.isReserved(request.getNewName())) {
+        if (InternalTopics.isInternal(request.getNewName())) {
             throw new ProblemException(ServerProblems.internalTopic(request.getNewName()));
         }
         if (!request.getNewName().isEmpty()) {
@@ -287,8 +287,7 @@ record RestoreSource(
         }
         var names = former.stream().map(TopicImage::name).collect(Collectors.toSet());
         var others = image.topics().stream()
-                .filter(topic -> !InternalTopics.isInternal(topic.name(), image.featureLevel())
-                        && !names.contains(topic.name()));
+                .filter(topic -> !InternalTopics.isInternal(topic.name()) && !names.contains(topic.name()));
         return Stream.concat(former.stream(), others).toList();
     }
 

@@ -111,7 +111,7 @@ record TopicPlan(
     }
 
     Optional<String> conflict() {
-        if (InternalTopics.isInternal(name, cluster.featureLevel())) {
+        if (InternalTopics.isInternal(name)) {
             return Optional.of("an internal topic has this name now: restore it under a new name");
         }
         if (existing.isPresent() && !hasBegun()) {

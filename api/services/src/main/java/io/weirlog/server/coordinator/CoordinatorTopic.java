@@ -6,7 +6,6 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopicRules;
-import io.weirlog.server.InternalTopics;
 import io.weirlog.server.Uuids;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -23,8 +22,7 @@ import java.util.zip.CRC32C;
 public record CoordinatorTopic(String name, int partitions, Map<String, String> configs) {
     public Optional<TopicImage> in(MetadataImage image) {
         // Ignore a topic that a client created before the name was reserved.
-        return image.topic(name)
-                .filter(_ -> !InternalTopics.isReserved(name) || InternalTopics.isInternal(name, image.featureLevel()));
+        return image.topic(name);
     }
 
     /// Returns the partition that stores the records of `id`. The mapping must never change while records exist.

@@ -91,7 +91,7 @@ public final class FollowedTopics {
             var now = new Topics.Topic(
                     topic.id(),
                     topic.partitions().size(),
-                    InternalTopics.isInternal(topic.name(), image.featureLevel()),
+                    InternalTopics.isInternal(topic.name()),
                     SafeDefaults.growths(topic),
                     forks(topic),
                     RestoredTopics.isImporting(topic));

@@ -35,6 +35,6 @@ public final class DelayedTopic {
 
     /// Returns whether this is the internal topic. Below the feature level of queues, the name is an ordinary topic's.
     public static boolean is(String topic, MetadataImage image) {
-        return topic.equals(InternalTopics.DELAYED) && InternalTopics.isInternal(topic, image.featureLevel());
+        return topic.equals(InternalTopics.DELAYED);
     }
 }

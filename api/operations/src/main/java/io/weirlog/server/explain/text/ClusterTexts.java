@@ -357,7 +357,7 @@ public final class ClusterTexts {
     /// Shows the size and retention of the largest topic that users may alter. Only they know what may be deleted.
     private static List<String> describeLargest(List<String> topics) {
         return topics.stream()
-                .filter(topic -> !InternalTopics.isReserved(topic))
+                .filter(topic -> !InternalTopics.isInternal(topic))
                 .limit(1)
                 .map(topic -> Commands.weirlog("topic describe", topic))
                 .toList();

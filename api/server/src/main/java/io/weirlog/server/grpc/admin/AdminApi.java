@@ -164,7 +164,7 @@ public final class AdminApi {
     }
 
     private boolean isInternal(String topic) {
-        return InternalTopics.isInternal(topic, topics.image().featureLevel());
+        return InternalTopics.isInternal(topic);
     }
 
     private CompletableFuture<CreatePartitionsResponse> createPartitions(CreatePartitionsRequest request) {
@@ -198,7 +198,7 @@ public final class AdminApi {
 
     private CompletableFuture<CreateTopicResponse> createTopic(CreateTopicRequest request) {
         var name = request.getName();
-        if (!InternalTopics.isReserved(name)) {
+        if (!InternalTopics.isInternal(name)) {
             return createClientTopic(request);
         }
         // Earlier feature levels allow the name. Refresh the metadata, in case the cluster has been upgraded since.

@@ -48,7 +48,7 @@ record ArchiveDescriptions(TopicLookup topics, BrokerReports reports) {
                             .mapToInt(BrokerArchiveStatus::getLedDelayPartitions)
                             .sum();
             long unarchived = image.topics().stream()
-                    .filter(topic -> !InternalTopics.isInternal(topic.name(), image.featureLevel()))
+                    .filter(topic -> !InternalTopics.isInternal(topic.name()))
                     .filter(topic -> ArchiveReporter.lacksBackup(topic) && rights.seesTopic(topic.name()))
                     .count();
             return DescribeArchiveResponse.newBuilder()

@@ -94,8 +94,7 @@ final class Reassignments {
     private static PlanReassignmentResponse resize(MetadataImage image, ResizeTopic request) {
         var name = request.getName();
         var topic = image.topic(name).orElseThrow(() -> new ProblemException(ServerProblems.unknownTopic(name)));
-        if (InternalTopics.isInternal(name, image.featureLevel())
-                && request.getReplicationFactor() < InternalTopicRules.REPLICAS) {
+        if (InternalTopics.isInternal(name) && request.getReplicationFactor() < InternalTopicRules.REPLICAS) {
             throw ProblemException.invalid(
                     "the internal topic " + name + " keeps at least " + InternalTopicRules.REPLICAS + " replicas");
         }

@@ -109,7 +109,7 @@ final class TopicMeasures {
                 .sorted(Comparator.comparing(
                                 (TopicMeasure topic) -> !topic.getTopic().equals(wanted))
                         .thenComparing(
-                                topic -> request.getInternalLast() && InternalTopics.isReserved(topic.getTopic()))
+                                topic -> request.getInternalLast() && InternalTopics.isInternal(topic.getTopic()))
                         .thenComparing(order(request.getOrder())))
                 .toList();
         return MeasureTopicsResponse.newBuilder()
