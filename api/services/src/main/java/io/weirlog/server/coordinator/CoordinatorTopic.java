@@ -21,7 +21,6 @@ import java.util.zip.CRC32C;
 /// @param configs the configs that this kind needs besides compaction and `min.insync.replicas`
 public record CoordinatorTopic(String name, int partitions, Map<String, String> configs) {
     public Optional<TopicImage> in(MetadataImage image) {
-        // Ignore a topic that a client created before the name was reserved.
         return image.topic(name);
     }
 
