@@ -373,16 +373,6 @@ public final class ServerProblems {
                 Map.of("topic", topic));
     }
 
-    /// Returns the error for a topic whose name blocks the upgrade to `featureLevel`.
-    public static Problem nameTaken(String topic, int featureLevel) {
-        return Problems.problem(
-                Status.Code.FAILED_PRECONDITION,
-                ErrorReason.ERROR_REASON_POLICY_VIOLATION,
-                "at feature level " + featureLevel + " the name '" + topic
-                        + "' is reserved: copy that topic to another name if you need it, and delete it first",
-                Map.of("topic", topic));
-    }
-
     public static Problem unsupported(String message) {
         return Problems.problem(Status.Code.UNIMPLEMENTED, ErrorReason.ERROR_REASON_UNSUPPORTED, message);
     }

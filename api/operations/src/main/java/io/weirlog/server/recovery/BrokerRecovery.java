@@ -11,7 +11,6 @@ import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.HistoryPosition;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
@@ -99,7 +98,7 @@ public final class BrokerRecovery implements MetadataListener {
         seen = seen.filter(position ->
                 !logs.isEmpty() || position.origin() == image.history().origin());
         try {
-            if (seen.isPresent() && hasFeatureLevel()) {
+            if (seen.isPresent()) {
                 LOG.warn(
                         "the metadata went back: this broker has followed another history, up to index {}. It reports its {} logs for a recovery (M5)",
                         seen.get().index(),
@@ -172,22 +171,6 @@ public final class BrokerRecovery implements MetadataListener {
                 partitions.disks().stored().rename(log, name);
             }
         }
-    }
-
-    /// Raises the feature level if the metadata have lost it. A history position on disk proves the earlier upgrade.
-    private boolean hasFeatureLevel() {
-        if (Feature.HISTORY.isIn(feed.image().featureLevel())) {
-            return true;
-        }
-        var reply = client.propose(
-                        new MetadataCommand.FinalizeFeatureLevel(Uuids.newRequestId(), Feature.HISTORY.since()))
-                .join();
-        if (reply instanceof MetadataReply.Rejected(var _, var message)) {
-            LOG.error(
-                    "the metadata went back to a feature level without recoveries, so ids and epochs may repeat: {}",
-                    message);
-        }
-        return reply instanceof MetadataReply.Done;
     }
 
     private void report(BrokerEpoch epoch, boolean isForeign, List<HistoryRequest.FoundLog> logs, boolean isLast)

@@ -11,9 +11,6 @@ import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.node.directory.CleanShutdownFile;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,17 +48,8 @@ record BrokerRegistration(
     /// Registers the broker. A live process with the same id is not displaced; one that has just died is fenced within
     /// a session timeout. A node whose metadata lack its previous registration retries until they include it.
     ///
-    /// @param cleanStop the previous incarnation's clean shutdown file. It is deleted only after the registration
-    ///     succeeds: a broker that is rejected or stopped before then has written nothing, so the file is still
-    ///     valid.
-    MetadataReply.BrokerRegistered register(Path cleanStop)
-            throws NodeStartException, InterruptedException, IOException {
-        var registered = register(CleanShutdownFile.read(cleanStop));
-        CleanShutdownFile.remove(cleanStop);
-        return registered;
-    }
-
-    private MetadataReply.BrokerRegistered register(Optional<BrokerEpoch> cleanlyStopped)
+    /// @param cleanlyStopped the epoch of the previous incarnation, if that stopped cleanly
+    MetadataReply.BrokerRegistered register(Optional<BrokerEpoch> cleanlyStopped)
             throws NodeStartException, InterruptedException {
         // Answers are counted instead of time, because nobody fences the former process while no controller is active.
         long occupiedAnswersMax = (2L * config.cluster().liveness().sessionTimeoutMillis() + 2_000) / RETRY_MILLIS;

@@ -18,28 +18,24 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Starts a new cluster at the newest feature level that all its founders support. A cluster that has topics, or has
-/// left the first level, keeps its level: operators raise it once they need no rollback.
+/// Starts a new cluster at the newest feature level that all its founders support. Every node that finds the cluster
+/// new proposes that level, so it does not matter which one is first.
 ///
-/// @param feed the metadata feed of this controller, which must have registered
+/// @param feed the metadata feed of this node, which must have registered
 record InitialFeatureLevel(NodeConfig config, MetadataFeed feed, MetadataClient client) {
     private static final Logger LOG = LoggerFactory.getLogger(InitialFeatureLevel.class);
     /// The longest wait for founders that are still starting. A later one gets the level that the others agreed on.
     private static final Duration FOUNDERS_WAIT_MAX = Duration.ofSeconds(3);
 
     /// Returns once the level is set or the attempt is given up. In the latter case the level stays unchanged.
-    ///
-    /// @param startsEmpty whether this node had no metadata before
-    void agree(boolean startsEmpty) {
-        boolean founder = config.cluster().controller(config.nodeId()).isPresent();
-        boolean begins = startsEmpty || feed.image().brokers().isEmpty();
-        if (!founder || !begins || !isNew(feed.image())) {
+    void agree() {
+        if (!isNew(feed.image())) {
             return;
         }
         awaitFounders();
         var image = feed.image();
         int level = image.featureLevelMax();
-        if (!isNew(image) || level <= image.featureLevel()) {
+        if (!isNew(image) || level < FeatureRange.FLOOR) {
             return;
         }
         try {

@@ -4,6 +4,7 @@ import io.grpc.Channel;
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.replication.ReplicaManager;
@@ -44,7 +45,7 @@ import org.slf4j.LoggerFactory;
 /// Runs a node's broker role through its lifecycle:
 ///
 /// ```
-/// register, fenced -> follow the metadata, open the partitions -> in service, serve clients
+/// register, fenced -> reach the floor -> follow the metadata, open the partitions -> in service, serve clients
 ///                  -> drain -> close the ports -> out of service -> close the partitions, record the clean stop
 /// ```
 ///
@@ -78,6 +79,8 @@ final class NodeBroker implements AutoCloseable {
     /// Tracks whether the replicas are back in sync; null until the broker serves clients.
     private volatile @Nullable CatchUp catchUp;
     private volatile @Nullable LateDisks lateDisks;
+    /// Why the cluster cannot be raised to the floor yet.
+    private volatile Optional<String> floorWait = Optional.empty();
 
     /// Listens for clients and turns them away until [#start].
     ///
@@ -159,7 +162,7 @@ final class NodeBroker implements AutoCloseable {
         try {
             new QuorumIdentityCheck(config, metadata.feed(), services.recovery, devices.ids(), stopping).await();
             // Register before opening any partition: a new incarnation gives its partitions new leader epochs.
-            var registered = registration(internal).register(cleanStop);
+            var registered = register(internal);
             recallDirectories();
             reportLogs(registered.epoch());
             services.registered(registered.epoch());
@@ -203,6 +206,23 @@ final class NodeBroker implements AutoCloseable {
         } catch (IOException e) {
             throw new NodeStartException("cannot use " + cleanStop + ": " + e, e);
         }
+    }
+
+    /// Registers this incarnation, and returns when the cluster works at a level that it knows. The record of a clean
+    /// stop stays valid until then, because no log has been opened.
+    private MetadataReply.BrokerRegistered register(Endpoint internal)
+            throws NodeStartException, InterruptedException, IOException {
+        var cleanlyStopped = CleanShutdownFile.read(cleanStop);
+        var registered = registration(internal).register(cleanlyStopped);
+        var floor = new FloorRaise(config, metadata.feed(), metadata.client(), stopping);
+        if (floor.isDue() && cleanlyStopped.isPresent()) {
+            // The next registration counts only a clean stop of this epoch.
+            CleanShutdownFile.write(cleanStop, registered.epoch());
+        }
+        floor.await(reason -> floorWait = Optional.of(reason));
+        floorWait = Optional.empty();
+        CleanShutdownFile.remove(cleanStop);
+        return registered;
     }
 
     private void reportLogs(BrokerEpoch epoch) throws NodeStartException, InterruptedException {
@@ -300,10 +320,10 @@ final class NodeBroker implements AutoCloseable {
         }
         if (begun == null) {
             var recovery = partitions.recovery();
-            return new Readiness.State.NotReady(
+            return new Readiness.State.NotReady(floorWait.orElse(
                     recovery.partitions() == 0
                             ? "the broker registers and opens its partitions"
-                            : "recovering " + recovery);
+                            : "recovering " + recovery));
         }
         if (!begun.inService() || isFencedIn(metadata.feed().image())) {
             return new Readiness.State.NotReady("the broker is fenced");

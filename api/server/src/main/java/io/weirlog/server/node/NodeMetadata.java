@@ -49,7 +49,6 @@ import io.weirlog.server.status.LogReports;
 import io.weirlog.server.status.OpenFileLimit;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.v1.QuorumServiceGrpc;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -95,8 +94,6 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     private final MetadataBarrier newest;
     private final Optional<DefaultsProposer> defaults;
     private final List<BindableService> services = new ArrayList<>();
-    /// Whether this node had no metadata before.
-    private final boolean startsEmpty;
 
     /// Completes when the port for nodes is open.
     private final CompletableFuture<Boolean> listening = new CompletableFuture<>();
@@ -121,7 +118,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         this.identity = identity;
         this.tls = tls;
         ballast = resources.opened(new Ballast(roots(config), DiskReserve.DISKS));
-        startsEmpty = !Files.exists(directory.resolve("raft"));
+
         var findings = new VoterFindings(System::nanoTime);
         quorum = new QuorumStart(config, identity, tls, directory, executor, waits)
                 .start(meters, findings)
@@ -267,7 +264,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         var join = new ControllerJoin(config, quorum.orElseThrow(), connections, client);
         join.awaitReady(raft);
         join.register(incarnation, Map.of(Controllers.INTERNAL_LISTENER, internal, "raft", raft));
-        new InitialFeatureLevel(config, feed, client).agree(startsEmpty);
+        new InitialFeatureLevel(config, feed, client).agree();
         // A new cluster has the setting before its first topic.
         defaults.ifPresent(DefaultsProposer::check);
     }

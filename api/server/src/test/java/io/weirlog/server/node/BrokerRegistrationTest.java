@@ -1,10 +1,7 @@
 package io.weirlog.server.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.metadata.MetadataClient;
@@ -14,14 +11,11 @@ import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.ListenerNames;
-import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.ConfigSources;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeConfigLoader;
 import io.weirlog.server.config.NodeKeys;
-import io.weirlog.server.node.directory.CleanShutdownFile;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -32,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -51,13 +44,6 @@ class BrokerRegistrationTest {
     private Path directory;
 
     private final AtomicLong metadataIndex = new AtomicLong();
-    private Path cleanStop;
-
-    @BeforeEach
-    void stopCleanly() throws Exception {
-        cleanStop = directory.resolve("clean-stop");
-        CleanShutdownFile.write(cleanStop, FORMER);
-    }
 
     private BrokerRegistration registration(MetadataClient client) {
         var sources = ConfigSources.NONE
@@ -93,7 +79,7 @@ class BrokerRegistrationTest {
                 new MetadataReply.Rejected(RejectReason.BROKER_IN_SERVICE, "it may still live"));
         var answers = new ArrayDeque<>(List.<CompletableFuture<MetadataReply>>of(
                 occupied, unavailable, occupied, CompletableFuture.completedFuture(REGISTERED)));
-        assertEquals(REGISTERED, registration(_ -> answers.remove()).register(cleanStop));
+        assertEquals(REGISTERED, registration(_ -> answers.remove()).register(Optional.of(FORMER)));
     }
 
     @Test
@@ -106,21 +92,6 @@ class BrokerRegistrationTest {
                             ? new MetadataReply.Rejected(RejectReason.STALE_BROKER_EPOCH, "late")
                             : REGISTERED);
         });
-        assertEquals(REGISTERED, registration.register(cleanStop));
-    }
-
-    @Test
-    void aCleanStopCountsUntilTheNextLifeBegins() throws Exception {
-        var refusal = new MetadataReply.Rejected(RejectReason.UNSUPPORTED_FEATURE_LEVEL, "run a newer version");
-        var refused = registration(_ -> CompletableFuture.completedFuture(refusal));
-        assertThrows(NodeStartException.class, () -> refused.register(cleanStop));
-        assertTrue(Files.exists(cleanStop));
-
-        var registered = registration(command -> {
-            assertEquals(Optional.of(FORMER), ((RegisterBroker) command).cleanlyStopped());
-            return CompletableFuture.completedFuture(REGISTERED);
-        });
-        registered.register(cleanStop);
-        assertFalse(Files.exists(cleanStop));
+        assertEquals(REGISTERED, registration.register(Optional.of(FORMER)));
     }
 }

@@ -7,17 +7,14 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.controller.LeadershipsToMove;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.TopicImage;
-import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeFacts;
-import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeKeys;
@@ -318,16 +315,10 @@ public final class ClusterApi {
         var id = MetadataRequests.id(request.getRequestId());
         return requests.propose(
                 request.getCancel()
-                        ? cancelOfDrain(id, broker)
+                        ? new MetadataCommand.CancelDrain(id, broker.id(), broker.epoch())
                         : new MetadataCommand.DrainBroker(id, broker.id(), broker.epoch()),
                 index ->
                         DrainBrokerResponse.newBuilder().setMetadataIndex(index).build());
-    }
-
-    private MetadataCommand cancelOfDrain(RequestId id, BrokerImage broker) {
-        return Feature.DRAINS_ARE_CANCELLED_IN_THE_LOG.isIn(topics.image().featureLevel())
-                ? new MetadataCommand.CancelDrain(id, broker.id(), broker.epoch())
-                : new MetadataCommand.UnfenceBroker(id, broker.id(), broker.epoch());
     }
 
     private CompletableFuture<UnregisterBrokerResponse> unregisterBroker(UnregisterBrokerRequest request) {
@@ -343,10 +334,6 @@ public final class ClusterApi {
     private CompletableFuture<UpgradeClusterResponse> upgradeCluster(UpgradeClusterRequest request) {
         var image = topics.image();
         int level = request.hasFeatureLevel() ? request.getFeatureLevel() : image.featureLevelMax();
-        var taken = InternalTopics.taken(image, level);
-        if (taken.isPresent()) {
-            throw new ProblemException(ServerProblems.nameTaken(taken.get(), level));
-        }
         var answer = UpgradeClusterResponse.newBuilder()
                 .setFeatureLevelBefore(image.featureLevel())
                 .setFeatureLevel(level)
@@ -359,23 +346,7 @@ public final class ClusterApi {
         }
         var id = MetadataRequests.id(request.getRequestId());
         var command = new MetadataCommand.FinalizeFeatureLevel(id, level);
-        return leaveFirstLevel(image, command)
-                .thenCompose(_ -> requests.propose(
-                        command, index -> answer.setMetadataIndex(index).build()));
-    }
-
-    /// A cluster without topics that skips from the first level to the trash's counts as founded with the trash. An
-    /// upgraded one must not, so it takes two steps.
-    private CompletableFuture<Long> leaveFirstLevel(MetadataImage image, MetadataCommand.FinalizeFeatureLevel last) {
-        if (image.featureLevel() > FeatureRange.FIRST_LEVEL
-                || !image.topics().isEmpty()
-                || !Feature.TRASH.isIn(last.level())) {
-            return CompletableFuture.completedFuture(image.index());
-        }
-        MetadataRequests.accepted(image.dryRun(last), "");
-        return requests.propose(
-                new MetadataCommand.FinalizeFeatureLevel(Uuids.newRequestId(), Feature.TRASH.since() - 1),
-                index -> index);
+        return requests.propose(command, index -> answer.setMetadataIndex(index).build());
     }
 
     private static List<FeatureLevel> newerThan(int featureLevel) {
