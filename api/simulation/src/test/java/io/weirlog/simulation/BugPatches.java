@@ -128,8 +128,8 @@ final class BugPatches {
                 List.of(former("io.weirlog.metadata.core.EffectiveConfigs", "minInSync", "containsKey", "hasNoKey"));
             case COMMON_RECORDS_KEPT_ASIDE ->
                 List.of(former("io.weirlog.replication.partition.RiskyCut", "of", "commonEnd", "nothingInCommon"));
-            case COMPACTED_JOBS_UNCOUNTED -> List.of(former(JOB_COUNTS, "skip", "hasControls", "isNever"));
-            case SOUGHT_JOBS_UNCOUNTED -> List.of(former(JOB_COUNTS, "sought", "hasControls", "isNever"));
+            case COMPACTED_JOBS_UNCOUNTED -> List.of(former(JOB_COUNTS, "skip", "ofDeadTopic", "isAlways"));
+            case SOUGHT_JOBS_UNCOUNTED -> List.of(former(JOB_COUNTS, "sought", "with", "unchanged"));
             case PAUSE_IGNORED -> List.of(former("io.weirlog.coordinator.queue.Takes", "serve", "paused", "isNever"));
             case LARGE_JOB_STAYS_DYING ->
                 List.of(new Patch.Returns("io.weirlog.server.mover.DeadLetter", "jobFits", false));

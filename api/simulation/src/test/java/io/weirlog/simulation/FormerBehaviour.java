@@ -4,6 +4,8 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.coordinator.group.LastTransaction;
 import io.weirlog.coordinator.group.Topics;
+import io.weirlog.coordinator.queue.Cursor;
+import io.weirlog.coordinator.queue.message.Totals;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.PartitionLineage;
@@ -22,6 +24,16 @@ public final class FormerBehaviour {
     /// Serves several bugs of queues and of the trash.
     public static boolean isNever(Object subject) {
         return false;
+    }
+
+    /// [io.weirlog.replication.core.Bug#COMPACTED_JOBS_UNCOUNTED]
+    public static boolean isAlways(Object source) {
+        return true;
+    }
+
+    /// [io.weirlog.replication.core.Bug#SOUGHT_JOBS_UNCOUNTED]
+    public static Cursor unchanged(Object cursor, Totals totals, Cursor.Marks marks) {
+        return (Cursor) cursor;
     }
 
     /// [io.weirlog.replication.core.Bug#COPY_EVICTS]

@@ -116,8 +116,7 @@ final class TargetGroups {
             notes.accept(omission + "this user lacks DESCRIBE_CONFIGS on the group in Kafka");
             return Optional.empty();
         }
-        var settings = GroupSettings.ofConsumerGroup(
-                group.configs().get(), () -> admin.describeCluster().featureLevel(), leftOut(group, notes));
+        var settings = GroupSettings.ofConsumerGroup(group.configs().get(), leftOut(group, notes));
         if (settings.isPresent() && isRealQueue(queue(group))) {
             notes.accept(omission + "Weirlog has a queue of that name");
             return Optional.empty();

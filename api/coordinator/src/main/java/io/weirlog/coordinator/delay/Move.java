@@ -41,11 +41,9 @@ public final class Move {
         }
         if (target instanceof Target.Superseded) {
             // The parcel only leaves the step.
-        } else if (target instanceof Target.Deleted(var countsByTopic)) {
+        } else if (target instanceof Target.Deleted) {
             droppedRecords += parcel.content().count();
-            if (countsByTopic) {
-                countDrop(parcel.address().topic(), parcel.content().count());
-            }
+            countDrop(parcel.address().topic(), parcel.content().count());
         } else if (target instanceof Target.Restored(var address)) {
             pass(
                     DelaySteps.stepFor(parcel.dueMillis() - nowMillis),

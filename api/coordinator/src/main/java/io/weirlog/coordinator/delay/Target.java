@@ -18,8 +18,7 @@ public sealed interface Target {
     /// A promotion has replaced the parcel with the other cluster's, so dropping it loses nothing.
     record Superseded() implements Target {}
 
-    /// @param countsByTopic whether the feature level lets checkpoints store the dropped records of each topic
-    record Deleted(boolean countsByTopic) implements Target {}
+    record Deleted() implements Target {}
 
     /// The topic was deleted, and a restored one has replaced it.
     record Restored(DelayedBatch.Address address) implements Target {}

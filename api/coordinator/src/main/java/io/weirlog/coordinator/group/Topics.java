@@ -36,9 +36,7 @@ public final class Topics {
 
     /// The features of the cluster's level that coordinators ask for, named as in the metadata.
     private enum Feature {
-        QUEUE_CONTROLS,
         KAFKA_GROUPS,
-        DELETED_LETTERS,
         STORED_MEMBERS
     }
 
@@ -132,16 +130,8 @@ public final class Topics {
         return new Topics(metadataIndex, this, features, other);
     }
 
-    public Topics withQueueControls(boolean enabled) {
-        return with(Feature.QUEUE_CONTROLS, enabled);
-    }
-
     public Topics withKafkaGroups(boolean enabled) {
         return with(Feature.KAFKA_GROUPS, enabled);
-    }
-
-    public Topics withDeletedLetters(boolean enabled) {
-        return with(Feature.DELETED_LETTERS, enabled);
     }
 
     public Topics withStoredMembers(boolean enabled) {
@@ -157,20 +147,12 @@ public final class Topics {
         return new Topics(metadataIndex, this, next, trash);
     }
 
-    public boolean countsDeletedLetters() {
-        return features.contains(Feature.DELETED_LETTERS);
-    }
-
     boolean hasKafkaGroups() {
         return features.contains(Feature.KAFKA_GROUPS);
     }
 
     boolean hasStoredMembers() {
         return features.contains(Feature.STORED_MEMBERS);
-    }
-
-    public boolean hasQueueControls() {
-        return features.contains(Feature.QUEUE_CONTROLS);
     }
 
     /// @param former [#NONE] if the coordinator has followed no topics yet

@@ -51,9 +51,6 @@ final class Administration {
                     : new QueueReply.Refused(
                             QueueError.QUEUE_EXISTS, "queue '%s' already exists%s".formatted(create.queue(), hint));
         }
-        if (create.settings().needsControls() && !topics.hasQueueControls()) {
-            return Upgrade.NOT_YET;
-        }
         var added = create.settings().allTopics();
         long bytes = QueueMemory.fixedBytes(create.settings(), Subscriptions.partitionCount(added, topics));
         if (!shares.admits(create.user(), bytes)) {
@@ -72,7 +69,7 @@ final class Administration {
                 0,
                 0,
                 List.of(),
-                topics.hasQueueControls(),
+                true,
                 LetterState.NONE);
         var queue = new WorkQueue(create.queue(), meta, shares, losses, rules);
         queues.put(queue.name(), queue);
@@ -92,9 +89,6 @@ final class Administration {
         var problem = RequestChecks.problem(after);
         if (problem.isPresent()) {
             return RequestChecks.invalid(problem.get());
-        }
-        if (after.needsControls() && !queue.hasControls()) {
-            return Upgrade.NOT_YET;
         }
         long open = queue.slots().records() + queue.pages().jobs();
         if (after.ordered() != before.ordered() && open > 0) {
@@ -167,7 +161,7 @@ final class Administration {
                         queue.nextSerial(),
                         Subscriptions.absolute(start.get(), changes),
                         source.cursor().totals());
-                if (seek.restores() && queue.hasControls()) {
+                if (seek.restores()) {
                     moved = StartOffsets.at(
                             moved,
                             seek.beginnings()

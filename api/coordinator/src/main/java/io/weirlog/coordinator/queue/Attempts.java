@@ -27,15 +27,9 @@ final class Attempts {
         return Math.min(SHARED_ATTEMPTS_MAX, Math.ceilDiv(settings.attemptsMax(), 2));
     }
 
-    /// Whether each record must be delivered alone. Crashes are not stored below feature level 4, so there each failed
-    /// attempt may have been a crash.
-    static boolean runsAlone(Slot slot, WorkQueue queue) {
-        return queue.hasControls() ? slot.isSuspect() : slot.attempts() >= shared(queue.settings());
-    }
-
     static Slot crashed(Slot slot, WorkQueue queue) {
         boolean counts = queue.settings().crashesMax() > 0 || slot.attempts() >= shared(queue.settings());
-        return queue.hasControls() && counts ? slot.withCrashes(slot.crashes() + 1) : slot;
+        return counts ? slot.withCrashes(slot.crashes() + 1) : slot;
     }
 
     /// Returns the wait before a retry.
@@ -71,8 +65,7 @@ final class Attempts {
     /// one would otherwise need a slot and a read each.
     static Optional<LeasedRange> join(WorkQueue queue, LeasedRange last, OpenSlot ready, Changes changes) {
         var span = ready.span();
-        if (!queue.hasControls()
-                || ready.slot().attempts() == 0
+        if (ready.slot().attempts() == 0
                 || last.attempt() != ready.slot().attempts() + 1
                 || last.end().value() != span.start()
                 || !last.partition().equals(span.partition())

@@ -21,7 +21,6 @@ final class Changes {
 
     private final Moment now;
     private final int partRecordsTarget;
-    private final boolean countsDeletedLetters;
     private final int partitions;
     private final List<List<QueueRecord>> parts = new ArrayList<>();
     /// The last record of each key in the current part. The tombstone of a key serves as the map key.
@@ -32,15 +31,10 @@ final class Changes {
     private final List<Decision.Reply<QueueReply>> replies = new ArrayList<>();
     private final List<Demand> demands = new ArrayList<>();
 
-    Changes(Moment now, int partRecordsTarget, boolean countsDeletedLetters, int partitions) {
+    Changes(Moment now, int partRecordsTarget, int partitions) {
         this.partitions = partitions;
-        this.countsDeletedLetters = countsDeletedLetters;
         this.partRecordsTarget = partRecordsTarget;
         this.now = now;
-    }
-
-    boolean countsDeletedLetters() {
-        return countsDeletedLetters;
     }
 
     /// Returns the recent number of partitions in all queues of the machine.

@@ -13,7 +13,6 @@ import java.util.OptionalLong;
 ///
 /// @param generation changes with each seek. Slots of other generations and leases with lower numbers are void (Q5).
 /// @param unresolved present until the leader has found the start; `position` means nothing until then
-/// @param marks are empty below feature level 4
 public record Cursor(
         long generation,
         long serial,

@@ -65,7 +65,7 @@ final class Descriptions {
                 .sorted(Comparator.comparing(QueueDescription.Partition::topic))
                 .toList();
         var backlog = new QueueDescription.Backlog(meta.kicks(), 0, 0, 0, 0, 0, 0);
-        var totals = meta.formerTotals().plus(new Totals.Intake(0, 0, queue.hasControls() ? meta.kicks() : 0));
+        var totals = meta.formerTotals().plus(new Totals.Intake(0, 0, meta.kicks()));
         for (var partition : partitions) {
             backlog = backlog.plus(partition.backlog());
             totals = totals.plus(partition.totals());
@@ -79,7 +79,6 @@ final class Descriptions {
         return new QueueDescription(
                 queue.name(),
                 meta.user(),
-                queue.hasControls(),
                 meta.settings(),
                 partitions,
                 missing,

@@ -5,7 +5,7 @@ import io.weirlog.coordinator.queue.message.QueueSettings;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// Divides a queue's capacity for open jobs among its priorities and partitions, from feature level 4 on.
+/// Divides a queue's capacity for open jobs among its priorities and partitions.
 final class Fairness {
     /// The lowest priority leaves the queue's capacity divided by this number to the higher priorities.
     private static final int RESERVE_PARTS = 8;
@@ -29,25 +29,20 @@ final class Fairness {
 
     /// Returns how many of the source's parked retries may be opened, if the queue may open `room` more jobs.
     long retryRoomIn(Source source, long room) {
-        if (!queue.hasControls()) {
-            return room;
-        }
         long allowed = room - reserveAbove(source, room + queue.slots().records());
         return Math.max(0, Math.min(allowed, memoryRoom(source.idleRecords(), 0)));
     }
 
     /// Returns how many first attempts the source may open, if the queue may open `room` more jobs.
     long firstAttemptRoomIn(Source source, long room) {
-        return queue.hasControls() ? Math.clamp(belowLimit(source), 0, retryRoomIn(source, room)) : room;
+        return Math.clamp(belowLimit(source), 0, retryRoomIn(source, room));
     }
 
     /// Returns how many unread jobs the source may open. The memory of parked jobs limits only unread jobs, because
     /// parked jobs must be able to run to free it.
     long unreadRoomIn(Source source, long room) {
         long idle = source.idleRecords() + source.pages().bytes() / QueueMemory.RECORD_BYTES;
-        return queue.hasControls()
-                ? Math.clamp(memoryRoom(idle, queue.memory().keptFreeRecords()), 0, firstAttemptRoomIn(source, room))
-                : room;
+        return Math.clamp(memoryRoom(idle, queue.memory().keptFreeRecords()), 0, firstAttemptRoomIn(source, room));
     }
 
     private long memoryRoom(long idleRecords, long keptFreeRecords) {
@@ -83,7 +78,7 @@ final class Fairness {
             return Optional.of(isAtLimit ? QueueDescription.Limit.OPEN_RECORDS : QueueDescription.Limit.MEMORY);
         }
         return queue.candidates().stream()
-                .filter(source -> queue.hasControls() && isStopped(source, room))
+                .filter(source -> isStopped(source, room))
                 .findFirst()
                 .map(source ->
                         belowLimit(source) <= 0 ? QueueDescription.Limit.OPEN_RECORDS : QueueDescription.Limit.MEMORY);

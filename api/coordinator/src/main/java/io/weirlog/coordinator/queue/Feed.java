@@ -330,11 +330,7 @@ final class Feed {
         }
         long records = lost.stream().mapToLong(OpenSlot::count).sum()
                 + source.pages().jobsBetween(position.offset(), Long.MAX_VALUE);
-        source.store(
-                source.cursor()
-                        .at(position)
-                        .counting(source.jobCounts().stored(Totals.Kind.GONE_BY_TRUNCATION), records),
-                changes);
+        source.store(source.cursor().at(position).counting(Totals.Kind.GONE_BY_TRUNCATION, records), changes);
         queue.slots().freeVoid(lost, changes);
         queue.pages().removeVoid(source, position.offset(), changes);
     }

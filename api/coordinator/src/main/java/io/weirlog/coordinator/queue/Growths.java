@@ -40,10 +40,7 @@ final class Growths {
     /// Records a [Growth] if the topic now has more partitions than `partitionsBefore`.
     void follow(TopicId topic, int partitionsBefore, Changes changes) {
         var sources = queue.sourcesOf(topic);
-        if (queue.hasControls()
-                && queue.settings().ordered()
-                && partitionsBefore > 0
-                && sources.size() > partitionsBefore) {
+        if (queue.settings().ordered() && partitionsBefore > 0 && sources.size() > partitionsBefore) {
             var growth = new Growth(partitionsBefore, changes.wallMillis() + PRODUCER_LAG_MILLIS_MAX);
             byTopic.put(topic, growth);
             changes.put(new QueueRecord.GrowthChanged(queue.name(), topic, growth));

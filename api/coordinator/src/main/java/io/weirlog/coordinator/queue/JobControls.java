@@ -12,9 +12,6 @@ final class JobControls {
     private JobControls() {}
 
     static QueueReply apply(WorkQueue queue, QueueRequest.Control control, Changes changes) {
-        if (!queue.hasControls()) {
-            return Upgrade.NOT_YET;
-        }
         var applied = queue.meta().applied(control.request());
         if (applied.isPresent()) {
             return new QueueReply.Controlled(applied.get().kicked());

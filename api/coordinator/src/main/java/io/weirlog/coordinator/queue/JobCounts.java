@@ -9,7 +9,7 @@ import io.weirlog.coordinator.queue.message.Totals.Intake;
 import io.weirlog.coordinator.queue.message.Totals.Kind;
 import java.util.Optional;
 
-/// Accounts for the jobs of one partition, from feature level 4 on (Q3):
+/// Accounts for the jobs of one partition (Q3):
 ///
 ///     put + repeated + kicked = unfinished + done + dead + gone
 ///
@@ -30,14 +30,10 @@ final class JobCounts {
         this.source = source;
     }
 
-    /// Returns the kind under which the queue's feature level stores a count.
-    Kind stored(Kind kind) {
-        return queue.hasControls() ? kind : kind.withoutReason();
-    }
-
-    /// Adds the jobs from before feature level 4 to the intake, the left side of the balance.
-    void open(Changes changes) {
-        enter(intake(source.cursor().totals().finished() + source.backlog().open(), 0), changes);
+    /// Adds the jobs of a queue from version 0.3.0 to the intake, the left side of the balance.
+    void open(boolean ofDeadTopic, Changes changes) {
+        long jobs = source.cursor().totals().finished() + source.backlog().open();
+        enter(ofDeadTopic ? new Intake(0, 0, jobs) : new Intake(jobs, 0, 0), changes);
     }
 
     private void enter(Intake intake, Changes changes) {
@@ -55,10 +51,7 @@ final class JobCounts {
         long from = before.position().offset();
         long to = after.position().offset();
         long skipped = after.totals().skipped() - before.totals().skipped();
-        if (!queue.hasControls()
-                || before.unresolved().isPresent()
-                || after.unresolved().isPresent()
-                || (from == to && skipped == 0)) {
+        if (before.unresolved().isPresent() || after.unresolved().isPresent() || (from == to && skipped == 0)) {
             return after;
         }
         if (to < from) {
@@ -81,9 +74,6 @@ final class JobCounts {
     /// Returns the totals, with the unread jobs counted as having entered the queue.
     Totals withUnread() {
         var totals = source.cursor().totals();
-        if (!queue.hasControls()) {
-            return totals;
-        }
         long unread = source.backlog().unread();
         // Before the first offer the unread jobs are unknown here. A broker that adds them counts them all as `put`.
         long repeatedMax =
@@ -115,8 +105,7 @@ final class JobCounts {
     /// as gone. Offset 0 is no proof in a queue with a later start: a broker sends 0 if no leader answers.
     Optional<Offset> confirmedStart() {
         var cursor = source.cursor();
-        return queue.hasControls()
-                        && !source.ofDeadTopic()
+        return !source.ofDeadTopic()
                         && cursor.unresolved().orElseThrow() instanceof Start.At(var offset)
                         && (offset.value() > 0
                                 || cursor.marks().began().isPresent()
@@ -127,11 +116,8 @@ final class JobCounts {
 
     /// Returns the new cursor of a seek, with the unfinished jobs before its start counted as gone.
     ///
-    /// @param logStart where the log began at the seek; older brokers do not say so
+    /// @param logStart where the log began at the seek
     Cursor sought(Cursor moved, boolean restores, Optional<Offset> logStart) {
-        if (!queue.hasControls()) {
-            return moved;
-        }
         long target = offsetOf(moved.unresolved().orElseThrow());
         long open = source.backlog().open();
         var dropped = source.cursor().marks().dropped().stream()
@@ -174,27 +160,25 @@ final class JobCounts {
 
     /// Returns the final totals of a partition that leaves the queue.
     Totals closed(boolean topicDeleted) {
-        long lost = topicDeleted || queue.hasControls() ? source.backlog().lag() : 0;
-        return withUnread().plus(stored(topicDeleted ? Kind.GONE_BY_DELETION : Kind.GONE_BY_OPERATOR), lost);
+        return withUnread()
+                .plus(
+                        topicDeleted ? Kind.GONE_BY_DELETION : Kind.GONE_BY_OPERATOR,
+                        source.backlog().lag());
     }
 
     /// Counts the offsets from the cursor up to `end`, which hold no offered job. The lookahead must have passed them.
     void skip(long end, Changes changes) {
         long gap = end - source.offset();
         long compacted = Math.min(gap, source.lookahead().takeCompacted(end));
-        long gone = queue.hasControls() && !source.ofDeadTopic() ? compacted : 0;
+        long gone = source.ofDeadTopic() ? 0 : compacted;
         source.count(Kind.GONE_BY_COMPACTION, gone, changes);
         source.count(Kind.SKIPPED, gap - gone, changes);
-    }
-
-    Cursor withBeginning(Cursor next) {
-        return queue.hasControls() ? StartOffsets.carry(source, next) : next;
     }
 
     /// Counts jobs that a truncation removed before the cursor came to them.
     void truncatedUnread(long jobs, Changes changes) {
         source.count(Kind.GONE_BY_TRUNCATION, jobs, changes);
-        if (queue.hasControls() && jobs > 0) {
+        if (jobs > 0) {
             enter(intake(jobs, 0), changes);
         }
     }
@@ -203,11 +187,9 @@ final class JobCounts {
     void missing(OpenSlot open, Changes changes) {
         queue.losses().deleted(queue, source, open.start(), open.end(), changes);
         queue.settling().finish(open, Kind.GONE_BY_RETENTION, changes);
-        if (queue.hasControls()) {
-            missingRecords += open.count();
-            missingFrom = Math.min(missingFrom, open.start());
-            outdated = source.lookahead().inFlight();
-        }
+        missingRecords += open.count();
+        missingFrom = Math.min(missingFrom, open.start());
+        outdated = source.lookahead().inFlight();
     }
 
     /// Uses an offer to correct the cause under which missing records count, and to drop marks beyond a truncation.

@@ -16,7 +16,7 @@ import java.util.Optional;
 ///
 /// A kick changes nothing until its scan is over. It then stores all of its ranges and its reply in one part (Q12).
 /// If the scan takes too long, the reply relies on the stored number of letters. Those beyond the scan are
-/// *owed* ([QueueMeta#kicks]), like the rest of a kick from feature level 3, and later scans locate them.
+/// *owed* ([QueueMeta#kicks]), and later scans locate them.
 final class Kicks {
     private static final int WAITING_MAX = 1000;
     private static final long REPLY_MILLIS = 5000;
@@ -46,25 +46,12 @@ final class Kicks {
 
     /// Enqueues a kick. The caller must call [#advance] in the same step.
     void kick(RequestNumber number, QueueRequest.Kick kick, Changes changes) {
-        if (!queue.hasControls()) {
-            changes.reply(number, replyWithoutScan(kick).orElseGet(() -> kickByCount(kick, changes)));
-        } else if (waiting.size() >= WAITING_MAX) {
+        if (waiting.size() >= WAITING_MAX) {
             changes.reply(number, busy("%d other kicks are waiting".formatted(waiting.size())));
         } else {
             scan = scan.filter(_ -> !waiting.isEmpty());
             waiting.addLast(new Waiter(number, kick, changes.nowMillis() + REPLY_MILLIS));
         }
-    }
-
-    /// Stores the kick as a plain count, because version 0.3.0 may load this state and knows no offset ranges.
-    private QueueReply kickByCount(QueueRequest.Kick kick, Changes changes) {
-        var meta = queue.meta();
-        long count = Math.min(kick.count(), meta.letters());
-        queue.store(
-                meta.withLetters(meta.letters() - count, meta.kicks() + count).remembering(kick.request(), count),
-                changes);
-        queue.deadSources().forEach(source -> queue.feed().restart(source, changes));
-        return new QueueReply.Kicked(count);
     }
 
     private Optional<QueueReply> replyWithoutScan(QueueRequest.Kick kick) {
@@ -79,9 +66,7 @@ final class Kicks {
             return Optional.of(RequestChecks.invalid("queue '%s' has no dead topic".formatted(queue.name())));
         }
         if (kick.redrives()) {
-            return queue.hasControls()
-                    ? Optional.empty()
-                    : Optional.of(busy("its coordinator has not reached feature level 4"));
+            return Optional.empty();
         }
         long left = kicked(true) + owed(true);
         return left > 0 ? Optional.of(busy("a redrive has %d letters left".formatted(left))) : Optional.empty();
@@ -118,7 +103,7 @@ final class Kicks {
     /// Stores whether the letters that the next complete scan misses were deleted.
     void markTrimmed(boolean trimmed, Changes changes) {
         var state = queue.meta().letterState();
-        if (changes.countsDeletedLetters() && state.trimmed() != trimmed) {
+        if (state.trimmed() != trimmed) {
             queue.store(queue.meta().with(state.withDeleted(state.deleted(), trimmed)), changes);
         }
     }
@@ -134,8 +119,7 @@ final class Kicks {
     }
 
     private boolean wantsRecount() {
-        return queue.hasControls()
-                && queue.settings().deadTopic().isPresent()
+        return queue.settings().deadTopic().isPresent()
                 && !queue.meta().letterState().counted();
     }
 

@@ -7,8 +7,7 @@ import io.weirlog.coordinator.queue.message.Start;
 import io.weirlog.coordinator.queue.message.Totals;
 import java.util.Optional;
 
-/// Decides how far a queue reads its dead topic: up to the [KickRange] of each partition. Below feature level 4 all
-/// partitions share one count instead, [QueueMeta#kicks].
+/// Decides how far a queue reads its dead topic: up to the [KickRange] of each partition.
 final class Letters {
     /// The most redriven dead letters that a partition keeps in slots. Those that cannot be copied are parked.
     private static final int REDRIVEN_MAX = 2000;
@@ -26,9 +25,6 @@ final class Letters {
 
     /// Returns how many consecutive offered dead letters a take may consume, counted from the first one.
     long room(Source source) {
-        if (!queue.hasControls()) {
-            return queue.meta().kicks();
-        }
         return source.cursor().kick().redrives() ? 0 : lettersLeft(source);
     }
 
@@ -41,24 +37,17 @@ final class Letters {
     }
 
     boolean wantsRecords(Source source) {
-        return (queue.hasControls()
-                        ? source.cursor().kick().letters()
-                        : queue.meta().kicks())
-                > 0;
+        return source.cursor().kick().letters() > 0;
     }
 
     /// Whether the feed must follow the retention of a partition of the dead topic.
     boolean watches(Source source) {
-        return wantsRecords(source) || (queue.hasControls() && queue.meta().letters() > 0);
+        return wantsRecords(source) || queue.meta().letters() > 0;
     }
 
     /// Notes that the cursor has passed kicked letters.
     void passed(Source source, long letters, Changes changes) {
-        if (queue.hasControls()) {
-            source.store(source.cursor().with(source.cursor().kick().minus(letters)), changes);
-        } else {
-            store(queue.meta().letters(), queue.meta().kicks() - letters, changes);
-        }
+        source.store(source.cursor().with(source.cursor().kick().minus(letters)), changes);
     }
 
     /// Inspects an offer for the dead topic. [Feed] calls this before it moves the cursor.
@@ -99,7 +88,7 @@ final class Letters {
 
     /// After a seek, cancels the part of a kick that has no range yet. It would apply to the wrong dead letters.
     void sought(Source source, Changes changes) {
-        if (source.ofDeadTopic() && queue.hasControls() && queue.meta().kicks() > 0) {
+        if (source.ofDeadTopic() && queue.meta().kicks() > 0) {
             store(queue.meta().letters() + queue.meta().kicks(), 0, changes);
         }
     }
@@ -115,7 +104,7 @@ final class Letters {
     }
 
     void store(long letters, long kicks, Changes changes) {
-        if (queue.hasControls() && letters > 0) {
+        if (letters > 0) {
             queue.deadSources().forEach(source -> queue.feed().watch(source, changes));
         }
         queue.store(queue.meta().withLetters(letters, kicks), changes);
@@ -141,7 +130,7 @@ final class Letters {
     /// Notes that a partition no longer belongs to the dead topic. If it still exists, its unfinished letters can be
     /// kicked once its topic is set again.
     void left(Source source, boolean exists, Changes changes) {
-        if (!source.ofDeadTopic() || !queue.hasControls()) {
+        if (!source.ofDeadTopic()) {
             return;
         }
         queue.kicks().recount(changes);
@@ -157,30 +146,22 @@ final class Letters {
 
     /// Returns when to retry a redrive that lacks memory. No event tells this queue when other queues free some.
     long nextMillis(long nowMillis) {
-        boolean redrives = queue.hasControls()
-                && mayHaveRanges
+        boolean redrives = mayHaveRanges
                 && queue.deadSources().anyMatch(source -> source.cursor().kick().redrives());
         return Math.min(
                 queue.kicks().nextMillis(nowMillis), redrives ? nowMillis + Takes.MEMORY_CHECK_MILLIS : Long.MAX_VALUE);
     }
 
     void advance(Changes changes) {
-        if (queue.hasControls()) {
-            if (mayHaveRanges) {
-                var kicked = queue.deadSources().filter(this::wantsRecords).toList();
-                mayHaveRanges = !kicked.isEmpty();
-                for (var source : kicked) {
-                    redrive(source, changes);
-                    countMissing(source, changes);
-                }
+        if (mayHaveRanges) {
+            var kicked = queue.deadSources().filter(this::wantsRecords).toList();
+            mayHaveRanges = !kicked.isEmpty();
+            for (var source : kicked) {
+                redrive(source, changes);
+                countMissing(source, changes);
             }
-            queue.kicks().advance(changes);
-        } else if (queue.meta().kicks() > 0
-                && !queue.postponesPartitions()
-                && queue.deadSources().allMatch(source -> source.lookahead().isDrained())) {
-            // The kicked letters were lost to retention. The rest of the kick must not apply to future ones.
-            store(queue.meta().letters(), 0, changes);
         }
+        queue.kicks().advance(changes);
     }
 
     /// Opens redriven dead letters for the movers. They block no key, and leave half of the capacity to other jobs.

@@ -4,7 +4,7 @@ import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.coordinator.queue.message.Totals;
 import java.util.List;
 
-/// Moves a queue's jobs between slots and pages, from feature level 4 on.
+/// Moves a queue's jobs between slots and pages.
 ///
 /// A few waiting jobs keep their slots and their exact times. Once there are more, all are parked, with their due times
 /// rounded up so that they can share pages. A job for which the pages have no room keeps its slot.
@@ -28,9 +28,6 @@ final class Parking {
     }
 
     void advance(Changes changes) {
-        if (!queue.hasControls()) {
-            return;
-        }
         if (mayHaveBlockedSlots) {
             List.copyOf(queue.sources()).reversed().forEach(source -> parkBlocked(source, changes));
             mayHaveBlockedSlots = false;
@@ -48,7 +45,7 @@ final class Parking {
         releaseDoomed(changes);
     }
 
-    /// Parks the blocked jobs that feature level 3 kept in slots. It begins with the last job, so that a key's slots
+    /// Parks the blocked jobs that version 0.3.0 kept in slots. It begins with the last job, so that a key's slots
     /// precede its pages even if later record batches are lost.
     private void parkBlocked(Source source, Changes changes) {
         for (var open : source.slots().reversed()) {

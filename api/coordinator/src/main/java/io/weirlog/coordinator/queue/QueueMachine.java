@@ -78,8 +78,7 @@ public final class QueueMachine {
     }
 
     public QueueResult step(QueueEvent event) {
-        var changes = new Changes(
-                event.now(), rules.partRecordsTarget(), topics.countsDeletedLetters(), partitions(event.now()));
+        var changes = new Changes(event.now(), rules.partRecordsTarget(), partitions(event.now()));
         switch (event) {
             case QueueEvent.Loaded _ -> {
                 loaded = true;
@@ -140,6 +139,9 @@ public final class QueueMachine {
         losses.follow(topics, changes);
         for (var queue : replay.finish(shares, rules, changes)) {
             queues.put(queue.name(), queue);
+            if (!queue.meta().controls()) {
+                Upgrade.convert(queue, topics, changes);
+            }
             queue.settling().review(changes);
             // All loaded queues must be counted before one of them takes memory for new partitions.
             queue.memory().configured(queue.settings(), queue.sources().size());
@@ -152,9 +154,6 @@ public final class QueueMachine {
                 continue;
             }
             Subscriptions.follow(queue, topics, changes);
-            if (topics.hasQueueControls() && !queue.hasControls()) {
-                Upgrade.raise(queue, topics, changes);
-            }
             advance(queue, changes);
         }
     }

@@ -5,16 +5,15 @@ import io.weirlog.coordinator.queue.message.Configurer;
 import io.weirlog.coordinator.queue.message.Death;
 import io.weirlog.coordinator.queue.message.QueueSettings;
 import java.util.Collection;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /// Charges one queue's state to its creator, and says how far the state may grow.
 ///
 /// A settlement must never fail for lack of memory, and it may split a range into single records. So each open record
-/// reserves a whole slot. Offers may fill half of the user's share, and open records seven eighths; the rest is left
+/// reserves a whole slot. Offers and open records may fill seven eighths of the user's share; the rest is left
 /// for reasons and new queues. Each queue has a minimum of both, so that another queue of its user cannot stop it.
 ///
-/// From feature level 4 on, a queue's offers, pages and slots are each limited to a multiple of the memory that is
+/// A queue's offers, pages and slots are each limited to a multiple of the memory that is
 /// still free. So the largest stops growing first, and leaves room for the other kinds and queues.
 final class QueueMemory {
     /// The heap size of a leased slot with its own lease, its key and its entries in all indexes.
@@ -41,14 +40,12 @@ final class QueueMemory {
     private final MemoryShares shares;
     private final String user;
     private final Slots slots;
-    private final BooleanSupplier leavesRoom;
     private long fixedBytes;
     private long pageBytes;
     private long lookaheadBytes;
     private long chargedBytes;
 
-    QueueMemory(MemoryShares shares, String user, Slots slots, BooleanSupplier leavesRoom) {
-        this.leavesRoom = leavesRoom;
+    QueueMemory(MemoryShares shares, String user, Slots slots) {
         this.shares = shares;
         this.user = user;
         this.slots = slots;
@@ -100,7 +97,7 @@ final class QueueMemory {
 
     /// The number of records that may still be opened.
     long roomRecords() {
-        long bytes = leavesRoom.getAsBoolean() ? growthBytes(slotBytes(), SLOT_BYTES_PER_FREE) : roomBytes(7);
+        long bytes = growthBytes(slotBytes(), SLOT_BYTES_PER_FREE);
         return Math.max(0, RECORDS_MIN - slots.records()) + inHeap(bytes) / RECORD_BYTES;
     }
 
@@ -134,7 +131,7 @@ final class QueueMemory {
     }
 
     long lookaheadRoomBytes() {
-        long bytes = leavesRoom.getAsBoolean() ? growthBytes(lookaheadBytes, 1) : roomBytes(4);
+        long bytes = growthBytes(lookaheadBytes, 1);
         return Math.clamp(shares.heapFreeBytes() - HEAP_LEFT_BY_LOOKAHEAD_BYTES, 0, bytes);
     }
 

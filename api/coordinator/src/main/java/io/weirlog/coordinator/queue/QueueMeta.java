@@ -13,9 +13,9 @@ import java.util.UUID;
 /// @param serial the queue's last serial number when this was written; see [Cursor]
 /// @param formerTotals the totals of removed cursors
 /// @param letters dead letters that were copied and not kicked
-/// @param kicks records of the dead topic that the queue may still open; feature level 4 converts them to [KickRange]s
+/// @param kicks kicked letters that are not yet in a [KickRange]
 /// @param requests the latest administrative requests, the oldest first
-/// @param controls whether the queue works at feature level 4 or later
+/// @param controls false only in a record of version 0.3.0, which [Upgrade] converts
 public record QueueMeta(
         long incarnation,
         String user,

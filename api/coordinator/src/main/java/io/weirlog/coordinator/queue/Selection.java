@@ -49,11 +49,7 @@ final class Selection {
         this.take = take;
         this.changes = changes;
         this.lease = new Slot.Lease(
-                take.request(),
-                take.holder(),
-                leaseMillis,
-                false,
-                queue.hasControls() ? OptionalLong.of(changes.wallMillis()) : OptionalLong.empty());
+                take.request(), take.holder(), leaseMillis, false, OptionalLong.of(changes.wallMillis()));
         this.jobsLeft = Math.min(take.wish().jobsMax(), QueueLimits.JOBS_MAX);
         this.bytesLeft = take.wish().bytesMax();
         this.room = queue.room();
@@ -88,7 +84,7 @@ final class Selection {
             }
         }
         served.forEach(Source::served);
-        if (queue.hasControls() && ranges.size() > 1) {
+        if (ranges.size() > 1) {
             // Readers expect the ranges of a partition together and ascending.
             var places = new HashMap<TopicPartition, Integer>();
             ranges.forEach(range -> places.putIfAbsent(range.partition(), places.size()));
@@ -106,7 +102,7 @@ final class Selection {
                 case READY_SLOTS -> leaseReady(source);
                 case PARKED_RETRIES -> leaseParked(source, true);
                 case NEW_JOBS -> {
-                    source.setCrowded(queue.hasControls() && (first > 0 || jobsLeft == 0));
+                    source.setCrowded(first > 0 || jobsLeft == 0);
                     leaseParked(source, false);
                     openOffered(source);
                 }
@@ -125,7 +121,7 @@ final class Selection {
         boolean passes = take.wish().withoutSuspects();
         for (var next = source.firstReady(passes); next.isPresent() && jobsLeft > 0; next = source.firstReady(passes)) {
             var open = next.get();
-            if (Attempts.runsAlone(open.slot(), queue)) {
+            if (open.slot().isSuspect()) {
                 jobsLeft = isEmpty ? 1 : 0;
             }
             long count = reserve(open.span(), open.count(), false);
@@ -167,7 +163,7 @@ final class Selection {
         // After a topic has gained partitions, the cursor may have to pass jobs that this take cannot get, to reach
         // later ones.
         boolean serves = mayServe(source) && roomIn(source) > 0;
-        if (queue.hasControls() && (!serves || queue.pages().keys().blocks(first.keyHash(), source))) {
+        if (!serves || queue.pages().keys().blocks(first.keyHash(), source)) {
             // Stop after the first run: a kick's end and the order of a grown topic are known only that far.
             long jobsMax = source.ofDeadTopic() || queue.growths().concerns(source)
                     ? Math.min(source.lookahead().firstRun().end().value() - first.start(), passable(source))

@@ -238,7 +238,7 @@ final class Settling {
                         queue.settings(), slot.attempts(), Attempts.jitterGroup(open), changes.wallMillis()));
         var state = millis == 0 ? Slot.READY : new Slot.Waiting(changes.wallMillis() + millis, millis);
         // Drop the key, so that a dead letter that cannot be written does not block later jobs with that key.
-        var span = open.lease().ofMover() && queue.hasControls() ? slot.span().keyed(Offer.Run.NO_KEY) : slot.span();
+        var span = open.lease().ofMover() ? slot.span().keyed(Offer.Run.NO_KEY) : slot.span();
         release(
                 open,
                 slot.with(slot.number(), span).settled(state, slot.attempts()),

@@ -74,7 +74,7 @@ public record Slot(
     }
 
     /// @param millis the time that a new coordinator gives the lease
-    /// @param deliveredWallMillis when a worker got the lease; empty below feature level 4
+    /// @param deliveredWallMillis when a worker got the lease; empty for movers, and in records of version 0.3.0
     public record Lease(UUID request, String holder, long millis, boolean ofMover, OptionalLong deliveredWallMillis) {
         public Lease(UUID request, String holder, long millis, boolean ofMover) {
             this(request, holder, millis, ofMover, OptionalLong.empty());

@@ -145,13 +145,13 @@ final class Source {
     }
 
     void store(Cursor changed, Changes changes) {
-        cursor = jobCounts.withBeginning(jobCounts.withIntake(cursor, changed));
+        cursor = StartOffsets.carry(this, jobCounts.withIntake(cursor, changed));
         changes.put(new QueueRecord.CursorChanged(queue, partition, cursor));
     }
 
     void count(Totals.Kind kind, long records, Changes changes) {
         if (records > 0) {
-            store(cursor.counting(jobCounts.stored(kind), records), changes);
+            store(cursor.counting(kind, records), changes);
         }
     }
 

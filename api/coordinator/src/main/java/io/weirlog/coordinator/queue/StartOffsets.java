@@ -4,8 +4,8 @@ import io.weirlog.coordinator.queue.message.Start;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Maintains where a queue began in a partition, from feature level 4 on. No worker was offered the records before that
-/// offset, so `retention.queue` must not take them for finished ones. The offset only falls.
+/// Maintains where a queue began in a partition. No worker was offered the records before that offset, so
+/// `retention.queue` must not take them for finished ones. The offset only falls.
 final class StartOffsets {
     private StartOffsets() {}
 
@@ -26,7 +26,7 @@ final class StartOffsets {
 
     private static OptionalLong find(Source source, Cursor next) {
         if (next.unresolved().isEmpty()) {
-            // A cursor from before level 4 has no stored beginning, so derive it from the totals. They count each
+            // A cursor of version 0.3.0 has no stored beginning, so derive it from the totals. They count each
             // offset since the beginning, unless a seek has moved the cursor.
             long passed = next.totals().finished()
                     + next.totals().skipped()

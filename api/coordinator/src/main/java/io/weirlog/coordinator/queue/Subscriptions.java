@@ -76,8 +76,7 @@ final class Subscriptions {
                     : settings.topics().getOrDefault(name, 0);
             int partitionsBefore = queue.sourcesOf(topic.get().id()).size();
             // An added partition began at 0, so its deleted jobs count as gone. A new topic may be a restored one.
-            var laterStart =
-                    queue.hasControls() && !dead && partitionsBefore > 0 ? new Start.At(Offset.ZERO) : Start.EARLIEST;
+            var laterStart = !dead && partitionsBefore > 0 ? new Start.At(Offset.ZERO) : Start.EARLIEST;
             for (int number = 0; number < topic.get().partitions(); number++) {
                 var partition = new TopicPartition(topic.get().id(), number);
                 var known = queue.source(partition);

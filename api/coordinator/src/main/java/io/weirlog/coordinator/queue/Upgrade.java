@@ -1,26 +1,24 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.coordinator.group.Topics;
-import io.weirlog.coordinator.queue.message.QueueError;
-import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.Totals;
 
-/// Converts a queue that was stored below feature level 4.
+/// Converts a queue that version 0.3.0 stored, when it is loaded.
 final class Upgrade {
-    /// Brokers check the level before they ask, so only a coordinator with older metadata gives this reply.
-    static final QueueReply NOT_YET = new QueueReply.Refused(
-            QueueError.COORDINATOR_LOADING, "the queue's coordinator has not reached feature level 4 yet: try again");
-
     private Upgrade() {}
 
     /// Writes the queue and its cursors in one part, so that they are converted exactly once.
-    static void raise(WorkQueue queue, Topics topics, Changes changes) {
-        var former =
-                Totals.ZERO.plus(new Totals.Intake(queue.meta().formerTotals().finished(), 0, 0));
-        queue.store(
-                queue.meta().withControls().afterCursorsChanged(topics.metadataIndex(), queue.serial(), former),
-                changes);
-        queue.sources().forEach(source -> source.jobCounts().open(changes));
+    static void convert(WorkQueue queue, Topics topics, Changes changes) {
+        var meta = queue.meta();
+        var former = Totals.ZERO.plus(new Totals.Intake(meta.formerTotals().finished(), 0, 0));
+        queue.store(meta.withControls().afterCursorsChanged(meta.metadataIndex(), queue.serial(), former), changes);
+        for (var source : queue.sources()) {
+            // The sources have no roles yet.
+            boolean ofDeadTopic = topics.name(source.partition().topicId())
+                    .filter(name -> !meta.settings().topics().containsKey(name))
+                    .isPresent();
+            source.jobCounts().open(ofDeadTopic, changes);
+        }
         queue.sources().forEach(source -> keepSuspects(queue, source, changes));
     }
 

@@ -47,7 +47,7 @@ final class WorkQueue {
         this.serial = meta.serial();
         this.slots = new Slots(name, key -> pages().keyChanged(key));
         this.pages = new Pages(this, slots);
-        this.memory = new QueueMemory(shares, meta.user(), slots, this::hasControls);
+        this.memory = new QueueMemory(shares, meta.user(), slots);
     }
 
     String name() {
@@ -68,11 +68,6 @@ final class WorkQueue {
 
     QueueSettings settings() {
         return meta.settings();
-    }
-
-    /// Whether the queue works at feature level 4 or later.
-    boolean hasControls() {
-        return meta.controls();
     }
 
     Slots slots() {

@@ -279,7 +279,7 @@ final class DelaySim {
         undelivered
                 .values()
                 .forEach(parcel -> assertEquals(
-                        new Target.Deleted(true), target(parcel.address().topic())));
+                        new Target.Deleted(), target(parcel.address().topic())));
     }
 
     private void disturb(int dice, Step step) {
@@ -297,7 +297,7 @@ final class DelaySim {
         } else if (dice < 18) {
             nowMillis += random.nextInt(-10_000, 10_000);
         } else if (dice < 19 && random.nextInt(20) == 0) {
-            set(0, new Target.Deleted(true));
+            set(0, new Target.Deleted());
         } else if (dice < 19) {
             var restored = new TopicPartition(new TopicId(new UUID(1, TOPICS)), 0);
             set(1, new Target.Restored(new DelayedBatch.Address(restored, "t" + TOPICS, 0)));

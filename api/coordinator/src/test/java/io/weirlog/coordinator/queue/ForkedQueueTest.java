@@ -17,7 +17,6 @@ class ForkedQueueTest {
 
     @BeforeEach
     void finishTen() {
-        bench.raise();
         put(bench.mail, 12);
         bench.create(settings());
         bench.settle(bench.take(10).getFirst().settle(LeaseVerdict.DONE));

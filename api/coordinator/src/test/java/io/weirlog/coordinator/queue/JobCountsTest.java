@@ -12,10 +12,8 @@ import io.weirlog.coordinator.queue.message.QueueError;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.QueueRequest.Action;
-import io.weirlog.coordinator.queue.message.QueueSettings;
 import io.weirlog.coordinator.queue.message.Settlement;
 import io.weirlog.coordinator.queue.message.Start;
-import io.weirlog.coordinator.queue.message.Totals;
 import io.weirlog.coordinator.queue.message.Totals.GoneBy;
 import io.weirlog.coordinator.queue.message.Totals.Intake;
 import java.util.List;
@@ -30,13 +28,12 @@ class JobCountsTest {
 
     private final QueueBench bench = new QueueBench();
 
-    /// Begins below feature level 4. Jobs 0 and 1 are done, 2 to 9 wait for a retry, and 10 to 19 are unread.
+    /// Jobs 0 and 1 are done, 2 to 9 wait for a retry, and 10 to 19 are unread.
     JobCountsTest() {
         bench.create(settings());
         put(bench.mail, 20);
         work(2, LeaseVerdict.DONE);
         work(8, IN_AN_HOUR);
-        bench.raise();
     }
 
     private String work(int jobs, LeaseVerdict verdict) {
@@ -186,21 +183,6 @@ class JobCountsTest {
         seek(12);
         assertEquals("mail 12-15, mail 16-20", work(100, LeaseVerdict.DONE));
         assertBooks(20, 0, new GoneBy(0, 0, 10, 1, 0, 0));
-    }
-
-    @Test
-    void aQueueBelowFeatureLevel4StoresNothingNew() {
-        var old = new QueueBench();
-        old.create(settings());
-        put(old.mail, 5);
-        old.take(2);
-        old.pass(QueueSettings.DEFAULT.leaseMillis());
-        old.mail.deleteBefore(1);
-        old.reload();
-        assertEquals(new Totals(0, 0, 1, 0, 0, 2), old.describe().totals());
-        assertEquals(Upgrade.NOT_YET, old.ask(dropping(1)));
-        assertEquals(
-                Upgrade.NOT_YET, old.ask(old.creation("other", "ann", settings().paused(true))));
     }
 
     @Test

@@ -27,7 +27,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,11 +38,6 @@ class JobListingTest {
     private static final LeaseVerdict LATER = new LeaseVerdict.Retry(OptionalLong.of(60_000), "");
 
     private final QueueBench bench = new QueueBench();
-
-    @BeforeEach
-    void raise() {
-        bench.raise();
-    }
 
     private static QueueRequest asking(Set<String> topics, Set<State> states, Place from, int jobsMax) {
         return new QueueRequest.Describe(QUEUE, Optional.of(new JobList.Query(topics, states, from, jobsMax)));

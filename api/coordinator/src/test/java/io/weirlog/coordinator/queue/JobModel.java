@@ -30,7 +30,6 @@ final class JobModel {
 
     long nowMillis;
     long wallMillis;
-    boolean controls;
 
     enum Phase {
         READY,
@@ -173,8 +172,7 @@ final class JobModel {
             return other.offset() < job.offset();
         }
         boolean isLetter = !settings.topics().keySet().containsAll(List.of(job.partition.topic, other.partition.topic));
-        return controls
-                && !job.hasSlot
+        return !job.hasSlot
                 && (other.partition.topic.equals(job.partition.topic)
                         ? other.hasSlot || other.rank < job.rank
                         : other.hasSlot && isLetter);
@@ -235,7 +233,7 @@ final class JobModel {
         switch (verdict) {
             case LeaseVerdict.Done _ when job.redriven -> finish(job, Totals.Kind.SKIPPED);
             case LeaseVerdict.Done _ -> finish(job, ofMover ? Totals.Kind.DEAD : Totals.Kind.DONE);
-            case LeaseVerdict.Gone _ -> finish(job, Totals.Kind.GONE);
+            case LeaseVerdict.Gone _ -> finish(job, Totals.Kind.GONE_BY_RETENTION);
             case LeaseVerdict.Bury _ -> job.dying = true;
             case LeaseVerdict.GiveBack _ -> job.attempts -= ofMover ? 0 : 1;
             case LeaseVerdict.Unreadable _ -> waitFor(job, Takes.PAUSE_MILLIS);
@@ -271,18 +269,11 @@ final class JobModel {
     }
 
     private void crash(Job job) {
-        job.crashes += controls && (settings.crashesMax() > 0 || hasUsedSharedAttempts(job)) ? 1 : 0;
+        job.crashes += settings.crashesMax() > 0 || hasUsedSharedAttempts(job) ? 1 : 0;
     }
 
     private boolean hasUsedSharedAttempts(Job job) {
         return job.attempts >= 3 || 2 * job.attempts >= settings.attemptsMax();
-    }
-
-    /// Follows the raise to feature level 4.
-    void raise() {
-        controls = true;
-        where(job -> job.phase == Phase.READY && job.receiptCounts && hasUsedSharedAttempts(job))
-                .forEach(job -> job.crashes = 1);
     }
 
     private long backoffMillis(Job job) {
@@ -305,14 +296,14 @@ final class JobModel {
         };
         changed.forEach(
                 action instanceof Action.DropJob
-                        ? job -> finish(job, Totals.Kind.GONE)
+                        ? job -> finish(job, Totals.Kind.GONE_BY_RETENTION)
                         : job -> job.phase = Phase.READY);
         return changed.size();
     }
 
     private void waitFor(Job job, long millis) {
         job.waitMillis = millis;
-        job.key = controls && job.dying ? Offer.Run.NO_KEY : job.key;
+        job.key = job.dying ? Offer.Run.NO_KEY : job.key;
         job.phase = Phase.WAITING;
         job.dueMillis = nowMillis + millis;
         job.crashes = 0;

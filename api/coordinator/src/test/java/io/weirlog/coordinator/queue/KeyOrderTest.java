@@ -20,9 +20,7 @@ import org.junit.jupiter.api.Test;
 class KeyOrderTest {
     private final QueueBench bench = new QueueBench();
 
-    KeyOrderTest() {
-        bench.raise();
-    }
+    KeyOrderTest() {}
 
     @Test
     void aJobInAnAddedPartitionWaitsForTheHeldAndBlockedOnesOfItsKey() {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Each test begins at feature level 3, with ten letters at the offsets 0 to 9.
+/// Each test begins with ten letters at the offsets 0 to 9.
 class LettersTest {
     private final QueueBench bench = new QueueBench();
 
@@ -76,7 +76,6 @@ class LettersTest {
 
     @Test
     void kicksAddUpAndARepeatedOneCountsOnce() {
-        bench.raise();
         var kick = kicking(3);
         assertEquals(3, kicked(kick));
         bench.reload();
@@ -89,7 +88,6 @@ class LettersTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void deletedLettersAreGoneOnlyIfTheyWereKicked(boolean reloads) {
-        bench.raise();
         assertEquals(5, kicked(kicking(5)));
         bench.dead.deleteBefore(8);
         if (reloads) {
@@ -106,7 +104,6 @@ class LettersTest {
 
     @Test
     void aKickCountsTheDeletedLettersThatItFindsFirst() {
-        bench.raise();
         bench.pass(5000);
         bench.dead.deleteBefore(3);
         assertEquals(7, kicked(kicking(99)));
@@ -117,7 +114,6 @@ class LettersTest {
 
     @Test
     void aLaterLetterDoesNotTakeThePlaceOfACompactedOne() {
-        bench.raise();
         assertEquals(5, kicked(kicking(5)));
         bench.dead.entries().get(2).compacted = true;
         bench.reload();
@@ -125,20 +121,9 @@ class LettersTest {
         assertFigures(5, 4, 1);
     }
 
-    @Test
-    void aKickByCountBecomesARange() {
-        bench.dead.deleteBefore(8);
-        assertEquals(10, kicked(kicking(99)));
-        bench.raise();
-        bury(bench.take(1).getFirst());
-        assertEquals("dead 9-10", bench.text(bench.take(99)));
-        assertFigures(1, 1, 0);
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aKickOutlastsASilentLeaderAndAFailover(boolean redrives) {
-        bench.raise();
         bench.silent.add(bench.dead);
         var kicks = Stream.generate(() -> bench.send(redrives ? redriving(1) : kicking(1)))
                 .limit(20)
@@ -158,20 +143,15 @@ class LettersTest {
         assertFigures(0, 10, 0);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aJobThatDiesAgainDoesNotUseUpTheKickOfASilentPartition(boolean kicksAtLevel3) {
+    @Test
+    void aJobThatDiesAgainDoesNotUseUpTheKickOfASilentPartition() {
         var other = bench.topics.addPartition("dead");
         bench.announceTopics();
         put(bench.mail, 1);
         bench.settle(bench.take(1).getFirst().settle(new LeaseVerdict.Bury("")));
         move(other);
         bench.silent.add(bench.dead);
-        if (!kicksAtLevel3) {
-            bench.raise();
-        }
         var kick = bench.send(kicking(99));
-        bench.raise();
         bench.pass(LetterScan.STALL_MILLIS);
         assertEquals(Optional.of(new QueueReply.Kicked(11)), bench.reply(kick));
 
@@ -187,7 +167,6 @@ class LettersTest {
 
     @Test
     void aSeekEndsAKickThatIsStillCounting() {
-        bench.raise();
         bench.silent.add(bench.dead);
         bench.send(kicking(99));
         bench.pass(LetterScan.STALL_MILLIS);
@@ -199,7 +178,6 @@ class LettersTest {
 
     @Test
     void aTruncationShortensAKick() {
-        bench.raise();
         assertEquals(10, kicked(kicking(99)));
         bench.dead.elect(4, 0);
         bench.pass(5000);
@@ -212,7 +190,6 @@ class LettersTest {
 
     @Test
     void aKickInALostEpochSparesTheLettersThatHaveItsOffsetsNow() {
-        bench.raise();
         bench.dead.elect(10, 0);
         put(bench.mail, 3);
         bury(bench.take(3).getFirst());
@@ -225,7 +202,6 @@ class LettersTest {
 
     @Test
     void aRedriveLeavesOutADroppedLetter() {
-        bench.raise();
         assertEquals(10, kicked(kicking(99)));
         var drop = new Action.DropJob(bench.dead.id, new Offset(9));
         assertEquals(new QueueReply.Controlled(1), bench.ask(new QueueRequest.Control(QUEUE, bench.id(), drop)));
@@ -237,7 +213,6 @@ class LettersTest {
     @Test
     void lettersThatCannotBeRedrivenHoldUpNoOthers() {
         put(bench.dead, 4990);
-        bench.raise();
         assertEquals(5000, kicked(redriving(Long.MAX_VALUE)));
         for (int turn = 0; turn < 20; turn++) {
             var dying = (QueueReply.Dying) bench.ask(new QueueRequest.TakeDying(500, 1 << 20, 0, 1000));
@@ -254,7 +229,6 @@ class LettersTest {
         for (int batch = 0; batch < 1000; batch++) {
             put(bench.dead, 1000);
         }
-        bench.raise();
         int records = bench.log.size();
         assertEquals(1_000_010, kicked(kicking(Long.MAX_VALUE)));
         assertTrue(bench.log.size() - records < 10);
@@ -263,7 +237,6 @@ class LettersTest {
 
     @Test
     void aRedriveTakesOverAKickThatNobodyReceives() {
-        bench.raise();
         assertEquals(4, kicked(kicking(4)));
         bench.pass(Obstacles.PRESENT_MILLIS);
         var wish = new QueueRequest.Wish(

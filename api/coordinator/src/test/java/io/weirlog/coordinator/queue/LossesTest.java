@@ -26,7 +26,6 @@ class LossesTest {
 
     @BeforeEach
     void finishFour() {
-        bench.raise();
         put(bench.mail, 12);
         bench.create(settings().topics(Map.of("mail", 3)).deadTopic(Optional.of("dead")));
         bench.take(2, bench.take(4).getFirst().settle(LeaseVerdict.DONE));

@@ -32,7 +32,6 @@ class OutageTest {
     private final QueueBench bench = new QueueBench();
 
     private void createWithDefaults() {
-        bench.raise();
         bench.create(QueueSettings.PATIENT.toBuilder().topics(Map.of("mail", 0)));
     }
 
@@ -104,7 +103,6 @@ class OutageTest {
 
     @Test
     void jobsThatFailedOneByOneReturnAsAFullBatch() {
-        bench.raise();
         bench.create(settings());
         put(bench.mail, BATCH);
         for (int attempt = 1; attempt <= 4; attempt++) {
@@ -119,18 +117,6 @@ class OutageTest {
             }
             bench.ask(new QueueRequest.Control(QUEUE, bench.id(), new Action.RetryAll()));
         }
-    }
-
-    @Test
-    void theRaiseMakesSuspectsOnlyOfExpiredJobs() {
-        bench.create(settings().attemptsMax(2));
-        put(bench.mail, 10);
-        bench.take(1);
-        workOneSecond(FAILED);
-        bench.pass(QueueSettings.DEFAULT.leaseMillis());
-        bench.raise();
-        assertTrue(bench.take(BATCH).getFirst().suspect());
-        assertEquals("mail 1-10", bench.text(bench.take(BATCH)));
     }
 
     @Test

@@ -50,9 +50,6 @@ final class ParkingOracle {
         long before = recordsInSlots;
         recordsInSlots = stored.recordsInSlots();
         check(recordsInSlots <= Math.max(before, model.settings.openMax()), "Q10: %d records are open", recordsInSlots);
-        check(
-                stored.hasControls() || (stored.pages.isEmpty() && stored.growths.isEmpty()),
-                "Q10: records of feature level 4");
         stored.parked().reversed().forEach(slot -> jobsOf(slot).forEach(job -> parked(job, slot)));
         for (var slot : stored.slots.values()) {
             if (slot.death().isPresent() || !slot.isHeld()) {

@@ -148,10 +148,10 @@ class QueueAdministrationTest {
         assertEquals(
                 Optional.of(QueueDescription.Limit.MEMORY), bench.describe().full());
         for (int offset = 0; offset < range.count(); offset++) {
-            var later = new LeaseVerdict.Retry(OptionalLong.of(60_000), "");
+            var longer = new LeaseVerdict.Extend(OptionalLong.of(60_000 + offset));
             assertEquals(
                     Settlement.Outcome.SETTLED,
-                    bench.settle(range.receipt(QUEUE, new Offset(offset)).settle(later)));
+                    bench.settle(range.receipt(QUEUE, new Offset(offset)).settle(longer)));
         }
         assertTrue(bench.describe().memoryBytes() <= 300_000);
         IntStream.range(0, 10).forEach(i -> bench.ask(bench.creation("more-" + i, "ann", settings())));

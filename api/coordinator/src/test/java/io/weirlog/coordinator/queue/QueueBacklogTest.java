@@ -40,7 +40,6 @@ class QueueBacklogTest {
 
     @Test
     void aHotKeyStopsNoOtherKeyOrPriority() {
-        bench.raise();
         var held = holdHotKey();
         bench.mail.append(COMMITTED, LongStream.range(100, 120).toArray());
         bench.urgent.append(COMMITTED, 8);
@@ -56,7 +55,6 @@ class QueueBacklogTest {
     @Test
     void aBacklogOfOneKeyIsPassedWithFewWrites() {
         bench.budgetBytes = 4 << 20;
-        bench.raise();
         holdHotKey();
         bench.mail.append(COMMITTED, 7);
         assertEquals(List.of(), bench.take(1));
@@ -65,16 +63,6 @@ class QueueBacklogTest {
         assertEquals(List.of(), bench.take(1));
         assertEquals(2, bench.log.size() - before, "one page and the cursor");
         assertEquals(220_000, bench.describe().hotKey().orElseThrow().blocked());
-    }
-
-    @Test
-    void theRaiseFreesAQueueThatAHotKeyHasFilled() {
-        var held = holdHotKey();
-        bench.mail.append(COMMITTED, 8);
-        assertEquals(0, takeAll(_ -> {}));
-        bench.raise();
-        assertEquals(1, takeAll(_ -> {}));
-        assertEquals("mail 1-2", bench.text(bench.take(9, held.settle(LeaseVerdict.DONE))));
     }
 
     @Test
@@ -111,7 +99,6 @@ class QueueBacklogTest {
 
     @Test
     void jobsThatKeepFailingStarveNeitherNewJobsNorOtherRetries() {
-        bench.raise();
         put(bench.mail, 2000);
         bench.create(settings().attemptsMax(10_000).backoffMillisMax(1000));
         int attemptsOfLast = 0;
@@ -152,7 +139,6 @@ class QueueBacklogTest {
 
     @Test
     void lettersThatCannotBeWrittenTakeNoRoomAndReleaseTheirKeys() {
-        bench.raise();
         bench.mail.append(
                 COMMITTED, LongStream.range(0, 1000).map(i -> 1 + i % 50).toArray());
         bench.create(settings().ordered(true).openMax(100).deadTopic(Optional.of("dead")));
@@ -178,7 +164,7 @@ class QueueBacklogTest {
     @Test
     void tooManyWaitingKeysStopOnlyTheirPartition() {
         var second = bench.topics.addPartition("mail");
-        bench.raise();
+        bench.announceTopics();
         bench.mail.append(COMMITTED, LongStream.rangeClosed(1, 3000).toArray());
         bench.create(settings().topics(PRIORITIES).ordered(true));
         assertTrue(settleAll(IN_AN_HOUR) < 3000);
@@ -194,7 +180,6 @@ class QueueBacklogTest {
 
     @Test
     void aFullQueueLeavesRoomForHigherPrioritiesAndOtherQueues() {
-        bench.raise();
         put(bench.mail, 5000);
         bench.create(settings().topics(PRIORITIES));
         assertTrue(takeAll(_ -> {}) < 5000);
@@ -207,7 +192,6 @@ class QueueBacklogTest {
 
     @Test
     void aLimitOfOneOpenJobRunsJobsSeriallyAcrossRetries() {
-        bench.raise();
         put(bench.mail, 3);
         bench.create(settings().openMax(1));
         assertEquals(1, settleAll(IN_AN_HOUR));
@@ -226,7 +210,6 @@ class QueueBacklogTest {
 
     @Test
     void aPartitionWithoutMemoryStillDeliversItsDueAndUnblockedJobs() {
-        bench.raise();
         bench.mail.append(COMMITTED, -1, -1);
         bench.mail.append(COMMITTED, LongStream.rangeClosed(1, 3000).toArray());
         bench.create(settings().ordered(true));
@@ -260,7 +243,6 @@ class QueueBacklogTest {
     }
 
     private void retry(int jobs, QueueSettings.Builder settings) {
-        bench.raise();
         put(bench.mail, jobs);
         bench.create(settings);
         assertEquals(jobs, settleAll(IN_AN_HOUR));

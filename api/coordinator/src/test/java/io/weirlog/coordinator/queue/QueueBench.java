@@ -61,12 +61,6 @@ final class QueueBench {
         announceTopics();
     }
 
-    /// Raises the feature level to 4.
-    void raise() {
-        topics.raise();
-        announceTopics();
-    }
-
     void announceTopics() {
         step(new QueueEvent.TopicsChanged(now(), topics.now()));
     }

@@ -114,7 +114,9 @@ class QueueMachineTest {
                 bench.settle(range.settle(LeaseVerdict.DONE));
             }
         }
-        assertEquals(new Totals(9, 1, 0, 0, 0, 32), bench.describe().totals());
+        assertEquals(
+                new Totals(9, 1, 0, 0, 0, 32).plus(new Totals.Intake(10, 0, 0)),
+                bench.describe().totals());
     }
 
     @Test
@@ -170,16 +172,14 @@ class QueueMachineTest {
     }
 
     @Test
-    void aHotKeyFillsTheQueueAndIsNamed() {
+    void aHotKeyIsNamedAndFillsNoQueue() {
         bench.mail.append(SimPartition.Kind.COMMITTED, 8, 7, 7, 7, 7, 9);
         bench.create(settings().ordered(true).openMax(5));
-        assertEquals("mail 0-1, mail 1-2", bench.text(bench.take(9)));
+        assertEquals("mail 0-1, mail 1-2, mail 5-6", bench.text(bench.take(9)));
         assertEquals(
                 Optional.of(new QueueDescription.HotKey("mail", 0, new Offset(1), 3)),
                 bench.describe().hotKey());
-        assertEquals(
-                Optional.of(QueueDescription.Limit.OPEN_RECORDS),
-                bench.describe().full());
+        assertEquals(Optional.empty(), bench.describe().full());
     }
 
     @Test
@@ -308,6 +308,7 @@ class QueueMachineTest {
         bench.log.add(
                 new QueueRecord.SlotChanged(QUEUE, slot.with(1, slot.span().part(4, 12))));
         bench.reload();
-        assertEquals("mail 0-6, mail 6-10", bench.text(bench.take(20)));
+        assertEquals("mail 0-10", bench.text(bench.take(20)));
+        assertEquals(10, bench.describe().backlog().open());
     }
 }

@@ -58,7 +58,7 @@ final class QueueOracle {
         stored.cursors.forEach((partition, cursor) -> {
             long passed = cursor.position().offset() - cursor.totals().skipped();
             check(
-                    !stored.hasControls()
+                    stored.meta.isEmpty()
                             || cursor.totals().intake().sum() == passed - stored.unaccounted(partition, cursor),
                     "Q3: the stored books do not balance: %s",
                     cursor);
@@ -75,9 +75,6 @@ final class QueueOracle {
         model.nowMillis = event.now().monotonicMillis();
         model.wallMillis = event.now().wallMillis();
         followSettings();
-        if (!model.controls && stored.hasControls()) {
-            model.raise();
-        }
         if (event instanceof QueueEvent.Requested(var _, var number, var request)) {
             dropMoved(request instanceof QueueRequest.Seek, request instanceof QueueRequest.Alter);
             var reply = result.replies().stream()
@@ -109,7 +106,6 @@ final class QueueOracle {
         long incarnation = stored.meta.map(QueueMeta::incarnation).orElse(0L);
         if (incarnation != model.incarnation) {
             model.incarnation = incarnation;
-            model.controls = stored.hasControls();
             model.jobs.clear();
             model.pausedUntil.clear();
             model.totals = stored.totals();
@@ -165,7 +161,7 @@ final class QueueOracle {
 
     /// A letter is opened only within the range of an earlier kick, which also decides who gets it.
     private void checkKicked(Job job) {
-        if (model.controls && model.settings.deadTopic().equals(Optional.of(job.partition.topic))) {
+        if (model.settings.deadTopic().equals(Optional.of(job.partition.topic))) {
             var kick = Objects.requireNonNull(cursors.get(job.partition.id)).kick();
             check(job.offset() < kick.end(), "Q12: %s is opened beyond %s", job, kick);
             if (kick.redrives()) {
@@ -274,9 +270,8 @@ final class QueueOracle {
                 model.where(job -> job.dying).size());
         check(expected.equals(queue.backlog()), "Q3: %s is described as %s", expected, queue.backlog());
         check(
-                !model.controls
-                        || queue.totals().intake().sum()
-                                == queue.backlog().lag() + queue.totals().finished(),
+                queue.totals().intake().sum()
+                        == queue.backlog().lag() + queue.totals().finished(),
                 "Q3: the books do not balance: %s and %s",
                 queue.totals(),
                 queue.backlog());

@@ -60,16 +60,6 @@ final class QueueSim {
 
     Result run() {
         SimOperator.TOPICS.forEach(topics::addPartition);
-        // Most runs begin at feature level 4; some reach it while faults are on, and some never do.
-        int raise = random.nextInt(4);
-        if (raise < 2) {
-            topics.raise();
-        } else if (raise == 2) {
-            time.after(random.nextLong(FAULT_MILLIS), () -> {
-                topics.raise();
-                announceTopics();
-            });
-        }
         coordinator.topicsChanged(topics.now());
         var operator = new SimOperator(this);
         int producers = 0;

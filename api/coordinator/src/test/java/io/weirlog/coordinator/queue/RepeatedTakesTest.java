@@ -25,7 +25,6 @@ class RepeatedTakesTest {
 
     @BeforeEach
     void createQueue() {
-        bench.raise();
         put(bench.mail, 1);
         bench.create(settings().crashesMax(5));
     }

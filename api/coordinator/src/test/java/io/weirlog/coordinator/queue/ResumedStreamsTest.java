@@ -21,7 +21,6 @@ class ResumedStreamsTest {
 
     @BeforeEach
     void createQueue() {
-        bench.raise();
         bench.create(settings().crashesMax(5));
     }
 

@@ -86,10 +86,9 @@ final class SimOperator {
     }
 
     private QueueSettings settings() {
-        boolean controls = sim.topics.now().hasQueueControls();
         return QueueSettings.DEFAULT.toBuilder()
-                .crashesMax(controls ? sim.any(List.of(0, 2, 3)) : 0)
-                .jitter(controls && random.nextBoolean())
+                .crashesMax(sim.any(List.of(0, 2, 3)))
+                .jitter(random.nextBoolean())
                 .topics(random.nextInt(4) == 0 ? Map.of("mail", 0) : Map.of("mail", 0, "urgent", random.nextInt(2)))
                 .start(random.nextInt(4) == 0 ? Start.LATEST : Start.EARLIEST)
                 .leaseMillis(random.nextInt(100, 400))

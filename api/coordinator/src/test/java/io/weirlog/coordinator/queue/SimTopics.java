@@ -23,14 +23,7 @@ final class SimTopics {
     final List<Topics> history = new ArrayList<>(List.of(Topics.NONE));
 
     private final Map<TopicId, TrashedTopics.Deleted> trash = new TreeMap<>();
-    private boolean controls;
     private boolean recovering;
-
-    /// Raises the feature level from 3 to the newest.
-    void raise() {
-        controls = true;
-        publish();
-    }
 
     void setRecovering(boolean isOpen) {
         recovering = isOpen;
@@ -38,10 +31,7 @@ final class SimTopics {
     }
 
     private void publish() {
-        history.add(new Topics(history.size(), byName, recovering)
-                .withQueueControls(controls)
-                .withDeletedLetters(controls)
-                .withTrash(new TrashedTopics(controls, trash, Set.of())));
+        history.add(new Topics(history.size(), byName, recovering).withTrash(new TrashedTopics(true, trash, Set.of())));
     }
 
     Topics now() {
@@ -70,7 +60,7 @@ final class SimTopics {
 
     void delete(String name) {
         var topic = byName.remove(name);
-        if (controls && topic != null) {
+        if (topic != null) {
             trash.put(topic.id(), new TrashedTopics.Deleted(name, history.size()));
         }
         publish();

@@ -27,10 +27,6 @@ final class StoredState {
         final Map<Integer, Page> pages = new TreeMap<>();
         final Map<TopicId, Growth> growths = new TreeMap<>();
 
-        boolean hasControls() {
-            return meta.filter(QueueMeta::controls).isPresent();
-        }
-
         /// Each parked job as a slot, in the order of the keys' lines.
         List<Slot> parked() {
             var jobs = new ArrayList<Slot>();

@@ -158,7 +158,7 @@ final class TakeOracle {
                                     take.holder(),
                                     taken.leaseMillis(),
                                     false,
-                                    model.controls ? OptionalLong.of(model.wallMillis) : OptionalLong.empty()));
+                                    OptionalLong.of(model.wallMillis)));
                     checkSuspect(job, range, taken);
                     job.calls.add(take.call());
                 } else {
@@ -270,13 +270,13 @@ final class TakeOracle {
     }
 
     private boolean canRun(Job job) {
-        return model.isReady(job) && (job.hasSlot || !model.controls || hasRoom(job.partition.id, job.attempts == 0));
+        return model.isReady(job) && (job.hasSlot || hasRoom(job.partition.id, job.attempts == 0));
     }
 
     private boolean hasRoom(TopicPartition partition, boolean forFirstAttempt) {
         int openMax = model.settings.openMax();
-        boolean leavesReserve = model.controls
-                && priority(partition) < Collections.max(model.settings.topics().values());
+        boolean leavesReserve =
+                priority(partition) < Collections.max(model.settings.topics().values());
         long open = stored.recordsInSlots() + (forFirstAttempt ? stored.parkedRetries() : 0);
         return !sim.isMemoryTight && open < openMax - (leavesReserve ? openMax / 8 : 0);
     }

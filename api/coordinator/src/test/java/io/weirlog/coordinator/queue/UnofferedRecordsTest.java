@@ -30,7 +30,6 @@ class UnofferedRecordsTest {
 
     @Test
     void aSeekFindsTheEpochThatRetentionNeedsBeforeAnyJobIsTaken() {
-        bench.raise();
         QueueBench.put(bench.mail, 5);
         bench.mail.elect(5, 0);
         QueueBench.put(bench.mail, 5);
@@ -52,13 +51,11 @@ class UnofferedRecordsTest {
     }
 
     @Test
-    void theBeginningIsFoundAtTheRaiseAndOnlyFalls() {
+    void theBeginningOnlyFalls() {
         QueueBench.put(bench.mail, 100);
         bench.create(QueueBench.settings().start(Start.LATEST));
         QueueBench.put(bench.mail, 50);
         bench.take(5, bench.take(10).getFirst().settle(LeaseVerdict.DONE));
-        assertEquals(0, began());
-        bench.raise();
         assertEquals(100, began());
         seek(150);
         bench.reload();
@@ -71,7 +68,6 @@ class UnofferedRecordsTest {
 
     @Test
     void jobsThatAreDeletedBetweenTheCreationAndTheFirstOfferAreGone() {
-        bench.raise();
         bench.silent.add(bench.mail);
         bench.ask(new QueueRequest.Create(
                 QueueBench.QUEUE,
@@ -85,7 +81,6 @@ class UnofferedRecordsTest {
 
     @Test
     void jobsThatAreDeletedBeforeTheFirstOfferOfAnAddedPartitionAreGone() {
-        bench.raise();
         bench.create(QueueBench.settings());
         var added = bench.topics.addPartition("mail");
         bench.silent.add(added);
@@ -105,7 +100,6 @@ class UnofferedRecordsTest {
 
     @Test
     void aSeekCountsTheCompactedJobsThatItPasses() {
-        bench.raise();
         QueueBench.put(bench.mail, 8);
         List.of(0, 1, 4, 5).forEach(offset -> bench.mail.entries().get(offset).compacted = true);
         bench.create(QueueBench.settings());
@@ -117,7 +111,6 @@ class UnofferedRecordsTest {
 
     @Test
     void compactedJobsAreGoneAndMarkersAreNot() {
-        bench.raise();
         QueueBench.put(bench.mail, 5);
         bench.mail.endTransaction(SimPartition.Kind.COMMITTED);
         QueueBench.put(bench.mail, 5);

@@ -6,7 +6,6 @@ import io.weirlog.coordinator.queue.message.Claim;
 import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.coordinator.queue.message.Settlement;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.queue.Queues;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -38,8 +37,6 @@ final class Acknowledgements {
 
     private final Claim.Holder holder;
     private final Renewal renewal;
-    /// Whether `ALREADY_SETTLED` is a success. Older coordinators answer so to any repeated acknowledgement.
-    private final boolean acceptsLate;
 
     private final List<Settlement> settlements = new ArrayList<>();
     private final Map<SharePartition, ApiError> errors = new LinkedHashMap<>();
@@ -54,8 +51,7 @@ final class Acknowledgements {
     /// @param types one for all offsets, or one for each
     record Batch(long first, long last, List<Byte> types) {}
 
-    Acknowledgements(Claim.Holder holder, Renewal renewal, int featureLevel) {
-        this.acceptsLate = Feature.LATE_ACKNOWLEDGEMENTS.isIn(featureLevel);
+    Acknowledgements(Claim.Holder holder, Renewal renewal) {
         this.holder = holder;
         this.renewal = renewal;
     }
@@ -146,7 +142,7 @@ final class Acknowledgements {
 
     void settled(List<Settlement.Outcome> outcomes) {
         for (int i = 0; i < outcomes.size(); i++) {
-            var isFinished = acceptsLate && outcomes.get(i) == Settlement.Outcome.ALREADY_SETTLED;
+            var isFinished = outcomes.get(i) == Settlement.Outcome.ALREADY_SETTLED;
             if (outcomes.get(i) != Settlement.Outcome.SETTLED && !isFinished) {
                 var one = settlements.get(i);
                 errors.put(

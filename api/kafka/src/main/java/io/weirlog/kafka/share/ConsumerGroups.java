@@ -1,6 +1,5 @@
 package io.weirlog.kafka.share;
 
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.LogRateLimiter;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.NodeKeys;
@@ -10,7 +9,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,14 +111,7 @@ public final class ConsumerGroups {
     void validate(QueueSettings patch, QueueSettings after) {
         var session = GroupConfigKey.CONSUMER_SESSION;
         var heartbeat = GroupConfigKey.CONSUMER_HEARTBEAT;
-        var set = Stream.of(GroupConfigKey.values())
-                .filter(key -> key.isOfConsumers() && key.isSet(patch))
-                .toList();
-        if (!set.isEmpty() && !queues.servesConsumerGroups()) {
-            throw Errors.INVALID_CONFIG.exception(set.getFirst().key() + " needs feature level "
-                    + Feature.KAFKA_GROUPS.since() + ": raise it with 'weirlog cluster upgrade'");
-        }
-        if (set.contains(session) && timeouts(after).sessionMillis() != session.number(after)) {
+        if (session.isSet(patch) && timeouts(after).sessionMillis() != session.number(after)) {
             throw Errors.INVALID_CONFIG.exception(session.key() + ": expected a number from " + sessionMillisMin
                     + " to " + sessionMillisMax + ", not " + session.number(after));
         }

@@ -39,7 +39,7 @@ public final class GroupConfigs {
     public List<DescribeConfigsResourceResult> describe(String group) {
         var settings = view(group).settings();
         return Stream.of(GroupConfigKey.values())
-                .filter(key -> key.isListed(settings) && (!key.isOfConsumers() || queues.servesConsumerGroups()))
+                .filter(key -> key.isListed(settings))
                 .map(key -> key.describe(settings))
                 .toList();
     }
@@ -52,7 +52,6 @@ public final class GroupConfigs {
     }
 
     public void alter(String group, Collection<AlterableConfig> changes, boolean validateOnly, RequestContext context) {
-        groups.requireFeature();
         var patch = applied(changes, QueueSettings.getDefaultInstance());
         var view = view(group);
         var after = applied(changes, view.settings());

@@ -1,12 +1,10 @@
 package io.weirlog.kafka.share;
 
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.v1.QueueSettings;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 
@@ -26,20 +24,9 @@ public final class GroupSettings {
     }
 
     /// Returns the settings of the queue that stores a consumer group's configs, or empty if there are none to store.
-    public static Optional<QueueSettings> ofConsumerGroup(
-            Map<String, String> configs, IntSupplier featureLevel, Consumer<String> leftOut) {
+    public static Optional<QueueSettings> ofConsumerGroup(Map<String, String> configs, Consumer<String> leftOut) {
         var settings = of(configs, QueueView.MARK_CONFIGS, name -> name.startsWith(CONSUMER), leftOut);
-        if (!GroupConfigKey.anyIsSet(settings)) {
-            return Optional.empty();
-        }
-        if (Feature.KAFKA_GROUPS.isIn(featureLevel.getAsInt())) {
-            return Optional.of(settings);
-        }
-        configs.keySet().stream()
-                .filter(name -> name.startsWith(CONSUMER))
-                .sorted()
-                .forEach(name -> leftOut.accept(name + "=" + configs.get(name)));
-        return Optional.empty();
+        return Optional.of(settings).filter(GroupConfigKey::anyIsSet);
     }
 
     private static QueueSettings of(

@@ -36,7 +36,6 @@ public final class ShareAcknowledgeHandler
 
     @Override
     protected CompletableFuture<Reply> handle(ShareAcknowledgeRequestData request, RequestContext context) {
-        groups.requireFeature();
         var key = ShareSessions.Key.of(request.groupId(), request.memberId(), context);
         int epoch = request.shareSessionEpoch();
         if (epoch == ShareSessions.OPENS) {
@@ -44,8 +43,7 @@ public final class ShareAcknowledgeHandler
         }
         var session = groups.sessions().next(key, epoch, List.of(), List.of());
         return groups.renewal(key.group(), request.isRenewAck()).thenCompose(renewal -> {
-            var acknowledgements = new Acknowledgements(
-                    session.holder(), renewal, topics.image().featureLevel());
+            var acknowledgements = new Acknowledgements(session.holder(), renewal);
             var access = new PartitionAccess(partitions, context);
             for (var topic : request.topics()) {
                 for (var partition : topic.partitions()) {

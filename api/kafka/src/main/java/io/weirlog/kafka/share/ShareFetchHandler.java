@@ -62,7 +62,6 @@ public final class ShareFetchHandler extends BrokerHandler<ShareFetchRequestData
 
     @Override
     protected CompletableFuture<Reply> handle(ShareFetchRequestData request, RequestContext context) {
-        groups.requireFeature();
         validate(request);
         ShareSessions.Session session;
         try {
@@ -117,8 +116,7 @@ public final class ShareFetchHandler extends BrokerHandler<ShareFetchRequestData
             ShareSessions.Session session,
             Acknowledgements.Renewal renewal) {
         var access = new PartitionAccess(partitions, context);
-        var acknowledgements =
-                new Acknowledgements(session.holder(), renewal, topics.image().featureLevel());
+        var acknowledgements = new Acknowledgements(session.holder(), renewal);
         for (var topic : request.topics()) {
             for (var partition : topic.partitions()) {
                 if (!partition.acknowledgementBatches().isEmpty()) {

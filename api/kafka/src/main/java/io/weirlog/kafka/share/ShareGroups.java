@@ -6,7 +6,6 @@ import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.memory.Holder;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.coordinator.CoordinatorMemory;
@@ -70,18 +69,10 @@ public final class ShareGroups {
         return sessions;
     }
 
-    void requireFeature() {
-        if (!queues.areAvailable()) {
-            throw Errors.UNSUPPORTED_VERSION.exception("share groups need feature level " + Feature.QUEUES.since()
-                    + ": raise it with 'weirlog cluster upgrade'");
-        }
-    }
-
     /// Fails unless FindCoordinator names this broker for the group. Only that broker knows the members.
     ///
     /// It also fails once the connection has ended, which stops the work on a request that names many groups.
     void requireCoordinator(String group, RequestContext context) {
-        requireFeature();
         if (group.isEmpty()) {
             throw Errors.INVALID_GROUP_ID.exception("the group id must not be empty");
         }
@@ -144,7 +135,7 @@ public final class ShareGroups {
 
     /// Deletes an empty group that this broker coordinates. Its configs stay, as in Kafka. Blocks.
     public void delete(String group, RequestContext context) {
-        if (!queues.areAvailable() || !ShareQueues.isName(group)) {
+        if (!ShareQueues.isName(group)) {
             throw Errors.GROUP_ID_NOT_FOUND.exception();
         }
         requireCoordinator(group, context);

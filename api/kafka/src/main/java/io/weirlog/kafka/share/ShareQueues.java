@@ -9,7 +9,6 @@ import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.Positions;
 import io.weirlog.server.partition.TopicLookup;
@@ -64,10 +63,6 @@ final class ShareQueues {
         this.topics = topics;
     }
 
-    boolean areAvailable() {
-        return Feature.QUEUES.isIn(topics.image().featureLevel());
-    }
-
     static boolean isName(String group) {
         return !group.isEmpty() && group.length() <= QueueLimits.NAME_CHARS_MAX;
     }
@@ -94,14 +89,9 @@ final class ShareQueues {
         return QueueView.of(queue, topics.image());
     }
 
-    boolean servesConsumerGroups() {
-        return Feature.KAFKA_GROUPS.isIn(topics.image().featureLevel());
-    }
-
     /// Whether a queue may store a consumer group's configs, or have its name.
     boolean concernsConsumerGroups() {
-        return servesConsumerGroups()
-                && topics.image().topic(InternalTopics.QUEUES).isPresent();
+        return topics.image().topic(InternalTopics.QUEUES).isPresent();
     }
 
     QueueView current(String group) {
@@ -126,7 +116,7 @@ final class ShareQueues {
 
     private CompletableFuture<Optional<DescribeQueueResponse>> find(
             String group, Function<String, CompletableFuture<DescribeQueueResponse>> call) {
-        if (!areAvailable() || !isName(group)) {
+        if (!isName(group)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return call.apply(group)
@@ -143,9 +133,7 @@ final class ShareQueues {
     List<QueueSummary> all(boolean mustBeComplete, boolean withGroupConfigs) {
         var all = new ArrayList<QueueSummary>();
         var request = ListQueuesRequest.newBuilder().setWithGroupConfigs(withGroupConfigs);
-        for (boolean hasMore = areAvailable();
-                hasMore;
-                hasMore = !request.getPageToken().isEmpty()) {
+        do {
             var page = ShareErrors.await(queues.list(request.build()));
             if (mustBeComplete && page.getProblemsCount() > 0) {
                 throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception(
@@ -153,7 +141,7 @@ final class ShareQueues {
             }
             all.addAll(page.getQueuesList());
             request.setPageToken(page.getNextPageToken());
-        }
+        } while (!request.getPageToken().isEmpty());
         return all;
     }
 

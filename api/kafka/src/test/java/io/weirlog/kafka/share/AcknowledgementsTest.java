@@ -13,16 +13,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class AcknowledgementsTest {
-    /// A coordinator of 0.4.0 also answers `ALREADY_SETTLED` for records that will run again.
     @ParameterizedTest
-    @CsvSource({
-        "4,SETTLED,NONE",
-        "4,ALREADY_SETTLED,INVALID_RECORD_STATE",
-        "5,ALREADY_SETTLED,NONE",
-        "5,STALE,INVALID_RECORD_STATE"
-    })
-    void aLateAcknowledgementSucceedsFromLevelFiveOn(int level, Settlement.Outcome outcome, Errors expected) {
-        var sent = new Acknowledgements(new Claim.Holder("member"), Acknowledgements.Renewal.NOT_ANNOUNCED, level);
+    @CsvSource({"SETTLED,NONE", "ALREADY_SETTLED,NONE", "STALE,INVALID_RECORD_STATE"})
+    void aLateAcknowledgementSucceedsOnlyForFinishedRecords(Settlement.Outcome outcome, Errors expected) {
+        var sent = new Acknowledgements(new Claim.Holder("member"), Acknowledgements.Renewal.NOT_ANNOUNCED);
         var batch = new Acknowledgements.Batch(0, 0, List.of(AcknowledgeType.ACCEPT.id));
         sent.add(new SharePartition(new Uuid(1, 2), 0), _ -> Errors.NONE, List.of(batch));
         sent.settled(List.of(outcome));

@@ -1,7 +1,6 @@
 package io.weirlog.mirror.readers;
 
 import com.google.protobuf.ByteString;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.server.Positions;
 import io.weirlog.server.Uuids;
@@ -102,7 +101,7 @@ final class QueueSetup {
                     + stored.getQueueSettings().getDeadTopic() + "`");
         }
         var positions = stored.toBuilder().clearPositions().addAllPositions(positions(before));
-        ReadTopic.restore(site, positions, topics).seekQueue(Feature.QUEUE_CONTROLS.since());
+        ReadTopic.restore(site, positions, topics).seekQueue();
         // The order can change only now, since the seek has dropped the open jobs.
         var rest = stored.getQueueSettings().toBuilder().clearDeadTopic().clearPaused();
         site.call(

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.weirlog.log.store.ObjectStore;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ProtoTimes;
@@ -63,9 +62,7 @@ public record ArchiveFlush(BackupContext context, UploadFlushes flushes) {
     /// Returns whether the delayed records need a checkpoint before the uploads. Otherwise one that is delivered
     /// after its topic's upload would be in neither copy.
     public boolean hasDelays() {
-        var image = context.image();
-        return Feature.DELAYS_IN_BACKUPS.isIn(image.featureLevel())
-                && DelayedTopic.TOPIC.in(image).isPresent();
+        return DelayedTopic.TOPIC.in(context.image()).isPresent();
     }
 
     public Checkpoint write(Optional<Checkpoint> first, Context call) throws IOException {

@@ -3,7 +3,6 @@ package io.weirlog.server.backup;
 import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.delay.DelayedTopic;
 import io.weirlog.server.partition.RestoredTopics;
@@ -67,17 +66,15 @@ final class DelayCopy {
         var id = Uuids.bytes(topic.get().id());
         var earlier = previous.getTopicId().equals(id) ? previous : CheckpointDelays.getDefaultInstance();
         var next = earlier.toBuilder().setTopicId(id).clearProblem();
-        if (Feature.DELAYS_IN_BACKUPS.isIn(image.featureLevel())) {
-            var copy = new DelayCopy(new DelayChunks(backup), image, earlier, context.clock());
-            for (int step = 0; step < topic.get().partitions().size(); step++) {
-                copy.steps.add(copy.resumed(copy.earlier(step)));
-            }
-            new DelayScan(context.services(), topic.get().id(), copy.steps, copy::add)
-                    .run(effort.deadline().get(), effort.patience())
-                    .ifPresent(next::setProblem);
-            next.clearSteps();
-            copy.steps.forEach(next::addSteps);
+        var copy = new DelayCopy(new DelayChunks(backup), image, earlier, context.clock());
+        for (int step = 0; step < topic.get().partitions().size(); step++) {
+            copy.steps.add(copy.resumed(copy.earlier(step)));
         }
+        new DelayScan(context.services(), topic.get().id(), copy.steps, copy::add)
+                .run(effort.deadline().get(), effort.patience())
+                .ifPresent(next::setProblem);
+        next.clearSteps();
+        copy.steps.forEach(next::addSteps);
         context.delays()
                 .census()
                 .apply(image)

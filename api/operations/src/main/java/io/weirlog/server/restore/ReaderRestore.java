@@ -5,7 +5,6 @@ import io.weirlog.common.TopicId;
 import io.weirlog.internal.v1.ChangeQueueRequest;
 import io.weirlog.internal.v1.QueueCoordinatorServiceGrpc;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.backup.PackedReader;
 import io.weirlog.server.backup.ReaderSurvey;
@@ -219,10 +218,7 @@ public final class ReaderRestore {
         var added = reader.getQueueTopicsList().stream()
                 .filter(topic -> names.contains(topic.getTopic()))
                 .toList();
-        if (added.isEmpty()
-                && !(storesOnlyConfigs()
-                        && Feature.KAFKA_GROUPS.isIn(image.featureLevel())
-                        && describeQueue().isEmpty())) {
+        if (added.isEmpty() && !(storesOnlyConfigs() && describeQueue().isEmpty())) {
             return;
         }
         if (describeQueue().isPresent()) {
@@ -245,11 +241,6 @@ public final class ReaderRestore {
             notes.accept(title() + " has no dead topic, because " + settings.getDeadTopic() + " does not exist");
             settings.setDeadTopic("");
         }
-        if (!Feature.QUEUE_CONTROLS.isIn(image.featureLevel())
-                && (settings.hasPaused() || settings.hasMaxCrashes() || settings.hasJitter())) {
-            notes.accept(title() + " has no pause, limit of crashes or jitter, because these need feature level 4");
-            settings.clearPaused().clearMaxCrashes().clearJitter();
-        }
         calls.call(
                 QueueServiceGrpc.getCreateQueueMethod(),
                 CreateQueueRequest.newBuilder()
@@ -265,10 +256,9 @@ public final class ReaderRestore {
     /// letters before the restore ends.
     ///
     /// @param withRights whether the users' rights are restored too. Otherwise only their names count.
-    void restoreConfigurers(int featureLevel, boolean withRights) {
+    void restoreConfigurers(boolean withRights) {
         var deadTopic = reader.getQueueSettings().getDeadTopic();
-        if (!Feature.QUEUE_CONTROLS.isIn(featureLevel)
-                || reader.getQueueConfigurersCount() == 0
+        if (reader.getQueueConfigurersCount() == 0
                 || describeQueue()
                         .filter(queue -> queue.getSettings().getDeadTopic().equals(deadTopic))
                         .isEmpty()) {
@@ -291,13 +281,12 @@ public final class ReaderRestore {
         }
     }
 
-    /// Leaves out the topics that the queue no longer reads. The position in the dead topic needs feature level 4.
-    public void seekQueue(int featureLevel) {
+    /// Leaves out the topics that the queue no longer reads.
+    public void seekQueue() {
         var names = describeQueue().stream()
                 .flatMap(queue -> Stream.concat(
                         queue.getSummary().getTopicsList().stream().map(QueueTopic::getTopic),
-                        Stream.of(queue.getSettings().getDeadTopic())
-                                .filter(_ -> Feature.QUEUE_CONTROLS.isIn(featureLevel))))
+                        Stream.of(queue.getSettings().getDeadTopic())))
                 .collect(Collectors.toSet());
         for (var chunk : chunks(names::contains)) {
             var request = SeekQueueRequest.newBuilder().setQueue(reader.getName());

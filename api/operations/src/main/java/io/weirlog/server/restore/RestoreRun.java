@@ -161,11 +161,9 @@ final class RestoreRun {
                         && reader.attempt(() -> {
                             if (!plan.source().isOwn()) {
                                 reader.createQueue(context.image(), failed, this::note);
-                                reader.restoreConfigurers(
-                                        context.image().featureLevel(),
-                                        plan.entries().isPresent());
+                                reader.restoreConfigurers(plan.entries().isPresent());
                             }
-                            reader.seekQueue(context.image().featureLevel());
+                            reader.seekQueue();
                         }));
         ClusterCalls.concurrently(plan.readers(), reader -> !reader.isQueue() && reader.attempt(reader::commit));
     }

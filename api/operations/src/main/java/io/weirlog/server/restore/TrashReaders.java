@@ -112,8 +112,8 @@ final class TrashReaders implements ReaderRestore.Target {
                 readers.getOrDefault(true, List.of()),
                 queue -> queue.attempt(() -> {
                     queue.createQueue(image, Set.of(), notes);
-                    queue.restoreConfigurers(image.featureLevel(), true);
-                    queue.seekQueue(image.featureLevel());
+                    queue.restoreConfigurers(true);
+                    queue.seekQueue();
                 }));
         ClusterCalls.concurrently(readers.getOrDefault(false, List.of()), group -> group.attempt(group::commit));
         if (failure.isPresent() && !isOpen()) {

@@ -3,7 +3,6 @@ package io.weirlog.server.status;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.delay.Tally;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.delay.DelayedCounts;
 import io.weirlog.server.partition.RestoredTopics;
@@ -51,7 +50,7 @@ public final class DelayRisk {
     void refresh(long indexMax) {
         var image = images.get();
         var folder = image.archivePrefix();
-        if (folder.isEmpty() || !Feature.DELAYS_IN_BACKUPS.isIn(image.featureLevel()) || count().records() == 0) {
+        if (folder.isEmpty() || count().records() == 0) {
             return;
         }
         try {

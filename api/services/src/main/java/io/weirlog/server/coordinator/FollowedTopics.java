@@ -103,9 +103,7 @@ public final class FollowedTopics {
         return new Topics(image.index(), byName, names, image.isRecovering())
                 .withTrash(trash(image))
                 .withKafkaGroups(Feature.KAFKA_GROUPS.isIn(image.featureLevel()))
-                .withStoredMembers(Feature.STORED_MEMBERS.isIn(image.featureLevel()))
-                .withDeletedLetters(Feature.DELETED_LETTERS.isIn(image.featureLevel()))
-                .withQueueControls(Feature.QUEUE_CONTROLS.isIn(image.featureLevel()));
+                .withStoredMembers(Feature.STORED_MEMBERS.isIn(image.featureLevel()));
     }
 
     private static TrashedTopics trash(MetadataImage image) {

@@ -9,7 +9,6 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.delay.DelayedBatch;
 import io.weirlog.coordinator.delay.Target;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.BatchFormat;
@@ -97,7 +96,7 @@ final class Targets {
         var id = address.partition();
         var successor = RestoredTopics.successor(image, id.topicId(), address.topic());
         if (successor.isEmpty() && (isEvicted || !RestoredTopics.isRestorable(image, id.topicId(), address.topic()))) {
-            return new Target.Deleted(Feature.QUEUE_CONTROLS.isIn(image.featureLevel()));
+            return new Target.Deleted();
         }
         if (successor.isEmpty() || RestoredTopics.isImporting(successor.get())) {
             return new Target.Unavailable();

@@ -2,7 +2,6 @@ package io.weirlog.server.queue;
 
 import io.grpc.Status;
 import io.weirlog.coordinator.queue.message.QueueReply;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
@@ -76,12 +75,6 @@ public final class QueueProblems {
                 Status.Code.UNAVAILABLE,
                 ErrorReason.ERROR_REASON_NO_LEADER,
                 "its restore has not ended; repeat the restore if it was interrupted");
-    }
-
-    public static Problem unsupported(int featureLevel) {
-        return ServerProblems.unsupported(
-                "queues need feature level %d, and the cluster is at %d: run weirlog cluster upgrade"
-                        .formatted(Feature.QUEUES.since(), featureLevel));
     }
 
     private static Problem problem(Status.Code code, ErrorReason reason, String message, String queue) {

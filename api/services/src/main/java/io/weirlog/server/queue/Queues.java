@@ -49,7 +49,7 @@ public interface Queues {
 
     CompletableFuture<Void> settleHeld(QueueRequest.SettleHeld request);
 
-    /// As [QueueRequest.GiveBackAfter]. Below feature level 5 it does nothing, and the leases run out.
+    /// As [QueueRequest.GiveBackAfter].
     CompletableFuture<Void> giveBackAfter(String queue, UUID request);
 
     /// Fails with `STALE_RECEIPT`, with `TRANSACTION_IN_PROGRESS` if another transaction holds a record, or with

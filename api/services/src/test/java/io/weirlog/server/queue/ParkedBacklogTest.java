@@ -46,9 +46,8 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ParkedBacklogTest {
     private static final String QUEUE = "mail";
-    private static final Topics TOPICS = new Topics(
-                    1, Map.of(QUEUE, new Topics.Topic(new TopicId(new UUID(1, 1)), 1)), false)
-            .withQueueControls(true);
+    private static final Topics TOPICS =
+            new Topics(1, Map.of(QUEUE, new Topics.Topic(new TopicId(new UUID(1, 1)), 1)), false);
     private static final LeaderEpoch EPOCH = new LeaderEpoch(1);
     private static final LeaseVerdict IN_AN_HOUR = new LeaseVerdict.Retry(OptionalLong.of(3_600_000), "");
     /// Each batch is followed by the marker of its transaction.

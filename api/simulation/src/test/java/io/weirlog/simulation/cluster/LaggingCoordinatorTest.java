@@ -85,7 +85,7 @@ class LaggingCoordinatorTest {
                 .getBrokerId());
         cluster.node(1).deleteTopic("new");
 
-        restoreDuringLag(cluster, queue).seekQueue(cluster.node(1).image().featureLevel());
+        restoreDuringLag(cluster, queue).seekQueue();
 
         var described = queues.describeQueue(
                 DescribeQueueRequest.newBuilder().setQueue(queue).build());

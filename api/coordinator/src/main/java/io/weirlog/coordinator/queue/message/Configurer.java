@@ -42,7 +42,7 @@ public record Configurer(String user, Login login, List<String> roles, String ho
         return settings.toBuilder().configurers(all).build();
     }
 
-    /// Returns the topic's configurer, or the queue's creator if the topic was configured below feature level 4.
+    /// Returns the topic's configurer, or the queue's creator if none is stored.
     public static Configurer of(String topic, QueueSettings settings, String creator) {
         return settings.configurers().getOrDefault(topic, new Configurer(creator, Login.UNKNOWN, List.of(), ""));
     }

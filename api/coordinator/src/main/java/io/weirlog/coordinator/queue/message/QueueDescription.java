@@ -10,7 +10,6 @@ import java.util.OptionalLong;
 /// A queue's settings and figures, for clients, metrics and `explain`.
 ///
 /// @param user the creator, who is charged `memoryBytes`
-/// @param hasControls whether the queue works at feature level 4 or later, and so accounts for every job
 /// @param missingTopics topics of the settings that do not exist, the dead topic included
 /// @param totals include partitions that the queue no longer has
 /// @param deadLetters copied to the dead topic and not kicked
@@ -22,7 +21,6 @@ import java.util.OptionalLong;
 public record QueueDescription(
         String name,
         String user,
-        boolean hasControls,
         QueueSettings settings,
         List<Partition> partitions,
         List<String> missingTopics,

@@ -82,7 +82,7 @@ public sealed interface QueueRequest {
         }
     }
 
-    /// Applies an operator's action. Needs feature level 4. Replies [QueueReply.Controlled].
+    /// Applies an operator's action. Replies [QueueReply.Controlled].
     record Control(String queue, UUID request, Action action) implements ToQueue {}
 
     sealed interface Action {

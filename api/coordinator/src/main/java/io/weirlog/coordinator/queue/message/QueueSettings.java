@@ -23,8 +23,7 @@ import java.util.stream.Stream;
 /// @param paused whether workers get no leases
 /// @param crashesMax a record dies when this many deliveries in a row have ended without a report; 0 for no limit
 /// @param jitter whether each backoff is shortened by up to a half
-/// @param configurers the users whose rights authorize the dead letters of each topic; entries are made from feature
-///     level 4 on
+/// @param configurers the users whose rights authorize the dead letters of each topic
 public record QueueSettings(
         Map<String, Integer> topics,
         Start start,
@@ -86,11 +85,6 @@ public record QueueSettings(
     /// Returns why the machine would refuse these settings for any queue.
     public Optional<String> problem() {
         return RequestChecks.problem(this);
-    }
-
-    /// Whether these settings need feature level 4.
-    public boolean needsControls() {
-        return paused || crashesMax != 0 || jitter;
     }
 
     /// Returns the topics of the jobs, and then the dead topic.

@@ -7,8 +7,7 @@ package io.weirlog.coordinator.queue.message;
 /// @param skipped offsets without a job, such as markers and aborted records
 /// @param retried attempts that a worker reported as failed
 /// @param expired attempts whose lease ran out
-/// @param goneBy `gone` by cause, without the records that were removed below feature level 4
-/// @param intake is zero below feature level 4
+/// @param goneBy `gone` by cause, without the records that version 0.3.0 counted
 public record Totals(
         long done, long dead, long gone, long skipped, long retried, long expired, GoneBy goneBy, Intake intake) {
     public static final Totals ZERO = new Totals(0, 0, 0, 0, 0, 0);
@@ -59,8 +58,6 @@ public record Totals(
     public enum Kind {
         DONE,
         DEAD,
-        /// Removed for an unknown cause, because causes are not stored below feature level 4.
-        GONE,
         GONE_BY_RETENTION,
         GONE_BY_COMPACTION,
         GONE_BY_SEEK,
@@ -69,19 +66,7 @@ public record Totals(
         GONE_BY_DELETION,
         SKIPPED,
         RETRIED,
-        EXPIRED;
-
-        public Kind withoutReason() {
-            return switch (this) {
-                case GONE_BY_RETENTION,
-                        GONE_BY_COMPACTION,
-                        GONE_BY_SEEK,
-                        GONE_BY_OPERATOR,
-                        GONE_BY_TRUNCATION,
-                        GONE_BY_DELETION -> GONE;
-                case DONE, DEAD, GONE, SKIPPED, RETRIED, EXPIRED -> this;
-            };
-        }
+        EXPIRED
     }
 
     public Totals(long done, long dead, long gone, long skipped, long retried, long expired) {
@@ -97,7 +82,6 @@ public record Totals(
                 switch (kind) {
                     case DONE -> new Totals(count, 0, 0, 0, 0, 0);
                     case DEAD -> new Totals(0, count, 0, 0, 0, 0);
-                    case GONE -> new Totals(0, 0, count, 0, 0, 0);
                     case SKIPPED -> new Totals(0, 0, 0, count, 0, 0);
                     case RETRIED -> new Totals(0, 0, 0, 0, count, 0);
                     case EXPIRED -> new Totals(0, 0, 0, 0, 0, count);

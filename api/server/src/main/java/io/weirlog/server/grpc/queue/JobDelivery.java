@@ -8,7 +8,6 @@ import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.Receipt;
 import io.weirlog.coordinator.queue.message.Settlement;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.partition.ArchiveWait;
 import io.weirlog.server.partition.TopicLookup;
@@ -104,23 +103,12 @@ final class JobDelivery {
         var reading = new Reading(queue, bytesMax);
         for (var range : ranges) {
             var topic = topics.image().topic(range.partition().topicId()).map(TopicImage::name);
-            var refusal = topic.flatMap(rights::currentReadRefusal);
-            if (refusal.isPresent()
-                    && Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel())) {
+            if (topic.flatMap(rights::currentReadRefusal).isPresent()) {
                 // The right was withdrawn a moment ago, and the next take leaves the topic out.
                 reading.returned.add(range.settle(LeaseVerdict.GIVE_BACK));
-                continue;
+            } else {
+                reading.add(range, topic);
             }
-            if (refusal.isPresent()) {
-                settle(
-                        queue,
-                        ranges.stream()
-                                .map(each -> each.settle(LeaseVerdict.GIVE_BACK))
-                                .toList(),
-                        call.get());
-                throw new ProblemException(refusal.get());
-            }
-            reading.add(range, topic);
         }
         settle(queue, reading.returned, call.get());
         return new Delivered(reading.jobs, reading.receipts, reading.bytes);

@@ -6,7 +6,6 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.delay.DelayedCensus;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.ConfigQueues;
@@ -76,7 +75,7 @@ public final class QueueApi {
 
     public ServerServiceDefinition definition() {
         return new ServiceBuilder(QueueServiceGrpc.getServiceDescriptor())
-                .async(QueueServiceGrpc.getPutMethod(), this::put)
+                .async(QueueServiceGrpc.getPutMethod(), delays.put())
                 .async(QueueServiceGrpc.getTakeMethod(), request -> new TakeCall(workers, request).start())
                 .async(QueueServiceGrpc.getSettleMethod(), this::settle)
                 .add(
@@ -92,13 +91,6 @@ public final class QueueApi {
                 .async(QueueServiceGrpc.getControlQueueMethod(), queues.controls()::control)
                 .async(QueueServiceGrpc.getDeleteQueueMethod(), request -> queues.delete(request.getQueue()))
                 .build();
-    }
-
-    private CompletableFuture<PutResponse> put(PutRequest request) {
-        int level = topics.image().featureLevel();
-        return Feature.QUEUES.isIn(level)
-                ? delays.put().apply(request)
-                : ProblemException.failed(QueueProblems.unsupported(level));
     }
 
     private CompletableFuture<SettleResponse> settle(SettleRequest request) {

@@ -14,7 +14,6 @@ import io.weirlog.metadata.MetadataListener;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.Timers;
 import io.weirlog.server.config.LiveConfig;
-import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.coordinator.CoordinatorCalls;
 import io.weirlog.server.coordinator.CoordinatorPartitions;
 import io.weirlog.server.coordinator.Coordinators;
@@ -124,8 +123,7 @@ public final class QueueServices implements AutoCloseable {
                         consumer::offsets,
                         () -> Instant.ofEpochMilli(partitions.clock().wallMillis()),
                         executor),
-                groups::describeGroup,
-                () -> live.get(RequestKeys.QUEUE_LONG_RETRIES_ENABLE));
+                groups::describeGroup);
         this.records = new LeasedRecords(
                 partitions.account(),
                 new ReplicaRecords(topics, partitions, consumer, relay),

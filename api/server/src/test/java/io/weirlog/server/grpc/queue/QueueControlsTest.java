@@ -26,7 +26,6 @@ import io.weirlog.v1.SeekQueueRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -168,19 +167,6 @@ class QueueControlsTest {
                 .setSettings(QueueSettings.newBuilder()
                         .setDeadTopic(withFourJobs("letters").name())));
         assertFalse(healthNames("without a dead topic", queue));
-    }
-
-    @Test
-    void aClusterCanGiveNewQueuesShortRetries(@TempDir Path folder) throws Exception {
-        try (var own = TestNode.start(folder)) {
-            own.create("earlier", 1);
-            own.create("later", 1);
-            var earlier = new TestQueue(own.channel, "earlier").create(QueueSettings.newBuilder());
-            own.client().settings().set(Map.of("queue.long.retries.enable", "false"));
-            var later = new TestQueue(own.channel, "later").create(QueueSettings.newBuilder());
-            assertEquals("5 attempts, 0 crashes, up to 300 s, jitter false", retries(later));
-            assertEquals("300 attempts, 5 crashes, up to 60 s, jitter true", retries(earlier));
-        }
     }
 
     @Test

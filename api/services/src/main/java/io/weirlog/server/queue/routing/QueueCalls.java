@@ -6,7 +6,6 @@ import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.internal.v1.ChangeQueueRequest;
 import io.weirlog.internal.v1.ChangeQueueResponse;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.coordinator.CallsInFlight;
 import io.weirlog.server.coordinator.CoordinatorCall;
 import io.weirlog.server.coordinator.CoordinatorCalls;
@@ -71,10 +70,6 @@ public final class QueueCalls implements AutoCloseable {
 
     /// Returns why there can be no queue of that name.
     Optional<Problem> refusal(String queue) {
-        int level = topics.image().featureLevel();
-        if (!Feature.QUEUES.isIn(level)) {
-            return Optional.of(QueueProblems.unsupported(level));
-        }
         return queue.isEmpty() || queue.length() > QueueLimits.NAME_CHARS_MAX
                 ? Optional.of(QueueProblems.invalidName(
                         queue,

@@ -3,12 +3,9 @@ package io.weirlog.server.queue.routing;
 import io.weirlog.internal.v1.ChangeQueueRequest;
 import io.weirlog.internal.v1.JobOffset;
 import io.weirlog.internal.v1.JobPartition;
-import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.mover.LetterRights;
-import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.LeaseMessages;
 import io.weirlog.server.queue.LetterCodec;
 import io.weirlog.server.queue.Queues;
@@ -27,33 +24,19 @@ import java.util.stream.Collectors;
 
 /// Routes an operator's actions to the coordinator of their queue.
 public final class QueueControls {
-    private final TopicLookup topics;
     private final QueueCalls calls;
     private final Queues queues;
 
-    QueueControls(TopicLookup topics, QueueCalls calls, Queues queues) {
-        this.topics = topics;
+    QueueControls(QueueCalls calls, Queues queues) {
         this.calls = calls;
         this.queues = queues;
-    }
-
-    static void requireLevel(MetadataImage image) {
-        if (!Feature.QUEUE_CONTROLS.isIn(image.featureLevel())) {
-            throw new ProblemException(ServerProblems.unsupported(
-                    "this request needs feature level %d, and the cluster is at %d: run weirlog cluster upgrade"
-                            .formatted(Feature.QUEUE_CONTROLS.since(), image.featureLevel())));
-        }
     }
 
     public CompletableFuture<ControlQueueResponse> control(ControlQueueRequest request) {
         var rights = CallRights.current();
         var caller = LetterCodec.value(
                 LetterRights.configurer(RequestOrigin.current().client()));
-        // Pausing must work without the controllers, so refresh the metadata only if the feature level seems too low.
-        CompletableFuture<?> level = Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel())
-                ? CompletableFuture.completedFuture(true)
-                : topics.newest().thenRun(() -> requireLevel(topics.image()));
-        return level.thenCompose(_ -> change(request, rights))
+        return change(request, rights)
                 .thenCompose(change -> calls.call(
                         QueueRpcs.CHANGE, change.setConfigurer(caller).build()))
                 .thenApply(done -> ControlQueueResponse.newBuilder()

@@ -7,7 +7,6 @@ import io.weirlog.coordinator.queue.message.Start;
 import io.weirlog.internal.v1.ChangeQueueRequest;
 import io.weirlog.internal.v1.JobOffset;
 import io.weirlog.internal.v1.JobPartition;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.Positions;
 import io.weirlog.server.ServerProblems;
@@ -116,8 +115,7 @@ public final class QueuePositions {
             if (seek.getPosition().getPositionCase() == StartPosition.PositionCase.POSITION_NOT_SET) {
                 throw ProblemException.invalid("a seek needs a `position`");
             }
-            boolean movesLetters = seek.getTopic().equals(queue.getSettings().getDeadTopic())
-                    && Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel());
+            boolean movesLetters = seek.getTopic().equals(queue.getSettings().getDeadTopic());
             if (!seek.getTopic().isEmpty() && !own.contains(seek.getTopic()) && !movesLetters) {
                 throw ProblemException.invalid(
                         "the queue has no topic '" + ServerProblems.shortened(seek.getTopic()) + "'");
@@ -136,10 +134,6 @@ public final class QueuePositions {
 
     /// Returns the offsets in the dead topic that a creation names. Fails unless the log has them all.
     CompletableFuture<List<Found>> letterStarts(CreateQueueRequest request) {
-        if (request.getLetterOffsetsCount() > 0
-                && !Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel())) {
-            throw ProblemException.invalid("`letter_offsets` needs feature level 4");
-        }
         var queries = new HashMap<TopicPartition, ListOffsetsPartition>();
         request.getLetterOffsetsMap().forEach((partition, offset) -> {
             var seek = QueueSeek.newBuilder().setPartition(partition);
@@ -181,12 +175,11 @@ public final class QueuePositions {
     /// Marks the seek of a restore or a promotion. It skips only finished jobs, and restores the first offsets.
     void markRestore(List<QueueSeek> seeks, ChangeQueueRequest.Builder change) {
         var image = topics.image();
-        if (Feature.QUEUE_CONTROLS.isIn(image.featureLevel())
-                && seeks.stream()
-                        .allMatch(seek -> image.topic(seek.getTopic())
-                                .filter(topic -> RestoredTopics.awaitsReaders(image, topic)
-                                        || RestoredTopics.closedByMirror(topic).isPresent())
-                                .isPresent())) {
+        if (seeks.stream()
+                .allMatch(seek -> image.topic(seek.getTopic())
+                        .filter(topic -> RestoredTopics.awaitsReaders(image, topic)
+                                || RestoredTopics.closedByMirror(topic).isPresent())
+                        .isPresent())) {
             change.setRestores(true);
             seeks.stream()
                     .filter(seek -> seek.getFirstOffset() > 0)

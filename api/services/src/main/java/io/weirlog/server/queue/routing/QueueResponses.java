@@ -29,13 +29,12 @@ public final class QueueResponses {
     static QueueSummary summary(QueueDescription queue, Leader coordinator) {
         var summary = QueueSummary.newBuilder()
                 .setQueue(queue.name())
-                .setFigures(
-                        figures(queue.backlog(), queue.totals(), age(queue.oldestMillis(), queue), queue.hasControls())
-                                .setSuspects(queue.partitions().stream()
-                                        .mapToLong(QueueDescription.Partition::suspects)
-                                        .sum())
-                                .setDeadLetters(queue.deadLetters())
-                                .setDeletedLetters(queue.deletedLetters()))
+                .setFigures(figures(queue.backlog(), queue.totals(), age(queue.oldestMillis(), queue))
+                        .setSuspects(queue.partitions().stream()
+                                .mapToLong(QueueDescription.Partition::suspects)
+                                .sum())
+                        .setDeadLetters(queue.deadLetters())
+                        .setDeletedLetters(queue.deletedLetters()))
                 .setPaused(queue.settings().paused())
                 .setDropsDeadJobs(queue.settings().deadTopic().isEmpty()
                         && !queue.settings().topics().isEmpty())
@@ -88,8 +87,7 @@ public final class QueueResponses {
                 .setFirstOffset(one.began())
                 .setForbidden(one.forbidden())
                 .setOpenJobs(one.backlog().open())
-                .setFigures(figures(one.backlog(), one.totals(), age, queue.hasControls())
-                        .setSuspects(one.suspects()));
+                .setFigures(figures(one.backlog(), one.totals(), age).setSuspects(one.suspects()));
         one.start().ifPresent(offset -> message.setStartOffset(offset.value()));
         one.cursor().ifPresent(offset -> message.setNextOffset(offset.value()));
         one.epoch().ifPresent(epoch -> message.setLastLeaderEpoch(epoch.value()));
@@ -102,7 +100,7 @@ public final class QueueResponses {
     }
 
     private static QueueFigures.Builder figures(
-            QueueDescription.Backlog backlog, Totals totals, Optional<Duration> age, boolean withBooks) {
+            QueueDescription.Backlog backlog, Totals totals, Optional<Duration> age) {
         var figures = QueueFigures.newBuilder()
                 .setReady(backlog.unread() + backlog.ready())
                 .setLeased(backlog.leased() + backlog.pending())
@@ -116,18 +114,16 @@ public final class QueueResponses {
                 .setRetried(totals.retried())
                 .setExpired(totals.expired());
         age.ifPresent(figures::setOldestAge);
-        if (withBooks) {
-            var intake = totals.intake();
-            var gone = totals.goneBy();
-            figures.setPut(intake.put()).setRepeated(intake.repeated()).setKicked(intake.kicked());
-            figures.getGoneByBuilder()
-                    .setRetention(gone.retention())
-                    .setCompaction(gone.compaction())
-                    .setSeek(gone.seek())
-                    .setOperator(gone.operator())
-                    .setTruncation(gone.truncation())
-                    .setDeletion(gone.deletion());
-        }
+        var intake = totals.intake();
+        var gone = totals.goneBy();
+        figures.setPut(intake.put()).setRepeated(intake.repeated()).setKicked(intake.kicked());
+        figures.getGoneByBuilder()
+                .setRetention(gone.retention())
+                .setCompaction(gone.compaction())
+                .setSeek(gone.seek())
+                .setOperator(gone.operator())
+                .setTruncation(gone.truncation())
+                .setDeletion(gone.deletion());
         return figures;
     }
 

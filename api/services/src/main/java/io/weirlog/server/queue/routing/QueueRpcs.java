@@ -208,7 +208,7 @@ public final class QueueRpcs {
     }
 
     private static List<QueueConfigurerRecord> configurers(QueueReply reply) {
-        return reply instanceof QueueReply.Described(var queue, var _) && queue.hasControls()
+        return reply instanceof QueueReply.Described(var queue, var _)
                 ? LetterCodec.values(Maps.toMap(
                         queue.settings().topics().keySet(),
                         topic -> Configurer.of(topic, queue.settings(), queue.user())))
@@ -229,10 +229,8 @@ public final class QueueRpcs {
     private static QueueSettings configured(
             ChangeQueueRequest message, AlterQueueRequest change, QueueSettings before) {
         var after = SettingsMessages.apply(change, before);
-        return message.hasConfigurer()
-                ? LetterCodec.configurer(message.getConfigurer())
-                        .signed(before, after, change.getSettings().hasDeadTopic())
-                : after;
+        return LetterCodec.configurer(message.getConfigurer())
+                .signed(before, after, change.getSettings().hasDeadTopic());
     }
 
     /// @param reader throws a [ProblemException] for a malformed message

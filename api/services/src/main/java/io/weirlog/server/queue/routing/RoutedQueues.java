@@ -9,7 +9,6 @@ import io.weirlog.internal.v1.EndTakeRequest;
 import io.weirlog.internal.v1.HoldReceiptsRequest;
 import io.weirlog.internal.v1.SettleHeldRequest;
 import io.weirlog.internal.v1.SettleRangesRequest;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.group.OffsetsTopic;
@@ -45,7 +44,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -56,22 +54,18 @@ public final class RoutedQueues implements Queues {
     private final QueueListing listing;
     private final QueuePositions positions;
     private final Function<DescribeGroupRequest, CompletableFuture<?>> describeGroup;
-    private final BooleanSupplier longRetries;
 
-    /// @param longRetries the present value of `queue.long.retries.enable`
     public RoutedQueues(
             TopicLookup topics,
             QueueCalls calls,
             QueueListing listing,
             QueuePositions positions,
-            Function<DescribeGroupRequest, CompletableFuture<?>> describeGroup,
-            BooleanSupplier longRetries) {
+            Function<DescribeGroupRequest, CompletableFuture<?>> describeGroup) {
         this.topics = topics;
         this.calls = calls;
         this.listing = listing;
         this.positions = positions;
         this.describeGroup = describeGroup;
-        this.longRetries = longRetries;
     }
 
     @Override
@@ -104,9 +98,6 @@ public final class RoutedQueues implements Queues {
 
     @Override
     public CompletableFuture<Void> giveBackAfter(String queue, UUID request) {
-        if (!Feature.WORKERS_RESUME.isIn(topics.image().featureLevel())) {
-            return CompletableFuture.completedFuture(null);
-        }
         var message = EndTakeRequest.newBuilder()
                 .setQueue(queue)
                 .setRequestId(Uuids.bytes(request))
@@ -141,14 +132,10 @@ public final class RoutedQueues implements Queues {
                     if (request.hasRequestId()) {
                         message.setRequestId(Uuids.bytes(LeaseMessages.requestId(request.getRequestId())));
                     }
-                    var change =
-                            Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel()) && longRetries.getAsBoolean()
-                                    ? SettingsMessages.withPatience(given)
-                                    : given;
+                    var change = SettingsMessages.withPatience(given);
                     message.setCreate(change);
                     var settings = changed(change, QueueSettings.DEFAULT);
-                    var isConfigs = hasGroupConfigs()
-                            && ConfigQueues.storesOnlyConfigs(request.getSettings(), request.getTopicsList());
+                    var isConfigs = ConfigQueues.storesOnlyConfigs(request.getSettings(), request.getTopicsList());
                     return (isConfigs ? CompletableFuture.<Void>completedFuture(null) : refuseGroup(queue))
                             .thenRun(check)
                             .thenCompose(_ -> positions.letterStarts(request))
@@ -164,16 +151,11 @@ public final class RoutedQueues implements Queues {
                         .build());
     }
 
-    private boolean hasGroupConfigs() {
-        return Feature.KAFKA_GROUPS.isIn(topics.image().featureLevel());
-    }
-
     /// Fails if the change would make a working queue of one that stores the configs of a consumer group.
     private CompletableFuture<Void> refuseGroup(DescribeQueueResponse queue, AlterQueueRequest change) {
         var after =
                 queue.getSettings().toBuilder().mergeFrom(change.getSettings()).build();
-        return hasGroupConfigs()
-                        && ConfigQueues.storesOnlyConfigs(
+        return ConfigQueues.storesOnlyConfigs(
                                 queue.getSettings(), queue.getSummary().getTopicsList())
                         && !ConfigQueues.storesOnlyConfigs(after, change.getSetTopicsList())
                 ? refuseGroup(change.getQueue())
@@ -235,20 +217,15 @@ public final class RoutedQueues implements Queues {
                         .build());
     }
 
-    private ChangeQueueRequest.Builder signed(ChangeQueueRequest.Builder change, ClientIdentity client) {
-        return Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel())
-                ? change.setConfigurer(LetterCodec.value(LetterRights.configurer(client)))
-                : change;
+    private static ChangeQueueRequest.Builder signed(ChangeQueueRequest.Builder change, ClientIdentity client) {
+        return change.setConfigurer(LetterCodec.value(LetterRights.configurer(client)));
     }
 
     /// Validates early, so that a refused request creates no topic.
-    private QueueSettings changed(AlterQueueRequest change, QueueSettings before) {
-        SettingsMessages.check(change, topics.image().featureLevel());
+    private static QueueSettings changed(AlterQueueRequest change, QueueSettings before) {
+        SettingsMessages.check(change);
         var after = SettingsMessages.apply(change, before);
         ProblemException.throwIfPresent(after.problem().map(ServerProblems::invalidRequest));
-        if (after.needsControls() && !before.needsControls()) {
-            QueueControls.requireLevel(topics.image());
-        }
         return after;
     }
 
@@ -324,7 +301,7 @@ public final class RoutedQueues implements Queues {
     }
 
     public QueueControls controls() {
-        return new QueueControls(topics, calls, this);
+        return new QueueControls(calls, this);
     }
 
     static ChangeQueueRequest.Builder change(String queue) {

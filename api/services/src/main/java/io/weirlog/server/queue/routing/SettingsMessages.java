@@ -25,7 +25,7 @@ public final class SettingsMessages {
     private SettingsMessages() {}
 
     /// Refuses the changes that [#apply] cannot represent.
-    static void check(AlterQueueRequest change, int featureLevel) {
+    static void check(AlterQueueRequest change) {
         var settings = change.getSettings();
         if (settings.getStart().hasOffset()) {
             throw ProblemException.invalid("`start` cannot be an offset: use SeekQueue for single partitions");
