@@ -1,7 +1,6 @@
 package io.weirlog.simulation;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.image.FeatureRange;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -10,10 +9,6 @@ import java.util.stream.Stream;
 ///
 /// The activity of an [Ingredient] calls [SimWorld#tookEffect] once the cluster has really done what it asks for.
 interface Activity {
-    /// Returns the lowest feature level at which the cluster may start.
-    default int levelNeeded() {
-        return FeatureRange.FIRST_LEVEL;
-    }
 
     /// Changes the configs that the main topic is created with.
     default void configure(Map<String, String> configs) {}

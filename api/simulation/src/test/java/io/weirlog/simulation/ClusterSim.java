@@ -6,7 +6,6 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.TopicRef;
-import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -72,7 +71,7 @@ public final class ClusterSim {
     private boolean calm;
     private boolean atRest;
     private boolean anyWiped;
-    private int firstLevel;
+
     private long lastOutageMicros;
 
     ClusterSim(long seed, SimPlan plan, SimSwitches switches, Optional<PrintStream> story) {
@@ -312,7 +311,7 @@ public final class ClusterSim {
             activities.addAll(List.of(rollback, new SimExpiringTopic(this)));
         }
         new SimSetUp(this).setUp();
-        firstLevel = metadata.latest().featureLevel();
+
         nodes.forEach(SimNode::start);
         controller.start();
         long headStartMicros = (queues.isPresent() || plan.mistake().isPresent() ? SimPlan.QUEUE_HEAD_START_MICROS : 0)
@@ -362,7 +361,7 @@ public final class ClusterSim {
     }
 
     /// All complete replicas have lost records, by a crash, which only the page cache allows, or with their disks:
-    /// nobody leads then (R11). At the first feature level every crash counts as a loss.
+    /// nobody leads then (R11).
     boolean isLeftWithoutReplicas(TopicPartition id) {
         return isLeftWithoutReplicas(latestPartition(id))
                 && !(plan.unclean() && id.topicId().equals(TOPIC));
@@ -372,6 +371,6 @@ public final class ClusterSim {
         return image.inSyncReplicas().isEmpty()
                 && image.eligibleLeaderReplicas().isEmpty()
                 && !image.review().isPending()
-                && (anyWiped || firstLevel == FeatureRange.FIRST_LEVEL || plan.durability() == Durability.PAGE_CACHE);
+                && (anyWiped || plan.durability() == Durability.PAGE_CACHE);
     }
 }

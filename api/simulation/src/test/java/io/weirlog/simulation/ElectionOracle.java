@@ -11,7 +11,6 @@ import io.weirlog.simulation.LogContent.Entry;
 import io.weirlog.simulation.ReplicaOracle.Copy;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.Optional;
 
 /// Checks each new leader (R3, R12), and takes the records that an unclean election gives up out of the truth.
 record ElectionOracle(ClusterSim cluster) {
@@ -53,11 +52,7 @@ record ElectionOracle(ClusterSim cluster) {
         cluster.world.say(() -> copy + " leads epoch " + epoch + " from "
                 + view.log().logEndOffset() + ", watermark " + view.highWatermark());
         var other = truth.leaders.putIfAbsent(epoch.value(), name);
-        // Older metadata without leaps repeat epochs until they are noticed.
-        var mayRepeat = truth.isForked()
-                && !cluster.rollback.hasUniqueEpochs()
-                && (!copy.life().feed().image().history().hasHadRecovery() || wasElectedBeforeRecovery(copy, epoch));
-        check(other == null || other.equals(name) || mayRepeat, "R3: %s and %s lead in epoch %s", other, name, epoch);
+        check(other == null || other.equals(name), "R3: %s and %s lead in epoch %s", other, name, epoch);
         if (!truth.uncleanTakenOver && epoch.value() >= truth.uncleanEpoch) {
             takeOver(copy, view.log(), truth);
         }
@@ -66,13 +61,6 @@ record ElectionOracle(ClusterSim cluster) {
             cluster.oracle.replicas.checkComplete(copy, view.log(), epoch, "is elected");
             cluster.tier.ifPresent(tier -> tier.leads(copy, view.log(), tier.truth(copy.id())));
         }
-    }
-
-    /// A slow disk can delay a role until its broker has heard of the recovery.
-    private boolean wasElectedBeforeRecovery(Copy copy, LeaderEpoch epoch) {
-        return copy.assignments(state -> !state.history().hasHadRecovery())
-                .anyMatch(image -> image.leader().equals(Optional.of(copy.life().id()))
-                        && image.leaderEpoch().equals(epoch));
     }
 
     /// Ends a [fork][PartitionTruth#fork]: the history of this leader is the committed one from now on.

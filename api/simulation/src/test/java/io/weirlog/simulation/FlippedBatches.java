@@ -7,7 +7,6 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.StoredLog;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
@@ -175,13 +174,12 @@ final class FlippedBatches {
     /// An incomplete replica leads if the complete ones crash before they begin a later epoch, and its damage is not
     /// known yet (ADR 38). One such replica suffices, because the others may leave the complete set.
     private boolean mayWinComparison(FlippedBatch flip) {
-        return cluster.metadata.latest().has(Feature.ELECTIONS_COMPARE_LOGS)
-                && flip.replica().others().stream()
-                        .filter(SimReplica::isComplete)
-                        .anyMatch(other -> other.log()
-                                .flatMap(PartitionLog::latestEpoch)
-                                .filter(epoch -> epoch.value() > flip.batch().leaderEpoch())
-                                .isEmpty());
+        return flip.replica().others().stream()
+                .filter(SimReplica::isComplete)
+                .anyMatch(other -> other.log()
+                        .flatMap(PartitionLog::latestEpoch)
+                        .filter(epoch -> epoch.value() > flip.batch().leaderEpoch())
+                        .isEmpty());
     }
 
     /// A batch that no possible leader has will be truncated, so it needs no good copy. Any other may be committed.

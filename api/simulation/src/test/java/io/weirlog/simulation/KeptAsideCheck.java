@@ -7,7 +7,6 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.simulation.ReplicaOracle.Copy;
@@ -33,11 +32,7 @@ record KeptAsideCheck(ClusterSim cluster) {
                         .filter(epoch -> epoch.value() < truth.forcedEpoch)
                         .isPresent()
                 || !leaderKnowsEpoch(id, log.latestEpoch())
-                || startsOverUnexplained(id, log, from)
-                || copy.assignments(_ -> true).anyMatch(image -> mayLead(life.id(), image))
-                // Below level 4 the metadata do not tell a follower whether an election was clean.
-                || (cluster.plan.has(Operation.RISING_LEVEL)
-                        && (cluster.plan.unclean() || precedesRecordedElections(id, log.latestEpoch())))) {
+                || copy.assignments(_ -> true).anyMatch(image -> mayLead(life.id(), image))) {
             return;
         }
         var uncommitted = new ArrayList<Long>();
@@ -53,28 +48,6 @@ record KeptAsideCheck(ClusterSim cluster) {
                 copy,
                 from,
                 log.logEndOffset());
-    }
-
-    /// Whether a log ends before the epoch since which the metadata vouch for the elections. An operator may have
-    /// forced one in between, before the level was raised.
-    private boolean precedesRecordedElections(TopicPartition id, Optional<LeaderEpoch> epoch) {
-        return cluster.latestPartition(id)
-                .cleanSince()
-                .flatMap(since -> epoch.filter(since::isAfter))
-                .isPresent();
-    }
-
-    /// Whether a follower that is behind its leader's compaction must start over at a feature level at which the leader
-    /// does not name their common part.
-    private boolean startsOverUnexplained(TopicPartition id, PartitionLog log, Offset from) {
-        return from.equals(log.logStartOffset())
-                && leader(id)
-                        .filter(life ->
-                                !Feature.EXPLAINED_CUTS.isIn(life.feed().image().featureLevel()))
-                        .flatMap(life -> life.view(id))
-                        .flatMap(PartitionView::openLog)
-                        .filter(leaders -> leaders.compaction().deletes().end().isAfter(log.logEndOffset()))
-                        .isPresent();
     }
 
     private boolean leaderKnowsEpoch(TopicPartition id, Optional<LeaderEpoch> epoch) {

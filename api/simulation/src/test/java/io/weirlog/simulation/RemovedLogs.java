@@ -15,7 +15,6 @@ import java.util.stream.IntStream;
 /// it crashed before it had saved a mark and a watermark for the log.
 final class RemovedLogs {
     private static final Set<Ingredient> DOUBTS = Set.of(
-            Operation.RISING_LEVEL,
             Fault.FAILING_DISK,
             Fault.FULL_DISK,
             Fault.READ_ERRORS,

@@ -7,7 +7,6 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.archive.ArchiveSweeper;
 import io.weirlog.server.node.BrokerDevices;
@@ -78,11 +77,6 @@ final class SimArchive implements Activity {
         if (!troubles.isEmpty()) {
             store.suffer(troubles.get(random.nextInt(troubles.size())), 50_000 + random.nextInt(600_000));
         }
-    }
-
-    @Override
-    public int levelNeeded() {
-        return Feature.ARCHIVE.since();
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.weirlog.log.JournalReplay;
 import io.weirlog.log.PartitionIdentity;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.replication.directory.HighWatermarkCheckpoint;
@@ -91,7 +90,6 @@ final class SimComparisons {
                 && cluster.archive.isEmpty()
                 && Stream.of(Fault.FAILING_DISK, Fault.DAMAGED_TAIL, Fault.OTHER_BITS, Fault.READ_ERRORS)
                         .noneMatch(cluster.plan::has)
-                && cluster.metadata.latest().has(Feature.BROKERS_ARE_FENCED_TOGETHER)
                 && cluster.metadata.isSettled()
                 && image.inSyncReplicas().equals(image.replicas());
     }

@@ -3,7 +3,6 @@ package io.weirlog.simulation;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.SafeDefaults;
-import io.weirlog.metadata.image.FeatureRange;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -30,11 +29,6 @@ final class SimDefaults implements Activity {
         this.cluster = cluster;
         this.world = cluster.world;
         this.metadata = cluster.metadata;
-    }
-
-    @Override
-    public int levelNeeded() {
-        return cluster.plan.has(Variation.SAFE_DEFAULTS) ? Feature.SAFE_DEFAULTS.since() : FeatureRange.FIRST_LEVEL;
     }
 
     /// Stores the setting of a safe cluster, before it has topics.

@@ -1,6 +1,5 @@
 package io.weirlog.simulation;
 
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.replication.DirectoryMoves;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -35,7 +34,7 @@ final class SimDiskMoves implements Activity {
                         .filter(replica -> replica.node().folders().size() > 1
                                 && replica.log().isPresent())
                         .toList();
-        if (movable.isEmpty() || !Feature.CORDONS.isIn(cluster.metadata.latest().featureLevel())) {
+        if (movable.isEmpty()) {
             return;
         }
         var replica = movable.get(random.nextInt(movable.size()));

@@ -6,7 +6,6 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ConsumedRecord;
@@ -69,11 +68,6 @@ abstract class SimForkedTopic implements Activity {
 
     /// Reads for a short time, and passes each record to [#handle].
     abstract void read();
-
-    @Override
-    public int levelNeeded() {
-        return Feature.UNIQUE_EPOCHS.since();
-    }
 
     void create(Map<String, String> more) {
         var configs = new HashMap<>(more);

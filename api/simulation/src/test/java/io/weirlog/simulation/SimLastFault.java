@@ -50,7 +50,6 @@ final class SimLastFault {
         // Without a leader, these are not taken for complete: a partition waits for the others.
         var doubtful = nodes.stream()
                 .filter(node -> (plan.durability() == Durability.PAGE_CACHE && node.hasFailedSync())
-                        || !isKnownByBootId(node)
                         || cluster.damage.afflicts(node)
                         || cluster.leftOut.afflicts(node)
                         || cluster.losses.afflicts(node))
@@ -198,12 +197,5 @@ final class SimLastFault {
                         .flatMap(life -> life.view(id))
                         .orElse(null)
                 instanceof PartitionView.Leading;
-    }
-
-    /// A broker that registered at the first feature level is not.
-    private boolean isKnownByBootId(SimNode node) {
-        return Optional.ofNullable(metadata.latest().brokers().get(node.id()))
-                .flatMap(broker -> broker.bootId())
-                .isPresent();
     }
 }

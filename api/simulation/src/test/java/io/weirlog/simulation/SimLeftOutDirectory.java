@@ -4,7 +4,6 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.MetadataState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -177,8 +176,7 @@ final class SimLeftOutDirectory implements Activity {
     public Optional<String> unrest() {
         var state = cluster.metadata.latest();
         return SimReplica.all(cluster).stream()
-                .filter(replica -> state.has(Feature.REPLICA_DIRECTORIES)
-                        && replica.node().folders().size() > 1)
+                .filter(replica -> replica.node().folders().size() > 1)
                 .filter(replica -> replica.log()
                         .filter(log -> !isRecorded(state, replica, log.directory()))
                         .isPresent())

@@ -6,7 +6,6 @@ import com.google.protobuf.util.Timestamps;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.delay.FewerSteps;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.delay.DelayedTopic;
@@ -65,11 +64,6 @@ final class SimQueues implements Activity {
         this.operator = new SimQueueOperator(calls, oracle);
         this.second = Optional.of(new SimMainTopicQueue(calls))
                 .filter(_ -> !plan.compacted() && (cluster.plan.unclean() || cluster.plan.has(Workload.ARCHIVE)));
-    }
-
-    @Override
-    public int levelNeeded() {
-        return Feature.QUEUES.since();
     }
 
     @Override

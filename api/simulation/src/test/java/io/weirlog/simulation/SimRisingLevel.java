@@ -5,8 +5,7 @@ import io.weirlog.metadata.image.FeatureRange;
 import java.util.Optional;
 import java.util.Random;
 
-/// Raises the feature level, in one step or several, from the lower one that [SimSetUp] has chosen. Every broker must
-/// end at the highest level.
+/// Raises the feature level from the floor to the highest level, at which every broker must end.
 final class SimRisingLevel implements Activity {
     private final ClusterSim cluster;
     private final SimWorld world;
@@ -20,7 +19,7 @@ final class SimRisingLevel implements Activity {
 
     @Override
     public void start() {
-        // A rollback waits for the level that notices it.
+        // An early raise lets a rollback undo it.
         var untilMicros = cluster.plan.calmMicros() / (cluster.plan.rollsBack() ? 3 : 1);
         world.after(random.nextLong(Math.max(100_000, untilMicros - world.nowMicros())), this::raise);
     }
@@ -34,7 +33,7 @@ final class SimRisingLevel implements Activity {
             }
             return;
         }
-        var level = random.nextInt(before, FeatureRange.SUPPORTED.max()) + 1;
+        var level = FeatureRange.SUPPORTED.max();
         cluster.metadata.propose(new MetadataCommand.FinalizeFeatureLevel(cluster.metadata.newRequest(), level), _ -> {
             if (cluster.metadata.latest().featureLevel() > before && !cluster.isCalm()) {
                 world.tookEffect(Operation.RISING_LEVEL);

@@ -8,7 +8,6 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.VoterHistory;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.HistoryPosition;
 import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.metadata.image.Recovery;
@@ -28,7 +27,7 @@ import java.util.stream.Stream;
 /// Lets the metadata go back once ([Fault#ROLLBACKS]). Each broker keeps running, is cut off from the controller,
 /// returns late, or goes back too. [SimRecoveryOperator] then leads the recovery.
 ///
-/// These runs use `durability=fsync`, and copies of one moment from feature level 4 on. Without `force-single`, at
+/// These runs use `durability=fsync`, and copies of one moment . Without `force-single`, at
 /// least one disk remembers later metadata. Records that were uncommitted in a copy may be cut.
 ///
 /// The first three nodes are also voters. Each compares its history when it returns, but Raft itself is left out.
@@ -51,7 +50,6 @@ final class SimRollback implements Activity {
     /// Empty unless the rollback is staged.
     private List<SimForkedTopic> staged = List.of();
 
-    private boolean hasUniqueEpochs;
     private boolean isOver;
 
     /// The Raft term of the active controller.
@@ -80,10 +78,6 @@ final class SimRollback implements Activity {
     }
 
     private void copy() {
-        if (!metadata.latest().has(Feature.HISTORY)) {
-            later(LOOK_MICROS, this::copy);
-            return;
-        }
         var nodes = new ArrayList<>(cluster.nodes());
         Collections.shuffle(nodes, random);
         var copy = new Copy(metadata.length() - 1, new LinkedHashMap<>(), new HashMap<>());
@@ -120,7 +114,7 @@ final class SimRollback implements Activity {
         world.tookEffect(forks ? Fault.OLDER_NODES : Fault.FORCE_SINGLE);
         world.say(() -> "rollback to metadata " + metadata.at(copy.position()).index() + (isForced ? ", forced" : ""));
         cluster.controller.replaceIn(1 + random.nextLong(300_000));
-        hasUniqueEpochs = metadata.at(copy.position()).has(Feature.UNIQUE_EPOCHS);
+
         var witnesses = cluster.nodes().stream()
                 .filter(node -> isWitness(node, copy))
                 .map(SimNode::id)
@@ -162,11 +156,6 @@ final class SimRollback implements Activity {
     /// Whether a complete replica of the partition remembers the lost history, if there is one.
     boolean isWitnessed(TopicPartition id) {
         return !unwitnessed.contains(id);
-    }
-
-    /// Whether the copy was at the feature level from which no leader epoch may repeat.
-    boolean hasUniqueEpochs() {
-        return hasUniqueEpochs;
     }
 
     boolean isOver() {

@@ -5,8 +5,6 @@ import static io.weirlog.log.fault.Operation.READ;
 import io.weirlog.common.Durability;
 import io.weirlog.log.StoredLog;
 import io.weirlog.log.fault.LossMode;
-import io.weirlog.metadata.core.Feature;
-import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.simulation.FlippedBatches.Stored;
 import java.io.IOException;
@@ -50,12 +48,6 @@ final class SimRot implements Activity {
                 strike(any(kinds), any(SimReplica.all(cluster)), false);
             }
         });
-    }
-
-    /// At the first level a killed broker's copy no longer counts as complete.
-    @Override
-    public int levelNeeded() {
-        return cluster.plan.has(Fault.BATCH_BITS) ? Feature.BOOT_IDS.since() : FeatureRange.FIRST_LEVEL;
     }
 
     /// Whether each damaged batch keeps a good copy if this node loses its page cache.
@@ -262,12 +254,10 @@ final class SimRot implements Activity {
         }
     }
 
-    /// Whether no other replica needs this one's batches, and one of them stays complete. A full disk can end that at
-    /// any moment, and only from feature level 4 on is the longer log elected all the same.
+    /// Whether no other replica needs this one's batches, and one of them stays complete.
     private boolean isDispensable(SimReplica replica) {
         var others = replica.others();
-        return (!cluster.plan.has(Fault.FULL_DISK) || cluster.metadata.latest().has(Feature.ELECTIONS_COMPARE_LOGS))
-                && others.stream().allMatch(other -> flips.leftIn(other).isEmpty())
+        return others.stream().allMatch(other -> flips.leftIn(other).isEmpty())
                 && others.stream()
                         .anyMatch(other -> other.isComplete()
                                 && !failsReads(other.node())

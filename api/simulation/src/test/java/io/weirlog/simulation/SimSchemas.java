@@ -8,7 +8,6 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.ElectionKind;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataEvent;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
@@ -68,10 +67,10 @@ final class SimSchemas implements Activity {
         this.caller = new SimCaller(cluster, random);
     }
 
-    /// Small segments let the cleaner run. After a rising level the brokers create the topic themselves.
+    /// Small segments let the cleaner run.
     @Override
     public void setUp() {
-        if (cluster.metadata.latest().has(Feature.SCHEMAS) && !cluster.plan.rollsBack()) {
+        if (!cluster.plan.rollsBack()) {
             new SimInternalTopic(cluster, InternalTopics.SCHEMAS, TOPIC)
                     .create(1, 3, Map.of(TopicConfigs.DURABILITY, Durability.FSYNC.configValue()));
         }

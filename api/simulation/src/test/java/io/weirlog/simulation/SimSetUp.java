@@ -39,7 +39,8 @@ final class SimSetUp {
     }
 
     void registerBrokers() {
-        registerBrokers(cluster.nodes(), firstLevel());
+        registerBrokers(
+                cluster.nodes(), plan.has(Operation.RISING_LEVEL) ? FeatureRange.FLOOR : FeatureRange.SUPPORTED.max());
     }
 
     void registerBrokers(List<SimNode> nodes, int level) {
@@ -66,17 +67,6 @@ final class SimSetUp {
                 metadata.latest().featureLevel() == level,
                 "the cluster stays at feature level %s",
                 metadata.latest().featureLevel());
-    }
-
-    private int firstLevel() {
-        var highest = FeatureRange.SUPPORTED.max();
-        var needed = cluster.activities().stream()
-                .mapToInt(Activity::levelNeeded)
-                .max()
-                .orElse(highest);
-        return plan.has(Operation.RISING_LEVEL) && needed < highest
-                ? cluster.world.random("first level").nextInt(needed, highest)
-                : highest;
     }
 
     private void createTopics() {

@@ -7,7 +7,6 @@ import io.weirlog.log.PartitionLog;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
@@ -73,10 +72,8 @@ final class SimSite {
     }
 
     private void start() {
-        if (cluster.metadata.latest().has(Feature.HISTORY)) {
-            cluster.metadata.setUp(
-                    new MetadataCommand.AlterHistory(cluster.metadata.newRequest(), new HistoryRequest.BeginEra()));
-        }
+        cluster.metadata.setUp(
+                new MetadataCommand.AlterHistory(cluster.metadata.newRequest(), new HistoryRequest.BeginEra()));
         store.living.add(cluster.name, cluster.metadata.latest());
         cluster.setCalm(true);
         cluster.nodes().forEach(SimNode::start);

@@ -7,7 +7,6 @@ import io.weirlog.coordinator.transaction.TransactionRequest;
 import io.weirlog.coordinator.transaction.TransactionalId;
 import io.weirlog.log.ProducerTable;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.record.TransactionMarker.Outcome;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.InternalTopics;
@@ -64,11 +63,6 @@ final class SimTransactions implements Activity {
         topic.create();
         producers.add(new SimTransactor(cluster, "riser", true));
         producers.add(new SimTransactor(cluster, "keeper", false));
-    }
-
-    @Override
-    public int levelNeeded() {
-        return Feature.TRANSACTIONS.since();
     }
 
     @Override

@@ -129,7 +129,7 @@ public final class VirtualCluster implements AutoCloseable {
         return this;
     }
 
-    /// The feature level at the first start, in place of the highest.
+    /// The feature level at the first start, in place of the highest. Brokers know none below the floor.
     public VirtualCluster withFeatureLevel(int first) {
         level = first;
         return this;

@@ -17,11 +17,9 @@ import io.weirlog.memory.Holder;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
-import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.CreatePartitionsRequest;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DeleteTopicRequest;
-import io.weirlog.v1.UpgradeClusterRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,14 +50,9 @@ class NodeRoomTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "5, 36, 1000000, 600, -Xmx",
-        "6, 36, 1000000, 600, -Xmx",
-        "5, 512, 300, 200, ulimit",
-        "6, 512, 300, 200, ulimit"
-    })
-    void aBrokerRefusesWhatItCannotHold(int level, long heapMib, long files, int partitions, String remedy) {
-        var cluster = new VirtualCluster(1, 1).withFeatureLevel(level).withLimits(1, heapMib * MIB, files);
+    @CsvSource({"36, 1000000, 600, -Xmx", "512, 300, 200, ulimit"})
+    void aBrokerRefusesWhatItCannotHold(long heapMib, long files, int partitions, String remedy) {
+        var cluster = new VirtualCluster(1, 1).withLimits(1, heapMib * MIB, files);
         var admin = cluster.startAll().node(1).admin();
         cluster.createTopic("small", 2);
         var large = topicRequest("large", partitions, 1);
@@ -98,9 +91,9 @@ class NodeRoomTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"5, 44, 1000000, 7", "6, 44, 1000000, 7", "6, 36, 1000000, 0", "6, 512, 300, 0"})
-    void whatIsAdmittedOpensAndGrowsAlsoAfterAKill(int level, long heapMib, long files, long groupsMib) {
-        var cluster = new VirtualCluster(1, 1).withFeatureLevel(level).withLimits(1, heapMib * MIB, files);
+    @CsvSource({"44, 1000000, 7", "36, 1000000, 0", "512, 300, 0"})
+    void whatIsAdmittedOpensAndGrowsAlsoAfterAKill(long heapMib, long files, long groupsMib) {
+        var cluster = new VirtualCluster(1, 1).withLimits(1, heapMib * MIB, files);
         var account = cluster.startAll().ballast(1).account();
         account.heap().charge(Holder.GROUPS, groupsMib * MIB);
         var topics = fill(cluster);
@@ -187,10 +180,9 @@ class NodeRoomTest {
         var _ = node.admin().createTopic(request);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {5, 6})
-    void aRestoreFromTheTrashWaitsForRoom(int level) {
-        var cluster = new VirtualCluster(1, 1).withFeatureLevel(level).withLimits(1, 512 * MIB, FEW_FILES);
+    @Test
+    void aRestoreFromTheTrashWaitsForRoom() {
+        var cluster = new VirtualCluster(1, 1).withLimits(1, 512 * MIB, FEW_FILES);
         var node = cluster.startAll().node(1);
         var client = node.client();
         cluster.createTopic("old", 20);
@@ -207,11 +199,9 @@ class NodeRoomTest {
     }
 
     @Test
-    void theRoomCountsOnceTheLevelIsRaisedAndAnewAtEachStart() {
-        var cluster = new VirtualCluster(2, 1).withFeatureLevel(5).withLimits(2, 512 * MIB, FEW_FILES);
+    void theRoomCountsAnewAtEachStart() {
+        var cluster = new VirtualCluster(2, 1).withLimits(2, 512 * MIB, FEW_FILES);
         var admin = cluster.startAll().node(1).admin();
-        var _ = ClusterServiceGrpc.newBlockingStub(admin.getChannel())
-                .upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
         cluster.runFor(Duration.ofSeconds(1));
         assertRefused(() -> admin.createTopic(topicRequest("both", 60, 2)), "node 2", "ulimit");
 
