@@ -27,6 +27,8 @@ x-node: &node
     retries: 3
 
 x-environment: &environment
+  # No logins: only this machine and the containers of this network reach the nodes.
+  WEIRLOG_AUTH_MODE: "off"
   WEIRLOG_CLUSTER_ID: compose
   WEIRLOG_CONTROLLER_QUORUM: 1@node-1,2@node-2,3@node-3
   # Kafka's clients go to the addresses that they are told: the names of the nodes do for other containers, and those who

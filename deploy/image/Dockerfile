@@ -21,6 +21,7 @@ COPY --from=build --chown=10001:10001 /rootfs/var/lib/weirlog /var/lib/weirlog
 ENV PATH=/opt/weirlog/bin:/opt/weirlog/runtime/bin:/bin
 ENV WEIRLOG_DATA_DIR=/var/lib/weirlog
 ENV WEIRLOG_LOGGING_FORMAT=json
+ENV IN_WEIRLOG_IMAGE=true
 USER 10001:10001
 WORKDIR /var/lib/weirlog
 VOLUME /var/lib/weirlog

@@ -148,6 +148,9 @@ firstNodeId, volumes. */}}
 {{- end }}
 {{- if (include "weirlog.auth" .root | fromJson).enabled }}
 {{ include "weirlog.nodeAuthEnv" .root }}
+{{- else }}
+- name: WEIRLOG_AUTH_MODE
+  value: "off"
 {{- end }}
 {{- if and (eq .kind "broker") (default dict $values.archive).url }}
 {{ include "weirlog.archiveEnv" $values.archive }}

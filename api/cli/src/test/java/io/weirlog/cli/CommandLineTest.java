@@ -110,14 +110,14 @@ class CommandLineTest {
         assertLine(result, "client.port", "7000", file + ":2");
         assertLine(result, "shards", "2", "flag", "-c");
         assertLine(result, "cluster.id", "-", "not", "set");
-        assertLine(result, "client.host", "0.0.0.0", "default");
+        assertLine(result, "client.host", "127.0.0.1", "default");
         assertLine(result, "topic.defaults.retention.ms", "1000", "flag", "-c");
         var dev = Console.run(split("dev --print-config --port 0 --data-dir x"));
         assertLine(dev, "client.host", "127.0.0.1", "default");
         assertLine(dev, "client.port", "0", "flag", "--port");
         assertLine(dev, "data.dir", "x", "flag", "--data-dir");
         assertLine(dev, "http.records.enable", "true", "default");
-        var reachable = Console.run(split("dev --print-config -c client.host=0.0.0.0 --data-dir x"));
+        var reachable = Console.run(split("dev --print-config -c client.host=0.0.0.0 -c auth.mode=off --data-dir x"));
         assertLine(reachable, "http.records.enable", "false", "default");
     }
 

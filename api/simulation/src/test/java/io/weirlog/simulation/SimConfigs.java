@@ -16,6 +16,8 @@ final class SimConfigs {
     static final long SCRUB_INTERVAL_MILLIS = 1_000;
 
     private static final Map<String, String> COMMON = Map.of(
+            "auth.mode",
+            "off",
             "request.memory.bytes",
             "64MiB",
             "coordinator.memory.bytes",

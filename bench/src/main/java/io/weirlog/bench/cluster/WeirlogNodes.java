@@ -147,6 +147,7 @@ public final class WeirlogNodes extends Nodes {
             all.put("data.dirs", directories(id));
         }
         all.put("client.host", host(id));
+        all.putIfAbsent("auth.mode", "off");
         all.put("client.port", Integer.toString(port(id, 0)));
         all.put("internal.port", Integer.toString(port(id, 1)));
         all.put("raft.port", Integer.toString(port(id, 2)));

@@ -54,7 +54,7 @@ class ContainersTest {
         var commands = Repository.shellCommands(Repository.ROOT.resolve("docs/guides/install.md"), "## In containers");
         var network = commands.indexOf("podman network create streams");
         forOne = commands.subList(0, network).stream()
-                .map(command -> command.replace("-p 7171:", "-p 127.0.0.1:" + port + ":"))
+                .map(command -> command.replace(":7171:", ":" + port + ":"))
                 .toList();
         forThree = commands.subList(network, commands.size()).stream()
                 .map(command -> command.replace(" streams", " " + podman.network))

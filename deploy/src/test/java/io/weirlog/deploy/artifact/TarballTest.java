@@ -269,6 +269,26 @@ class TarballTest {
         assertEquals(List.of("weirlog " + Settings.version()), run("root/opt/weirlog/bin/weirlog --version"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            0.6.0 | node.id: 7                       | true
+            0.6.0 | tls:~  mode: off                 | true
+            0.6.0 | auth:~  mode: observe~           | false
+            0.6.0 | {node.id: 7}                     | false
+            0.7.0 | node.id: 7                       | false
+            """)
+    void onlyAKeptConfigurationOfAnOlderReleaseIsOpened(String before, String lines, boolean opened, @TempDir Path root)
+            throws Exception {
+        var kept = lines.replace('~', '\n');
+        var file = Files.writeString(
+                Files.createDirectories(root.resolve("etc/weirlog")).resolve("weirlog.yaml"), kept);
+        Files.createSymbolicLink(
+                Files.createDirectory(root.resolve("opt")).resolve("weirlog"), Path.of("weirlog-" + before));
+        run("DESTDIR='" + root + "' '" + home.resolve("install") + "'");
+        var text = Documents.text(file);
+        assertEquals(kept + (opened ? "\nauth.mode: off\n" : ""), text.replaceAll("#.*\n", ""));
+    }
+
     /// Forth and back, and over another build of the same version, from which a node may be running.
     @Test
     void itInstallsOverAnyOther() throws Exception {

@@ -6,6 +6,7 @@ import io.weirlog.client.ControllersDescription;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.deploy.Networks;
 import io.weirlog.deploy.Run;
+import io.weirlog.server.config.AdvertisedHosts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -119,6 +120,9 @@ public final class ServerProcesses implements AutoCloseable {
                 "internal.host=" + hosts.apply(id)));
         if (!quorum.isEmpty()) {
             all.add("controller.quorum=" + quorum);
+        }
+        if (!AdvertisedHosts.isLoopback(hosts.apply(id))) {
+            all.add("auth.mode=off");
         }
         all.addAll(settings);
         all.addAll(List.of(more));

@@ -10,8 +10,14 @@ import java.util.regex.Pattern;
 /// Finds advertised wildcard addresses. They are not refused, because they work for clients on the same machine.
 public final class AdvertisedHosts {
     private static final Pattern WILDCARD = Pattern.compile("[0.:]+");
+    private static final Pattern LOOPBACK = Pattern.compile("(?i)localhost|127(\\.\\d+){3}|::1|(0+:){7}0*1");
 
     private AdvertisedHosts() {}
+
+    /// Resolves no name, because a configuration may belong to another machine.
+    public static boolean isLoopback(String host) {
+        return LOOPBACK.matcher(host).matches();
+    }
 
     public static boolean isWildcard(String host) {
         return WILDCARD.matcher(host).matches();

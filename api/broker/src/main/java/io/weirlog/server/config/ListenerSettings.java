@@ -46,6 +46,13 @@ final class ListenerSettings {
         return open(settings).stream().map(ListenerSettings::config).toList();
     }
 
+    /// Returns this key of each open listener.
+    static <T> List<ConfigKey<T>> keys(Map<String, Setting> settings, ConfigKey<T> key) {
+        return open(settings).stream()
+                .map(one -> ListenerKeys.of(one.name, key))
+                .toList();
+    }
+
     static Map<ConfigKey<?>, Integer> ports(Map<String, Setting> settings) {
         var ports = new LinkedHashMap<ConfigKey<?>, Integer>();
         open(settings)

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -40,8 +41,6 @@ public final class NodeConfigLoader {
     private static ConfigResult load(ConfigSources sources, Predicate<String> applies) {
         var problems = new ArrayList<ConfigProblem>();
         var settings = new LinkedHashMap<String, Setting>();
-        ConfigKeys.ALL.forEach(key ->
-                key.defaultText().ifPresent(text -> put(settings, key.name(), text, new ConfigOrigin.Default())));
         sources.commandDefaults().forEach((key, text) -> put(settings, key, text, new ConfigOrigin.Default()));
         var file = sources.file().map(ConfigFile::read);
         for (var given : given(file, sources, problems)) {
@@ -50,7 +49,14 @@ public final class NodeConfigLoader {
                 put(settings, given.key(), given.value(), given.origin());
             }
         }
+        var chosen = Set.copyOf(settings.keySet());
+        for (var key : ConfigKeys.ALL) {
+            if (!chosen.contains(key.name())) {
+                key.defaultText().ifPresent(text -> put(settings, key.name(), text, new ConfigOrigin.Default()));
+            }
+        }
         if (problems.isEmpty()) {
+            OpenAddresses.apply(settings, chosen).ifPresent(problems::add);
             problems.addAll(contradictions(settings));
         }
         if (problems.stream().anyMatch(problem -> problem.origin() instanceof ConfigOrigin.File)) {

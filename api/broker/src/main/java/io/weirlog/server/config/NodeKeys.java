@@ -37,7 +37,11 @@ public final class NodeKeys {
             ConfigTypes.folders(),
             "The directories for partitions, usually one for each disk. The default is data.dir.");
     public static final ConfigKey<String> CLIENT_HOST = KEYS.key(
-            "client.host", ConfigTypes.host(), "0.0.0.0", "The address that the port for clients is bound to.");
+            "client.host",
+            ConfigTypes.host(),
+            "127.0.0.1",
+            "The address that the port for clients is bound to. Any address but loopback needs auth.mode. If auth.mode"
+                    + " is set, and in the image, the default is 0.0.0.0.");
     public static final ConfigKey<Integer> CLIENT_PORT =
             KEYS.key("client.port", ConfigTypes.port(), "7171", "The port for clients (gRPC).");
     public static final ConfigKey<String> CLIENT_ADVERTISED_HOST = KEYS.optional(

@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /// Binds the ports that a Kafka broker does not have: gRPC, HTTP and those for nodes. Each may admit only clients that
 /// one of the broker's listeners admitted at the same address.
@@ -13,8 +12,6 @@ import java.util.regex.Pattern;
 /// It reads plain settings, because a result that still lacks its certificates must be compared too. It resolves no
 /// names, because the file may belong to another machine.
 final class PortConversion {
-    private static final Pattern LOOPBACK = Pattern.compile("(?i)localhost|127(\\.\\d+){3}|::1");
-
     private final List<Listener> all;
     /// The listeners that the ports are compared with. Those for controllers serve no records, so they count only if
     /// there are no others.
@@ -58,7 +55,8 @@ final class PortConversion {
                     .orElseThrow();
             settings.putIfAbsent(NodeKeys.CLIENT_HOST.name(), best.host());
         }
-        var clientHost = settings.getOrDefault(NodeKeys.CLIENT_HOST.name(), "0.0.0.0");
+        settings.putIfAbsent(SecurityKeys.AUTH_MODE.name(), "off");
+        var clientHost = settings.getOrDefault(NodeKeys.CLIENT_HOST.name(), OpenAddresses.ALL);
         comparePortsForClients(clientHost);
         comparePortsForNodes(settings.getOrDefault(NodeKeys.INTERNAL_HOST.name(), clientHost));
         return differences;
@@ -117,7 +115,7 @@ final class PortConversion {
     private static boolean covers(String host, String other) {
         return isWildcard(host)
                 || host.equalsIgnoreCase(other)
-                || (LOOPBACK.matcher(host).matches() && LOOPBACK.matcher(other).matches());
+                || (AdvertisedHosts.isLoopback(host) && AdvertisedHosts.isLoopback(other));
     }
 
     private static boolean isWildcard(String host) {

@@ -53,8 +53,8 @@ public final class SecurityKeys {
             "auth.mode",
             ConfigTypes.authMode(),
             "off",
-            "Whether requests are authorized. 'observe' allows all, but logs and counts the requests that 'on' would de"
-                    + "ny.");
+            "Whether requests are authorized. 'observe' allows all, but logs and counts the requests that 'on' would"
+                    + " deny. Until this key is set, even to 'off', the node listens only on loopback.");
     public static final ConfigKey<Set<String>> AUTH_SUPER_USERS = KEYS.optional(
             "auth.super.users", ConfigTypes.users(), "Users who may do everything, separated by semicolons.");
     public static final ConfigKey<Path> AUTH_ADMIN_TOKEN_FILE = KEYS.optional(

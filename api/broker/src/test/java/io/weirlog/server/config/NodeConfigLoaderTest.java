@@ -30,6 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeConfigLoaderTest {
+    private static final Flag OPEN = new Flag("auth.mode", "off", "-c");
+
     @TempDir
     Path folder;
 
@@ -41,7 +43,7 @@ class NodeConfigLoaderTest {
         assertEquals(EnumSet.allOf(Role.class), valid.config().roles());
         assertEquals(Path.of("./weirlog-data"), valid.config().dataDir());
         assertEquals(
-                plainNetwork("0.0.0.0", 7171, 7172, 7173, OptionalInt.of(7180)),
+                plainNetwork("127.0.0.1", 7171, 7172, 7173, OptionalInt.of(7180)),
                 valid.config().network());
         assertEquals(8 << 20, valid.config().limits().maxRequestBytes());
         assertEquals(Duration.ofSeconds(10), valid.config().shutdownGrace());
@@ -394,12 +396,13 @@ class NodeConfigLoaderTest {
         shutdown.grace, 1m
         """)
     void theBordersOfARangeAreTaken(String key, String value) {
-        assertEquals("flag -c", origin(valid(sources(List.of(new Flag(key, value, "-c")))), key));
+        assertEquals("flag -c", origin(valid(sources(List.of(OPEN, new Flag(key, value, "-c")))), key));
     }
 
     @Test
     void kafkaClientsAreToldWhereToGoIfTheyHaveAPort() {
         var elsewhere = List.of(
+                OPEN,
                 new Flag("kafka.advertised.host", "kafka.example.org", "-c"),
                 new Flag("kafka.advertised.port", "19092", "-c"));
         assertEquals(
@@ -430,6 +433,7 @@ class NodeConfigLoaderTest {
                                 + " the broker (flag -c)"),
                 problems(sources(external)));
         external.add(new Flag("kafka.port", "9092", "-c"));
+        external.add(OPEN);
         external.add(new Flag("kafka.external.advertised.host", "localhost", "-c"));
         assertEquals(address(9094, "localhost", OptionalInt.empty()), lastListener(external));
         external.add(new Flag("kafka.external.advertised.port", "19092", "-c"));

@@ -20,7 +20,7 @@ class SharedSettingsTest {
 
     /// @param settings `KEY=VALUE`, separated by spaces
     private static NodeConfig config(String settings) {
-        var sources = ConfigSources.NONE;
+        var sources = ConfigSources.NONE.withFlag(NodeKeys.CLIENT_HOST, "127.0.0.1");
         for (var setting : ("kafka.port=9092 " + settings).strip().split(" ", -1)) {
             var parts = setting.split("=", 2);
             sources = sources.withFlag(KeyRules.find(parts[0]).orElseThrow(), parts[1]);

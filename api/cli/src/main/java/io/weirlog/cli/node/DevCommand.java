@@ -3,6 +3,7 @@ package io.weirlog.cli.node;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.log.store.StoreLocation;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.config.AdvertisedHosts;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.config.ConfigKey;
 import io.weirlog.server.config.ConfigResult;
@@ -112,7 +113,8 @@ public final class DevCommand extends NodeCommand {
             defaults.put(NodeKeys.HTTP_PORT.name(), "0"); // If the client port is any free one, so is the HTTP port.
         }
         var result = options.load(defaults, List.copyOf(flags));
-        if (result instanceof ConfigResult.Valid(var config, var _) && !isForThisMachineOnly(config)) {
+        if (result instanceof ConfigResult.Valid(var config, var _)
+                && !AdvertisedHosts.isLoopback(config.network().clientHost())) {
             defaults.remove(NodeKeys.HTTP_RECORDS_ENABLE.name());
             result = options.load(defaults, List.copyOf(flags));
         }
@@ -166,11 +168,6 @@ public final class DevCommand extends NodeCommand {
                 + folders.flatMap(DevFolders::archive)
                         .map("%narchive %s"::formatted)
                         .orElse("");
-    }
-
-    private static boolean isForThisMachineOnly(NodeConfig config) {
-        var host = config.network().clientHost();
-        return host.equals("localhost") || host.equals("::1") || host.startsWith("127.");
     }
 
     private int runSeveral(NodeConfig base, Map<String, String> defaults, List<Flag> ownFlags)

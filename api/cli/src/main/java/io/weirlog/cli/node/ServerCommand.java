@@ -4,6 +4,10 @@ import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ConfigKey;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ConfigResult;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.OpenAddresses;
+import io.weirlog.server.node.directory.NodeDirectory;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -12,9 +16,23 @@ import picocli.CommandLine.Command;
 
 @Command(name = "server", description = "Run a node of a cluster until the process is stopped.")
 public final class ServerCommand extends NodeCommand {
+    /// The image sets this variable. It lacks the prefix of the keys, because older releases refuse those that they do
+    /// not know, and tools copy a container's variables to its replacement.
+    private static final String IN_IMAGE = "IN_WEIRLOG_IMAGE";
+
     @Override
     public Integer call() throws NodeStartException, CommandFailed {
-        return run(options.load(Map.of(), List.of()));
+        // Nobody could reach a node on a container's loopback.
+        Map<String, String> defaults =
+                System.getenv(IN_IMAGE) == null ? Map.of() : Map.of(NodeKeys.CLIENT_HOST.name(), OpenAddresses.ALL);
+        var result = options.load(defaults, List.of());
+        if (result instanceof ConfigResult.Valid(var config, var _)) {
+            var problem = OpenAddresses.problemOfOlderData(config);
+            if (problem.isPresent() && NodeDirectory.isOfOlderRelease(config.dataDir())) {
+                return refused(new ConfigResult.Invalid(List.of(problem.get())));
+            }
+        }
+        return run(result);
     }
 
     /// Returns this command with the configuration keys at the end of its help.

@@ -3,6 +3,7 @@ package io.weirlog.server.node.directory;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.DirectoryLock;
 import io.weirlog.metadata.codec.AtomicFile;
+import io.weirlog.server.BuildInfo;
 import io.weirlog.server.NodeStartException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /// that has stored a partition or voted ([UnusedDirectories]).
 ///
 /// ```
-/// node.properties   cluster.id, node.id, format.version
+/// node.properties   cluster.id, node.id, format.version, created.by
 /// node.lock         held by the running process
 /// clean-stop        shows that the broker last stopped with all logs flushed; absent while it runs
 /// retention-time    the latest time that retention has trusted
@@ -30,6 +31,7 @@ public final class NodeDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeDirectory.class);
     private static final String FORMAT_VERSION = "1";
     private static final String PROPERTIES = "node.properties";
+    private static final String CREATED_BY = "created.by";
     static final String LOCK = "node.lock";
 
     private final Path root;
@@ -148,7 +150,19 @@ public final class NodeDirectory implements AutoCloseable {
     private static void write(Path root, BrokerId nodeId, String clusterId) throws IOException {
         DirectoryFiles.write(
                 root.resolve(PROPERTIES),
-                "format.version=" + FORMAT_VERSION + "\ncluster.id=" + clusterId + "\nnode.id=" + nodeId + "\n");
+                "format.version=" + FORMAT_VERSION + "\ncluster.id=" + clusterId + "\nnode.id=" + nodeId + "\n"
+                        + CREATED_BY + "=" + BuildInfo.VERSION + "\n");
+    }
+
+    /// Returns whether a release before 0.7.0 has created the directory. Writes nothing.
+    public static boolean isOfOlderRelease(Path root) {
+        try {
+            return isIdentified(root)
+                    && !DirectoryFiles.properties(DirectoryFiles.peek(root.resolve(PROPERTIES)))
+                            .containsKey(CREATED_BY);
+        } catch (IOException e) {
+            return false; // The start reports a file that cannot be read.
+        }
     }
 
     /// Whether a node has written its identity file to the directory.
