@@ -187,6 +187,11 @@ public final class MetadataImage {
         return state.featureLevel();
     }
 
+    /// Whether the cluster still has to be raised to [FeatureRange#FLOOR]. No broker of this version serves until then.
+    public boolean isBelowFloor() {
+        return featureLevel() < FeatureRange.FLOOR;
+    }
+
     /// The highest feature level that every registered node supports: what the cluster can be raised to.
     public int featureLevelMax() {
         return Stream.concat(

@@ -98,8 +98,8 @@ final class BugPatches {
                 // Either of the two that came since would do against most crashes.
                 List.of(
                         former("io.weirlog.metadata.core.ReplicationRules", "of", "has", "hasNoFeature"),
-                        former(LIVENESS, "registrationBarrier", "isIn", "isInNoLevel"),
-                        former(LIVENESS, "tick", "isIn", "isInNoLevel"));
+                        former(LIVENESS, "registrationBarrier", "fenced", "countsAsFenced"),
+                        new Patch.Skip(LIVENESS, "fenceTogether"));
             case UNLIMITED_MOVES_STAND_STILL ->
                 List.of(former("io.weirlog.replication.ReplicationParts", "<init>", "isPresent", "isThrottled"));
             case TOPICS_OF_OLD_INDEX ->

@@ -47,8 +47,8 @@ public final class FormerBehaviour {
     }
 
     /// [io.weirlog.replication.core.Bug#CRASHED_REPLICAS_LEAVE]
-    public static boolean isInNoLevel(Object feature, int featureLevel) {
-        return false;
+    public static boolean countsAsFenced(Object broker) {
+        return true;
     }
 
     /// [io.weirlog.replication.core.Bug#LEADER_EPOCHS_REPEAT]

@@ -4,7 +4,6 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.RebalanceRequest;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.RebalanceImage;
 import java.util.ArrayList;
@@ -72,11 +71,11 @@ public final class BalanceMachine {
     private long endedId;
 
     public boolean needsSurvey(MetadataImage image, BalanceSettings settings, long nowMillis) {
-        return active(image).isPresent() || healer.isSurveying() || isWatchDue(image, settings, nowMillis);
+        return active(image).isPresent() || healer.isSurveying() || isWatchDue(settings, nowMillis);
     }
 
-    private boolean isWatchDue(MetadataImage image, BalanceSettings settings, long nowMillis) {
-        return settings.auto() && image.state().has(Feature.REBALANCING) && nowMillis >= nextWatchMillis;
+    private boolean isWatchDue(BalanceSettings settings, long nowMillis) {
+        return settings.auto() && nowMillis >= nextWatchMillis;
     }
 
     /// Whether the survey must list this broker's replicas and their traffic.
@@ -220,7 +219,7 @@ public final class BalanceMachine {
 
     private void watch(Input now, List<BrokerId> missing, List<Effect> effects) {
         var settings = now.settings();
-        if (!isWatchDue(now.image(), settings, now.millis())) {
+        if (!isWatchDue(settings, now.millis())) {
             return;
         }
         var triggers = missing.isEmpty() ? triggers(now) : List.<Trigger>of();

@@ -4,7 +4,6 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.balance.BalanceMachine.Effect;
 import io.weirlog.metadata.balance.BalanceMachine.Input;
 import io.weirlog.metadata.balance.BalanceMachine.Placement;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.RebalanceImage.Move;
@@ -35,7 +34,6 @@ final class Healer {
     /// Ends a round. Surveys are frequent after moves have started, because further ones may wait for their turn.
     void schedule(Input now) {
         boolean needed = now.settings().auto()
-                && now.image().state().has(Feature.REBALANCING)
                 && ReplicaId.outOfSync(now.image()).findAny().isPresent();
         long pauseMillis = Math.min(now.settings().surveyMillis(), surveyedMillis - startedMillis);
         surveying = needed && now.millis() - surveyedMillis >= pauseMillis;

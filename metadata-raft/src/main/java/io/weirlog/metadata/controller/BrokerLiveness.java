@@ -5,7 +5,6 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.FormerLeader;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand.BrokerLife;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.BrokerImage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,7 +38,6 @@ import java.util.function.Predicate;
 /// | no       |          | fenced              |          |                                             |
 /// | yes, now | serve    | fenced, caught up   | unfence  | fenced                                      |
 /// | yes      | serve    | fenced and draining |          | fenced: only an operator cancels a drain    |
-/// | yes, now | serve    | cancel is deferred  | unfence  | as in the metadata                          |
 /// | yes      | serve    | in service          |          | in service                                  |
 /// | yes      | drain    | in service          | drain    | whether it may stop                         |
 /// | yes      | drain    | drain is overdue    | fence    |                                             |
@@ -161,9 +159,6 @@ public final class BrokerLiveness {
     private final PortSuspicion ownPort;
     private final TreeMap<BrokerId, Session> sessions = new TreeMap<>();
     private final Map<Long, BrokerId> streams = new HashMap<>();
-    /// The draining brokers whose drain was cancelled while they could not serve. The next controller does not
-    /// know them. None is added from the level of [Feature#DRAINS_ARE_CANCELLED_IN_THE_LOG] on.
-    private final Map<BrokerId, BrokerEpoch> deferredCancels = new TreeMap<>();
     private boolean active;
     private long tickedAtMillis;
     /// Whether the last tick postponed the liveness check to the next one.
@@ -211,47 +206,12 @@ public final class BrokerLiveness {
                     .filter(each -> each.awaited)
                     .forEach(each -> each.heardAtMillis -= times.sessionMillis() - times.restartedMillis());
         }
-        // If brokers are fenced together, the old incarnation must be fenced first: see the class comment.
-        boolean fencedFirst = Feature.BROKERS_ARE_FENCED_TOGETHER.isIn(image.featureLevel())
-                && !registered.get().fenced();
-        return session.epoch.equals(registered.get().epoch()) && (fencedFirst || isHeardOf(session, nowMillis))
+        // The old incarnation must be fenced first, together with those that failed with it: see the class comment.
+        return session.epoch.equals(registered.get().epoch())
+                        && (!registered.get().fenced() || isHeardOf(session, nowMillis))
                 ? Optional.of("another process is in service as broker " + id + ", at "
                         + registered.get().endpoints().values())
                 : Optional.empty();
-    }
-
-    /// Whether an operator's cancellation of a drain must be deferred, because the command would also unfence a broker
-    /// that is dead, stopping or behind. This controller then proposes it once the broker can serve. A restart of
-    /// the broker makes it unnecessary.
-    public boolean defersCancel(MetadataImage image, BrokerId id, BrokerEpoch epoch, long nowMillis) {
-        var registered = image.broker(id).filter(broker -> broker.epoch().equals(epoch));
-        if (!active || registered.isEmpty() || canServe(registered.get(), nowMillis)) {
-            return false;
-        }
-        if (registered.get().draining()) {
-            deferredCancels.put(id, epoch);
-        }
-        return true;
-    }
-
-    /// An operator drains the broker again, which overrides a deferred cancel.
-    public void drainAsked(BrokerId id, BrokerEpoch epoch) {
-        deferredCancels.remove(id, epoch);
-    }
-
-    private boolean canServe(BrokerImage broker, long nowMillis) {
-        var session = sessions.get(broker.id());
-        if (session == null || !session.epoch.equals(broker.epoch())) {
-            return !broker.fenced();
-        }
-        if (broker.fenced()) {
-            return session.wish == Wish.SERVE
-                    && session.stream.isPresent()
-                    && !isSilent(session, nowMillis)
-                    && session.metadataIndex >= session.caughtUpIndex;
-        }
-        // A fence may be in flight for a stopping or silent broker, and the cancellation would undo it.
-        return session.wish != Wish.STOP && !isSilent(session, nowMillis);
     }
 
     private void activate(MetadataImage image, long nowMillis, Optional<FormerLeader> former) {
@@ -284,7 +244,6 @@ public final class BrokerLiveness {
         patient = false;
         sessions.clear();
         streams.clear();
-        deferredCancels.clear();
     }
 
     private void heard(MetadataImage image, Event.Heard heard, List<Effect> effects) {
@@ -364,7 +323,6 @@ public final class BrokerLiveness {
         if (!active) {
             return;
         }
-        deferredCancels.entrySet().removeIf(cancel -> !isDraining(image, cancel.getKey(), cancel.getValue()));
         if (nowMillis - tickedAtMillis >= times.sessionMillis() / 2) {
             // This process was paused, and has not yet read the heartbeats that arrived meanwhile.
             renewSessions(nowMillis);
@@ -388,9 +346,7 @@ public final class BrokerLiveness {
         doubtOwnPort(image, nowMillis, effects);
         boolean someMayReport = sessions.values().stream().anyMatch(each -> each.awaited && !isSilent(each, nowMillis));
         Predicate<Session> isJudged = session -> !(session.awaited && someMayReport);
-        if (Feature.BROKERS_ARE_FENCED_TOGETHER.isIn(image.featureLevel())) {
-            fenceTogether(image, nowMillis, isJudged, effects);
-        }
+        fenceTogether(image, nowMillis, isJudged, effects);
         List.copyOf(sessions.entrySet()).stream()
                 .filter(entry -> isJudged.test(entry.getValue()))
                 .forEach(entry -> review(image, entry.getKey(), entry.getValue(), nowMillis, false, effects));
@@ -414,12 +370,6 @@ public final class BrokerLiveness {
 
     private void renewSessions(long nowMillis) {
         sessions.values().forEach(session -> session.heardAtMillis = nowMillis);
-    }
-
-    private static boolean isDraining(MetadataImage image, BrokerId id, BrokerEpoch epoch) {
-        return image.broker(id)
-                .filter(broker -> broker.epoch().equals(epoch) && broker.draining())
-                .isPresent();
     }
 
     /// When one session expires, also fences all brokers that have been silent for about as long, because they may have
@@ -475,7 +425,7 @@ public final class BrokerLiveness {
     /// @param speaks whether a heartbeat has just arrived. Unfencing requires that, because a dead broker's session may
     ///     not have expired yet
     private Optional<Step> wanted(BrokerImage broker, Session session, boolean speaks) {
-        boolean waits = broker.draining() ? broker.epoch().equals(deferredCancels.get(broker.id())) : broker.fenced();
+        boolean waits = broker.fenced() && !broker.draining();
         return switch (session.wish) {
             case SERVE ->
                 waits && speaks && session.metadataIndex >= session.caughtUpIndex

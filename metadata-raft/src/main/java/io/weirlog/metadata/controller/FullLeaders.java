@@ -6,7 +6,6 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.ElectionKind;
 import io.weirlog.metadata.command.MetadataCommand.ElectLeaders;
 import io.weirlog.metadata.command.RequestId;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.metadata.image.PartitionImage;
 import java.util.HashMap;
@@ -52,7 +51,7 @@ public final class FullLeaders {
     /// Processes a broker's heartbeat. Returns the handovers of at most one command, and no more until
     /// [#proposalEnded].
     public Optional<Handover> heard(MetadataImage image, long nowMillis, BrokerId broker, List<DiskShortage> disks) {
-        if (disks.isEmpty() || !Feature.FULL_LEADERS_HAND_OVER.isIn(image.featureLevel())) {
+        if (disks.isEmpty()) {
             reports.remove(broker);
             return Optional.empty();
         }

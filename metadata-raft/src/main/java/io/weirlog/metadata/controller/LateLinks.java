@@ -4,7 +4,6 @@ import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.controller.LinkFaults.Blame;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.BrokerImage;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,7 +20,7 @@ import java.util.stream.Collectors;
 /// Decides from the brokers' reports on their links which brokers are demoted. [LateReplicas] acts on that.
 ///
 /// The demoted brokers are all in one rack, and are at most half of those in service. A broker without a rack is a rack
-/// of its own, and so is each broker below the level of [Feature#DEMOTIONS_ARE_SETS].
+/// of its own.
 ///
 /// | demoted   | event                                                     | next                              |
 /// |-----------|-----------------------------------------------------------|-----------------------------------|
@@ -143,11 +142,10 @@ final class LateLinks {
                 .filter(faults::areOthersBetter)
                 .or(() -> own.filter(faults::areOthersBetter))
                 .ifPresent(blame -> demoteCulprits(image, blame, nowMillis));
-        if (Feature.DEMOTIONS_ARE_SETS.isIn(image.featureLevel())) {
-            for (var broker : flaps.returned(image, nowMillis, id -> holdMillis(id, nowMillis))) {
-                var demotion = new Demotion(broker.id(), broker.epoch(), nextHoldMillis(broker.id(), nowMillis), true);
-                demoteIfThereIsRoom(image, demotion, nowMillis);
-            }
+
+        for (var broker : flaps.returned(image, nowMillis, id -> holdMillis(id, nowMillis))) {
+            var demotion = new Demotion(broker.id(), broker.epoch(), nextHoldMillis(broker.id(), nowMillis), true);
+            demoteIfThereIsRoom(image, demotion, nowMillis);
         }
         demoted.forEach((broker, held) -> held.unreachable.addAll(faults.brokenFrom(broker)));
     }
@@ -260,7 +258,6 @@ final class LateLinks {
     private static String rack(MetadataImage image, BrokerId broker) {
         return image.broker(broker)
                 .flatMap(BrokerImage::rack)
-                .filter(_ -> Feature.DEMOTIONS_ARE_SETS.isIn(image.featureLevel()))
                 .map(name -> "rack " + name)
                 .orElseGet(() -> "broker " + broker);
     }

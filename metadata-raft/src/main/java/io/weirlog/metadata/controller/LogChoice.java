@@ -4,7 +4,6 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
@@ -71,10 +70,10 @@ final class LogChoice {
         if (ranked(complete).getFirst().isAheadOf(own)) {
             return new LeadVerdict.Leaves();
         }
-        // Without this feature, a delayed election could depose a leader that has since committed more records.
-        return logs.keySet().containsAll(complete) && Feature.ELECTIONS_COMPARE_LOGS.isIn(image.featureLevel())
+
+        return logs.keySet().containsAll(complete)
                 ? againstOthers(ranked(complete).getFirst())
-                : mayLeadOnceReported(complete);
+                : new LeadVerdict.Waits();
     }
 
     /// Compares a crashed replica with the leader. If a shorter log led the next epoch, followers would truncate
@@ -131,20 +130,14 @@ final class LogChoice {
         return logs.keySet().containsAll(replicas) ? new LeadVerdict.MayLead() : new LeadVerdict.Waits();
     }
 
-    /// The replica in service with the most complete log. The first feature level can elect only the first replica,
-    /// so there the result is empty unless that one lacks nothing.
+    /// The replica in service with the most complete log.
     Optional<BrokerId> mostComplete() {
         var live = partition.replicas().stream()
                 .filter(replica -> isLive(image, replica))
                 .sorted(Comparator.comparing(
                         replica -> image.broker(replica).orElseThrow().draining()))
                 .toList();
-        return ranked(live).stream()
-                .findFirst()
-                .map(LogEnd::broker)
-                .filter(best -> Feature.ELECTIONS_NAME_CANDIDATES.isIn(image.featureLevel())
-                        || (best.equals(live.getFirst())
-                                && partition.settledReplicas().contains(best)));
+        return ranked(live).stream().findFirst().map(LogEnd::broker);
     }
 
     private List<LogEnd> ranked(List<BrokerId> replicas) {

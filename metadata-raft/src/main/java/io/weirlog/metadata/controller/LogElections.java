@@ -7,7 +7,6 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.IsrChange;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.controller.LogChoice.LeadVerdict;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.BrokerImage;
@@ -177,7 +176,7 @@ public final class LogElections {
         return partition.replicas().stream().allMatch(replica -> LogChoice.isLive(image, replica))
                 && (!partition.lostPower().isEmpty()
                         || returns.lostOnlyPower(image, id, partition)
-                        || (image.state().has(Feature.COPIES_ARE_ELECTED) && returns.areCopies(id, partition)));
+                        || returns.areCopies(id, partition));
     }
 
     /// Whether the topic allows unclean elections and a replica is live. Adding replicas may be empty and do not count.

@@ -7,7 +7,6 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.HistoryRequest.ReviewVerdict;
 import io.weirlog.metadata.command.HistoryRequest.Step;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.BrokerLists;
 import io.weirlog.metadata.image.PartitionImage;
@@ -24,9 +23,8 @@ import java.util.stream.Stream;
 
 /// Decides from the logs of one partition how its recovery goes on (ADR 40).
 ///
-/// Below feature level 5, two histories may have given the same leader epoch to different records. So the review also
-/// compares the last batch that two logs should share by their epochs. From that level on, equal epochs are a proof
-/// where that batch is gone, and a verdict names the forks (ADR 66).
+/// Leader epochs are unique, so equal epochs prove equal records, and a verdict names the forks (ADR 66). The review
+/// also compares the last batch that two logs should share, because logs from before feature level 5 may repeat epochs.
 public final class LogReview {
     /// @param checksums the checksums of the batches that end at the [probed][#probes] offsets, except deleted or
     ///     compacted ones
@@ -60,7 +58,6 @@ public final class LogReview {
     private final PartitionImage partition;
     private final PartitionReview review;
     private final Map<BrokerId, Log> logs;
-    private final boolean hasUniqueEpochs;
 
     /// @param logs the logs of the replicas that have answered in the partition's current leader epoch
     public LogReview(MetadataImage image, TopicPartition id, Map<BrokerId, Log> logs) {
@@ -69,7 +66,6 @@ public final class LogReview {
         this.partition = image.partition(id).orElseThrow();
         this.review = partition.review();
         this.logs = logs;
-        this.hasUniqueEpochs = Feature.UNIQUE_EPOCHS.isIn(image.featureLevel());
     }
 
     /// Whether the logs of the partition could lead to a verdict now.
@@ -183,7 +179,7 @@ public final class LogReview {
         }
         boolean hasEqualEpochs = own.end().commonEnd(foreign) == end;
         // Readers go back to the fork, so a choice is needed only for records that are left in the archive.
-        if (hasUniqueEpochs && (hasEqualEpochs || !isTiered())) {
+        if (hasEqualEpochs || !isTiered()) {
             return false;
         }
         var epochs = own.end().epochs();
@@ -191,9 +187,7 @@ public final class LogReview {
         boolean isOverwritten = !foreign.epochs().isEmpty()
                 && IntStream.range(0, Math.min(epochs.size(), LogEnd.EPOCHS_MAX - 1))
                         .anyMatch(i -> epochs.get(i).epoch() > foreign.lastEpoch() && own.startOf(i) < end);
-        // Equal epochs are a proof only after `force-single`, which lets them jump before any client writes.
-        boolean isProven = image.history().recovery().cause().forced() && hasEqualEpochs;
-        return isOverwritten || (!isProven && isArchivedByLostHistory(end));
+        return isOverwritten || isArchivedByLostHistory(end);
     }
 
     /// Whether a log that begins at `start` has left records in the archive that the current head does not name.
@@ -214,11 +208,10 @@ public final class LogReview {
         return one.equals(other) || (one.written().covers(other.written()) && !differ(one, other));
     }
 
-    /// Whether `winner` may replace `own`. Repeated epochs do not suffice, because clients may just have written to it.
+    /// Whether `winner` may replace `own`. Clients may just have written to `own`, so that needs a proof.
     private boolean mayDisplace(Log winner, Log own) {
         boolean isEmpty = own.end().startOffset() == own.end().endOffset();
-        boolean isProven = hasUniqueEpochs
-                && winner.end().commonEnd(own.end()) == own.end().endOffset();
+        boolean isProven = winner.end().commonEnd(own.end()) == own.end().endOffset();
         return winner.equals(own)
                 || (holds(winner, own)
                         && (isEmpty || isProven || haveEqualBatch(winner, own).isPresent()));
@@ -270,7 +263,7 @@ public final class LogReview {
 
     private Optional<ReviewVerdict> verdictOf(Step step, BrokerId broker, List<BrokerId> discarded) {
         var forks = new TreeMap<BrokerId, Fork>();
-        answers().filter(_ -> hasUniqueEpochs).forEach(log -> {
+        answers().forEach(log -> {
             var fork = switch (step) {
                 case CONFLICT -> Optional.of(forkOfChoice(log));
                 case LEAD -> log.broker().equals(broker) ? forkOfLeader(log) : Optional.<Fork>empty();

@@ -8,7 +8,7 @@ import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.RequestId;
-import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.metadata.quorum.VoterMark;
 import io.weirlog.metadata.ratis.RaftLogFile;
@@ -80,7 +80,7 @@ public final class SoleVoter {
             new VotesFile(files.current()).begin(nextTerm);
             VoterMark.FORCING.clear(metadata);
         }
-        return new Result(voter, voters.voters(), index, term, Feature.HISTORY.isIn(image.featureLevel()));
+        return new Result(voter, voters.voters(), index, term, opening.isPresent());
     }
 
     private static BrokerId voterOf(Path metadata) throws IOException, MetadataFilesException {
@@ -100,9 +100,9 @@ public final class SoleVoter {
     /// Returns the command that opens a recovery. A repeated run needs it too: this copy may have been started before.
     private static Optional<byte[]> opening(MetadataImage image) {
         var open = new HistoryRequest.Open(Optional.empty(), System.currentTimeMillis());
-        return Feature.HISTORY.isIn(image.featureLevel())
-                ? Optional.of(
-                        CommandCodec.encode(new MetadataCommand.AlterHistory(new RequestId(UUID.randomUUID()), open)))
+        var command = new MetadataCommand.AlterHistory(new RequestId(UUID.randomUUID()), open);
+        return FeatureGate.refusal(image.featureLevel(), command).isEmpty()
+                ? Optional.of(CommandCodec.encode(command))
                 : Optional.empty();
     }
 }

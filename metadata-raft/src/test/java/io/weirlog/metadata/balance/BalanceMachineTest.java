@@ -7,12 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Commands;
-import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RebalanceRequest;
 import io.weirlog.metadata.command.RebalanceRequest.ChangeState;
 import io.weirlog.metadata.command.RejectReason;
-import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.RebalanceImage.State;
 import java.util.Collections;
@@ -218,14 +216,6 @@ class BalanceMachineTest {
         cluster.capacities.put(1, 20);
         assertEquals("a disk of broker 1 is filling up", cluster.finish().goal().trigger());
         assertEquals(16, cluster.replicas().getFirst());
-    }
-
-    @Test
-    void aReleasedFeatureLevelHasNoRebalance() {
-        var command = new MetadataCommand.AlterRebalance(Commands.request(), new ChangeState(State.PAUSED));
-        assertRejected(
-                RejectReason.UNSUPPORTED_FEATURE_LEVEL,
-                FeatureGate.refusal(2, command).orElseThrow());
     }
 
     private static void assertRejected(RejectReason reason, MetadataReply reply) {

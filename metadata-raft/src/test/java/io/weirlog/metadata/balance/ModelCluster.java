@@ -16,10 +16,10 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RebalanceRequest;
 import io.weirlog.metadata.command.ReplicaMove;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.Reassignment;
 import io.weirlog.metadata.image.RebalanceImage;
@@ -78,7 +78,7 @@ final class ModelCluster {
     ModelCluster(long seed, int filled, int empty) {
         random = new Random(seed);
         IntStream.rangeClosed(1, filled).forEach(id -> apply(Commands.register(id)));
-        apply(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), Feature.REBALANCING.since()));
+        apply(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), FeatureRange.FLOOR));
         apply(Commands.create("t", PARTITIONS, 3, Map.of("min.insync.replicas", "2")));
         IntStream.rangeClosed(filled + 1, filled + empty).forEach(id -> apply(Commands.register(id)));
     }

@@ -122,6 +122,10 @@ class BrokerLivenessTest extends LivenessFixture {
                 liveness.registrationBarrier(image, new BrokerId(2), other, 100).isEmpty());
         step(new Event.StreamBroken(1, 100));
         assertTrue(liveness.registrationBarrier(image, ONE, other, 399).isPresent());
-        assertTrue(liveness.registrationBarrier(image, ONE, other, 400).isEmpty());
+        assertTrue(liveness.registrationBarrier(image, ONE, other, 400).isPresent());
+        step(new Event.Tick(400));
+        commit();
+        assertTrue(liveness.registrationBarrier(MetadataImage.of(state), ONE, other, 400)
+                .isEmpty());
     }
 }

@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Commands;
-import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.core.Feature;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -17,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Verdicts on several brokers, and on brokers that flap.
 class DemotedRackTest extends DemotionFixture {
-    private static final int LEVEL = Feature.DEMOTIONS_ARE_SETS.since();
+
     private static final List<Integer> A = List.of(1, 4);
     private static final List<Integer> B = List.of(2, 5);
     private static final List<Integer> C = List.of(3, 6);
@@ -37,7 +35,7 @@ class DemotedRackTest extends DemotionFixture {
 
     @Test
     void theCheaperRackOfACutCableIsDemotedUntilItIsMended() {
-        cluster("abcabc", LEVEL);
+        cluster("abcabc");
         var led = partition(2, 3, 5, 1);
         var followed = partition(2, 2, 6, 4);
         partition(2, 5, 3, 1);
@@ -56,22 +54,8 @@ class DemotedRackTest extends DemotionFixture {
     }
 
     @Test
-    void theOlderLevelDemotesOneBrokerAndIgnoresFlaps() {
-        cluster("abcabc", LEVEL - 1);
-        awayFor(4_000, 2);
-        run(3_000);
-        awayFor(4_000, 2);
-        run(3_000);
-        assertEquals(List.of(), history);
-
-        cut(B, C);
-        run(10_000);
-        assertEquals(1, verdict().size());
-    }
-
-    @Test
     void oneBrokerThatLosesARackOrEverybodyIsDemotedAlone() {
-        cluster("abcabc", LEVEL);
+        cluster("abcabc");
         C.forEach(other -> cutCalls(5, other));
         run(10_000);
         assertEquals(List.of(5), verdict());
@@ -83,7 +67,7 @@ class DemotedRackTest extends DemotionFixture {
 
     @Test
     void theRackThatIsDemotedAlreadyIsPreferredAndNoSecondOneJoinsIt() {
-        cluster("abcabc", LEVEL);
+        cluster("abcabc");
         partition(1, 2);
         cutCalls(1, 2);
         run(DEMOTED_MILLIS_MAX);
@@ -105,7 +89,7 @@ class DemotedRackTest extends DemotionFixture {
 
     @Test
     void atMostHalfOfTheBrokersAreDemotedIfAllShareARack() {
-        cluster("aaa", LEVEL);
+        cluster("aaa");
         cutCalls(1, 2);
         run(DEMOTED_MILLIS_MAX);
         waitingSince.clear();
@@ -118,7 +102,7 @@ class DemotedRackTest extends DemotionFixture {
 
     @Test
     void theMinimumIsCountedWithoutAllDemotedReplicas() {
-        cluster("abcabc", LEVEL);
+        cluster("abcabc");
         partition(1, 3);
         var needed = partition(2, 2, 5, 1);
         var unreachable = partition(3, 3, 2, 5, 4);
@@ -138,7 +122,7 @@ class DemotedRackTest extends DemotionFixture {
 
     @Test
     void aNewControllerContinuesTheWholeVerdictAlsoInTheDemotedRack() {
-        cluster("abcabc", LEVEL);
+        cluster("abcabc");
         var id = partition(2, 1, 5, 3);
         cut(B, C);
         run(DEMOTED_MILLIS_MAX);
@@ -154,7 +138,7 @@ class DemotedRackTest extends DemotionFixture {
 
     @Test
     void aThirdOfNinetyNineBrokersIsDemotedAndEachHearsOnlyOfItsOwnPartitions() {
-        cluster("abc".repeat(33), LEVEL);
+        cluster("abc".repeat(33));
         var ids = IntStream.range(0, 33)
                 .mapToObj(i -> topic(3, 2, 3 * i + 2, 3 * i + 3, 3 * i + 1))
                 .toList();
@@ -178,7 +162,7 @@ class DemotedRackTest extends DemotionFixture {
 
     @Test
     void aBrokerThatIsFencedAgainSoonIsDemotedAtEachReturnAndForLonger() {
-        cluster("---", LEVEL);
+        cluster("---");
         awayFor(4_000, 2);
         run(3_000);
         assertEquals(List.of(), history);
@@ -198,7 +182,7 @@ class DemotedRackTest extends DemotionFixture {
 
     @Test
     void fencingsThatAreFarApartOrHitMostBrokersAreNoFlaps() {
-        cluster("---", LEVEL);
+        cluster("---");
         for (int round = 0; round < 3; round++) {
             awayFor(4_000, 2);
             run(HOLD_MILLIS);
@@ -213,7 +197,7 @@ class DemotedRackTest extends DemotionFixture {
 
     @Test
     void theFirstBrokerToBeFencedInAnOutageOfAllDoesNotFlap() {
-        cluster("---", LEVEL);
+        cluster("---");
         for (int round = 0; round < 3; round++) {
             apply(Commands.fence(1, epoch(1)));
             awayFor(4_000, 1, 2, 3);
@@ -224,21 +208,8 @@ class DemotedRackTest extends DemotionFixture {
     }
 
     @Test
-    void theDemotedBrokersRackJoinsItOnceTheLevelAllowsThat() {
-        cluster("abcabc", LEVEL - 1);
-        cut(B, C);
-        run(DEMOTED_MILLIS_MAX);
-        var rack = B.contains(demoted()) ? B : C;
-
-        apply(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), LEVEL));
-        run(BEAT_MILLIS);
-
-        assertEquals(rack, verdict());
-    }
-
-    @Test
     void theLossOfAnotherRackLiftsTheBarsAndADemotedRackKeepsItsOwnPartitions() {
-        cluster("abcabc", LEVEL);
+        cluster("abcabc");
         partition(1, 2);
         partition(1, 5);
         var spread = partition(2, 1, 2, 3);
@@ -259,7 +230,7 @@ class DemotedRackTest extends DemotionFixture {
 
     @Test
     void aReviewFollowsAHeartbeatThatChangesNoMetadata() {
-        cluster("ab-ab-", LEVEL);
+        cluster("ab-ab-");
         var id = partition(2, 1, 2, 3);
         silent.add(1);
         cut(B, C);
@@ -275,7 +246,7 @@ class DemotedRackTest extends DemotionFixture {
 
     @Test
     void oneOfTwoRacksIsDemotedAndStaysWhereTheMinimumNeedsIt() {
-        cluster("abab", LEVEL);
+        cluster("abab");
         var id = partition(2, 1, 2, 4);
         cut(List.of(1, 3), List.of(2, 4));
         controller = 1;
@@ -289,7 +260,7 @@ class DemotedRackTest extends DemotionFixture {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void restartsAreNoFlaps(boolean drains) {
-        cluster("---", LEVEL);
+        cluster("---");
         awayFor(4_000, 2);
         for (int round = 0; round < 3; round++) {
             run(1_000);

@@ -13,6 +13,7 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.FeatureRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -59,17 +60,17 @@ abstract class DemotionFixture {
     }
 
     void cluster(int brokers) {
-        cluster("-".repeat(brokers), 5);
+        cluster("-".repeat(brokers));
     }
 
     /// Registers a broker for each letter, which names its rack. A dash stands for none.
-    void cluster(String racks, int level) {
+    void cluster(String racks) {
         for (int id = 1; id <= racks.length(); id++) {
             apply(RegistrationBuilder.registration(id, new UUID(2, id))
                     .rack(Optional.of(racks.substring(id - 1, id)).filter(rack -> !rack.equals("-")))
                     .build());
         }
-        apply(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), level));
+        apply(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), FeatureRange.FLOOR));
         run(2_000);
     }
 

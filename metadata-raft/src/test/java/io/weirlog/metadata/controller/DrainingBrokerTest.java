@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.controller.BrokerLiveness.Effect;
 import io.weirlog.metadata.controller.BrokerLiveness.Event;
@@ -74,58 +73,5 @@ class DrainingBrokerTest extends LivenessFixture {
         step(failover(0));
         inService(1, 1, 0);
         apply(new MetadataCommand.DrainBroker(request(), ONE, broker(1).epoch()));
-    }
-
-    private boolean defersCancel(long now) {
-        return liveness.defersCancel(MetadataImage.of(state), ONE, broker(1).epoch(), now);
-    }
-
-    private void drainedAndFenced() {
-        drained();
-        step(new Event.StreamBroken(1, 10));
-        step(new Event.Tick(400));
-        commit();
-        assertTrue(broker(1).fenced());
-    }
-
-    @Test
-    void theDrainOfALivingBrokerIsCancelledAtOnce() {
-        drained();
-        assertFalse(defersCancel(10));
-        apply(new MetadataCommand.FenceBroker(request(), ONE, broker(1).epoch()));
-        beat(1, 100, 1, Wish.SERVE);
-        assertFalse(defersCancel(110));
-    }
-
-    @Test
-    void aCancelDoesNotUndoAFenceThatIsOnItsWay() {
-        drained();
-        step(new Event.StreamBroken(1, 10));
-        step(new Event.Tick(400));
-        assertFalse(broker(1).fenced());
-        assertTrue(defersCancel(401));
-    }
-
-    @Test
-    void aCancelWaitsUntilTheBrokerIsBackAndHasCaughtUp() {
-        drainedAndFenced();
-        assertTrue(defersCancel(450));
-        step(new Event.Tick(500));
-        step(new Event.Heard(2, 510, ONE, broker(1).epoch(), broker(1).incarnation(), 1, Wish.SERVE));
-        assertTrue(defersCancel(515));
-        assertEquals(List.of(), proposals);
-        beat(2, 520, 1, Wish.SERVE);
-        commit();
-        assertFalse(broker(1).fenced());
-        assertFalse(broker(1).draining());
-    }
-
-    @Test
-    void anotherDrainOverridesADeferredCancel() {
-        drainedAndFenced();
-        assertTrue(defersCancel(450));
-        liveness.drainAsked(ONE, broker(1).epoch());
-        beat(2, 500, 1, Wish.SERVE);
-        assertEquals(List.of(), proposals);
     }
 }

@@ -10,6 +10,7 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.controller.BrokerLiveness.Event;
 import io.weirlog.metadata.controller.BrokerLiveness.Wish;
 import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.FeatureRange;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -17,10 +18,15 @@ import org.junit.jupiter.api.Test;
 
 /// Brokers that fail together are fenced by one command.
 class JointFenceTest extends LivenessFixture {
+    @Override
+    void fence(List<MetadataCommand.BrokerLife> lives) {
+        together.add(lives);
+    }
+
     /// A controller that has just become active has heard of none of them: nobody led alone in between.
     @Test
     void brokersThatFellSilentTogetherAreFencedTogether() {
-        apply(new MetadataCommand.FinalizeFeatureLevel(request(), 2));
+        apply(new MetadataCommand.FinalizeFeatureLevel(request(), FeatureRange.FLOOR));
         step(failover(0));
         inService(1, 1, 0);
         inService(2, 2, 0);
@@ -60,7 +66,7 @@ class JointFenceTest extends LivenessFixture {
     /// Left out, the dead broker would become the only in-sync replica of the other one's partitions.
     @Test
     void anUnansweredProposalKeepsNoBrokerOutOfAJointFence() {
-        apply(new MetadataCommand.FinalizeFeatureLevel(request(), 2));
+        apply(new MetadataCommand.FinalizeFeatureLevel(request(), FeatureRange.FLOOR));
         step(failover(0));
         register(1, new UUID(0, 1));
         beat(1, 0, 1, Wish.SERVE);
@@ -87,7 +93,7 @@ class JointFenceTest extends LivenessFixture {
     /// It gives all that it has heard of a new session then, and so those that died silently just before.
     @Test
     void aControllerThatStoodStillTakesNobodyIntoServiceWhoDoesNotSpeak() {
-        apply(new MetadataCommand.FinalizeFeatureLevel(request(), 2));
+        apply(new MetadataCommand.FinalizeFeatureLevel(request(), FeatureRange.FLOOR));
         step(failover(0));
         inService(1, 1, 0);
         inService(2, 2, 0);
@@ -109,7 +115,7 @@ class JointFenceTest extends LivenessFixture {
     /// Those who live have spoken meanwhile, and it has not read that yet.
     @Test
     void aControllerThatStoodStillForAMomentFencesOnlyWhoIsGone() {
-        apply(new MetadataCommand.FinalizeFeatureLevel(request(), 2));
+        apply(new MetadataCommand.FinalizeFeatureLevel(request(), FeatureRange.FLOOR));
         step(failover(0));
         for (int id = 1; id <= 3; id++) {
             inService(id, id, 0);
@@ -137,7 +143,7 @@ class JointFenceTest extends LivenessFixture {
     private long fencedWithTheFormerLeader(boolean gone) {
         state = MetadataState.EMPTY;
         together.clear();
-        apply(new MetadataCommand.FinalizeFeatureLevel(request(), 2));
+        apply(new MetadataCommand.FinalizeFeatureLevel(request(), FeatureRange.FLOOR));
         step(failover(-10_000));
         for (int id = 1; id <= 5; id++) {
             inService(id, id, -10_000);

@@ -13,6 +13,7 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.controller.DiskDelay.State;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import java.util.List;
 import java.util.Map;
@@ -221,16 +222,16 @@ class LateReplicasTest {
         return handover.map(due -> due.successors().size()).orElse(0);
     }
 
-    private void clusterAtLevel(int level, int minInSync) {
+    private void beatingCluster(int minInSync) {
         cluster(3, minInSync);
-        apply(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), level));
+        apply(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), FeatureRange.FLOOR));
         IntStream.rangeClosed(1, 3).forEach(this::beat);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void aFullLeaderHandsOverToTheReplicaWithSpaceAndStaysInSync(int scarce) {
-        clusterAtLevel(5, 1);
+        beatingCluster(1);
         assertEquals(0, lacksSpace(scarce, false));
 
         assertEquals(1, lacksSpace(1, true));
@@ -245,7 +246,7 @@ class LateReplicasTest {
 
     @Test
     void nothingMovesWhileAllDisksFillAlike() {
-        clusterAtLevel(5, 1);
+        beatingCluster(1);
         for (boolean isFull : List.of(false, true, true)) {
             IntStream.rangeClosed(1, 3).forEach(broker -> assertEquals(0, lacksSpace(broker, isFull)));
         }
@@ -254,7 +255,7 @@ class LateReplicasTest {
     @ParameterizedTest
     @ValueSource(strings = {"scarce", "late", "draining", "fenced", "silent"})
     void aFullLeaderStaysUnlessTheOthersMeetTheMinimumAlone(String third) {
-        clusterAtLevel(5, 2);
+        beatingCluster(2);
         switch (third) {
             case "scarce" -> lacksSpace(3, false);
             case "late" -> beat(3, disk(State.RECOVERING, 3_000));
@@ -268,11 +269,9 @@ class LateReplicasTest {
     }
 
     @Test
-    void aHandoverNeedsItsFeatureLevelAndAnUnchangedPartition() {
-        clusterAtLevel(4, 1);
-        assertEquals(0, lacksSpace(1, true));
+    void aHandoverNeedsAnUnchangedPartition() {
+        beatingCluster(1);
 
-        apply(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 5));
         var shortage = List.of(new DiskShortage(true, all));
         var delayed = full.heard(image(), nowMillis, new BrokerId(1), shortage).orElseThrow();
         assertEquals(Optional.empty(), full.heard(image(), nowMillis, new BrokerId(1), shortage));

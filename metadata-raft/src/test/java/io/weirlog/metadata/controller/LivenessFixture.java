@@ -66,9 +66,15 @@ abstract class LivenessFixture {
                 case Effect.EndLife life -> ended.add(life);
                 case Effect.Propose propose -> proposals.add(propose);
                 case Effect.HandOver() -> handOvers++;
-                case Effect.FenceTogether(var lives) -> together.add(lives);
+                case Effect.FenceTogether(var lives) -> fence(lives);
             }
         }
+    }
+
+    /// Records a joint fence, and a proposal for each of its brokers.
+    void fence(List<MetadataCommand.BrokerLife> lives) {
+        together.add(lives);
+        lives.forEach(life -> proposals.add(new Effect.Propose(life.id(), life.epoch(), BrokerLiveness.Step.FENCE)));
     }
 
     /// Lets all proposals be committed.

@@ -18,6 +18,7 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -42,10 +43,9 @@ class LogElectionsTest {
     private MetadataState state = MetadataState.EMPTY;
     private long nowMillis;
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3, 4})
-    void afterAPowerFailureTheMostCompleteLogLeadsOnceAllHaveReported(int level) {
-        failAll(level, Map.of("durability", "page-cache"));
+    @Test
+    void afterAPowerFailureTheMostCompleteLogLeadsOnceAllHaveReported() {
+        failAll(Map.of("durability", "page-cache"));
         returns(ONE, 30);
         assertEquals(Optional.empty(), leaderAfter(10 * WAIT_MILLIS));
         returns(TWO, 60);
@@ -59,7 +59,7 @@ class LogElectionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anotherControllerFinishesTheRecoveryUnlessTheDisksAreLost(boolean areLost) throws Exception {
-        failAll(4, Map.of("durability", "page-cache"));
+        failAll(Map.of("durability", "page-cache"));
         returns(ONE, 30);
         returns(TWO, 60);
         if (areLost) {
@@ -72,20 +72,10 @@ class LogElectionsTest {
         assertEquals(List.of(), partition().lostPower());
     }
 
-    @Test
-    void theFirstLevelElectsOnlyAFirstReplicaThatLacksNothing() {
-        failAll(1, Map.of("durability", "page-cache"));
-        returns(ONE, 30);
-        returns(TWO, 60);
-        assertEquals(Optional.empty(), leaderAfter(WAIT_MILLIS));
-        report(ONE, 60, 60);
-        assertEquals(Optional.of(ONE), leaderAfter(500));
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aWipedOrOlderDiskOfTheLastCompleteReplicaNeedsAnOperator(boolean isWiped) {
-        failAll(4, Map.of("durability", "page-cache", "min.insync.replicas", "1"));
+        failAll(Map.of("durability", "page-cache", "min.insync.replicas", "1"));
         apply(new MetadataCommand.RecordGeneration(Commands.request(), TWO, epoch(TWO), disk(TWO), 5));
         returns(ONE, 30);
         var disk = isWiped ? new UUID(9, 9) : disk(TWO);
@@ -96,10 +86,9 @@ class LogElectionsTest {
         assertEquals(Optional.empty(), leaderAfter(10 * WAIT_MILLIS));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {3, 4, 5})
-    void fromLevelFiveTheMostCompleteOfSeveralCopiesLeadsOnceAllHaveReported(int level) {
-        failAll(level, Map.of());
+    @Test
+    void theMostCompleteOfSeveralCopiesLeadsOnceAllHaveReported() {
+        failAll(Map.of());
         returnsFromCopy(ONE, 30);
         assertEquals(Optional.empty(), leaderAfter(10 * WAIT_MILLIS));
         returnsFromCopy(TWO, 60);
@@ -110,12 +99,12 @@ class LogElectionsTest {
         assertEquals(Optional.empty(), leaderAfter(10 * WAIT_MILLIS));
 
         report(TWO, 60, 60);
-        assertEquals(level < 5 ? Optional.empty() : Optional.of(TWO), leaderAfter(500));
+        assertEquals(Optional.of(TWO), leaderAfter(500));
     }
 
     @Test
     void copiesWaitForAnOperatorIfADiskIsMissing() {
-        failAll(5, Map.of());
+        failAll(Map.of());
         returnsFromCopy(ONE, 30);
         returnsFromCopy(TWO, 60);
         register(TWO, new UUID(9, 9), 1, Optional.empty());
@@ -125,7 +114,7 @@ class LogElectionsTest {
 
     @Test
     void aCopyThatHasCaughtUpCountsForPartitionsThatHaveWaitedSince() {
-        create(5, Map.of("min.insync.replicas", "1"));
+        create(Map.of("min.insync.replicas", "1"));
         addThird();
         List.of(TWO, ONE, THREE).forEach(broker -> apply(Commands.fence(broker.value(), epoch(broker))));
         returnsFromCopy(THREE, 0);
@@ -145,7 +134,7 @@ class LogElectionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aCopyThatHasCaughtUpDoesNotExcuseALaterOne(boolean isAnotherLeaderless) {
-        create(5, Map.of("min.insync.replicas", "1"));
+        create(Map.of("min.insync.replicas", "1"));
         if (isAnotherLeaderless) {
             addThird();
             apply(Commands.create("unreplicated", 3, 1));
@@ -171,7 +160,7 @@ class LogElectionsTest {
 
     @Test
     void aReportFromBeforeARestartDecidesNothing() {
-        failAll(4, Map.of("durability", "page-cache"));
+        failAll(Map.of("durability", "page-cache"));
         returns(ONE, 30);
         returns(TWO, 60);
         unfence();
@@ -182,10 +171,9 @@ class LogElectionsTest {
                 Map.of(), elections.decide(image(), survey, reports, nowMillis).leaders());
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3, 4})
-    void aShorterLogThatReturnsFirstDoesNotLead(int level) {
-        failAll(level, Map.of());
+    @Test
+    void aShorterLogThatReturnsFirstDoesNotLead() {
+        failAll(Map.of());
         returns(ONE, 30);
         assertEquals(Optional.empty(), leaderAfter(WAIT_MILLIS / 2));
         returns(TWO, 60);
@@ -197,7 +185,7 @@ class LogElectionsTest {
     @ParameterizedTest
     @ValueSource(longs = {30, 31})
     void aLongerLogLeadsUnlessItsAdditionalRecordsAreDamaged(long damagedEnd) {
-        failAll(4, Map.of("min.insync.replicas", "1"));
+        failAll(Map.of("min.insync.replicas", "1"));
         returns(ONE, 60);
         returns(TWO, 30);
         reports.put(ONE, Map.of(id(), new LogEnd(ONE, 0, 60, 60, List.of(new LogEnd.EpochEnd(0, 60)), damagedEnd)));
@@ -207,7 +195,7 @@ class LogElectionsTest {
 
     @Test
     void aShorterLogLeavesBeforeItsBrokerIsReady() {
-        failAll(4, Map.of());
+        failAll(Map.of());
         returns(ONE, 30);
         returns(TWO, 60);
         assertTrue(elections.holds(image(), TWO, nowMillis));
@@ -217,10 +205,9 @@ class LogElectionsTest {
         assertTrue(elections.holds(image(), TWO, nowMillis));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3, 4})
-    void aControllerThatMissedTheRegistrationsComparesTheLogs(int level) {
-        failAll(level, Map.of());
+    @Test
+    void aControllerThatMissedTheRegistrationsComparesTheLogs() {
+        failAll(Map.of());
         returns(ONE, 30);
         returns(TWO, 60);
         elections = new LogElections(WAIT_MILLIS);
@@ -231,7 +218,7 @@ class LogElectionsTest {
 
     @Test
     void aBrokerThatWasSeenInServiceDoesNotWaitAgain() {
-        failAll(4, Map.of());
+        failAll(Map.of());
         apply(Commands.unfence(1, epoch(ONE)));
         elections = new LogElections(WAIT_MILLIS);
         assertEquals(Optional.of(ONE), leaderAfter(100));
@@ -243,7 +230,7 @@ class LogElectionsTest {
     @ParameterizedTest
     @ValueSource(ints = {30, 60})
     void aCrashedReplicaSucceedsItsLeaderOnlyWithAllRecords(int end) {
-        failAll(4, Map.of());
+        failAll(Map.of());
         report(TWO, 60, 60);
         assertEquals(Optional.of(TWO), leaderAfter(100));
         returns(ONE, end);
@@ -259,7 +246,7 @@ class LogElectionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aCrashedReplicaOutwaitsTheSessionOfASilentLeader(boolean isDead) {
-        failAll(4, Map.of());
+        failAll(Map.of());
         apply(Commands.unfence(2, epoch(TWO)));
         returns(ONE, 30);
         assertEquals(Optional.of(TWO), leaderAfter(WAIT_MILLIS + 500));
@@ -275,7 +262,7 @@ class LogElectionsTest {
 
     @Test
     void theWaitDoesNotRunOutWhileTheControllerIsInactive() {
-        failAll(4, Map.of());
+        failAll(Map.of());
         returns(ONE, 30);
         var clock = new ActiveClock(() -> nowMillis);
         assertTrue(elections.holds(image(), ONE, clock.getAsLong()));
@@ -289,7 +276,7 @@ class LogElectionsTest {
 
     @Test
     void theMetadataIndexThePartitionsWithoutALeader() {
-        failAll(4, Map.of());
+        failAll(Map.of());
         assertEquals(List.of(id()), List.copyOf(state.topics().leaderless()));
         apply(Commands.unfence(1, epoch(ONE)));
         assertTrue(state.topics().leaderless().isEmpty());
@@ -301,15 +288,14 @@ class LogElectionsTest {
 
     @Test
     void oneSyncedReplicaSufficesAfterTheWait() {
-        failAll(4, Map.of());
+        failAll(Map.of());
         returns(ONE, 30);
         assertEquals(Optional.of(ONE), leaderAfter(WAIT_MILLIS + 100));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3, 4, 5})
-    void aLongerLogThatReturnsAfterTheWaitTakesOver(int level) {
-        leadAloneAfterAnOutage(level, Map.of(), 30);
+    @Test
+    void aLongerLogThatReturnsAfterTheWaitTakesOver() {
+        leadAloneAfterAnOutage(Map.of(), 30);
         var cleanSince = partition().cleanSince();
         returns(TWO, 60);
 
@@ -322,7 +308,7 @@ class LogElectionsTest {
     @ValueSource(strings = {"written", "equal", "damaged", "unclean"})
     void theLeaderStaysIfTheLateLogCannotReplaceItsOwn(String reason) {
         var configs = Map.of("unclean.leader.election.enable", String.valueOf(reason.equals("unclean")));
-        leadAloneAfterAnOutage(4, configs, reason.equals("written") ? 31 : 30);
+        leadAloneAfterAnOutage(configs, reason.equals("written") ? 31 : 30);
         returns(TWO, reason.equals("equal") ? 30 : 60);
         if (reason.equals("damaged")) {
             reports.put(TWO, Map.of(id(), new LogEnd(TWO, 0, 60, 60, List.of(new LogEnd.EpochEnd(0, 60)), 31)));
@@ -335,7 +321,7 @@ class LogElectionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aFormerLeaderDoesNotDisplaceItsDirectSuccessor(boolean isAfterColdStart) {
-        create(isAfterColdStart ? 5 : 4, Map.of());
+        create(Map.of());
         if (isAfterColdStart) {
             apply(new MetadataCommand.AlterHistory(Commands.request(), new HistoryRequest.BeginEra(true)));
         }
@@ -354,7 +340,7 @@ class LogElectionsTest {
         var three = new BrokerId(3);
         register(three, disk(three), 1, Optional.empty());
         apply(Commands.unfence(3, epoch(three)));
-        failAll(4, Map.of("min.insync.replicas", "3"));
+        failAll(Map.of("min.insync.replicas", "3"));
         apply(Commands.fence(3, epoch(three)));
         apply(Commands.unfence(1, epoch(ONE)));
         apply(Commands.unfence(3, epoch(three)));
@@ -367,8 +353,8 @@ class LogElectionsTest {
     }
 
     /// Broker 1 is elected with 30 records, and then writes up to `end`.
-    private void leadAloneAfterAnOutage(int level, Map<String, String> configs, long end) {
-        failAll(level, configs);
+    private void leadAloneAfterAnOutage(Map<String, String> configs, long end) {
+        failAll(configs);
         returns(ONE, 30);
         assertEquals(Optional.of(ONE), leaderAfter(WAIT_MILLIS + 100));
         var epochs = List.of(new LogEnd.EpochEnd(partition().leaderEpoch().value(), end), new LogEnd.EpochEnd(0, 30));
@@ -377,14 +363,14 @@ class LogElectionsTest {
 
     @Test
     void aCleanStartDoesNotWait() {
-        failAll(4, Map.of());
+        failAll(Map.of());
         register(ONE, disk(ONE), 9, Optional.of(epoch(ONE)));
         assertFalse(elections.holds(image(), ONE, nowMillis));
     }
 
     @Test
     void theLastCompleteReplicaYieldsToALongerLogOnceThatIsDurable() {
-        failAll(4, Map.of("min.insync.replicas", "1"));
+        failAll(Map.of("min.insync.replicas", "1"));
         returns(TWO, 30);
         returns(ONE, 60);
         report(ONE, 60, 20);
@@ -396,7 +382,7 @@ class LogElectionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aTopicThatAllowsUncleanElectionsWaitsBrieflyForTheRunningReplicas(boolean answers) {
-        failAll(4, Map.of("durability", "page-cache", "unclean.leader.election.enable", "true"));
+        failAll(Map.of("durability", "page-cache", "unclean.leader.election.enable", "true"));
         returns(ONE, 30);
         returns(TWO, 60);
         reports.remove(TWO);
@@ -410,7 +396,7 @@ class LogElectionsTest {
 
     @Test
     void aDelayedElectionChangesNothing() throws Exception {
-        failAll(4, Map.of("min.insync.replicas", "1"));
+        failAll(Map.of("min.insync.replicas", "1"));
         apply(Commands.unfence(1, epoch(ONE)));
         var late = election(Map.of(id(), ONE));
         apply(Commands.unfence(2, epoch(TWO)));
@@ -419,17 +405,17 @@ class LogElectionsTest {
         assertEquals(Optional.empty(), partition().leader());
     }
 
-    private void failAll(int level, Map<String, String> configs) {
-        create(level, configs);
+    private void failAll(Map<String, String> configs) {
+        create(configs);
         List.of(ONE, TWO).forEach(broker -> apply(Commands.fence(broker.value(), epoch(broker))));
     }
 
-    private void create(int level, Map<String, String> configs) {
+    private void create(Map<String, String> configs) {
         for (var broker : List.of(ONE, TWO)) {
             register(broker, disk(broker), 1, Optional.empty());
             apply(Commands.unfence(broker.value(), epoch(broker)));
         }
-        apply(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), level));
+        apply(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), FeatureRange.FLOOR));
         var all = new HashMap<>(Map.of("durability", "fsync", "min.insync.replicas", "2"));
         all.putAll(configs);
         apply(Commands.create("t", 1, image().brokers().size(), all));

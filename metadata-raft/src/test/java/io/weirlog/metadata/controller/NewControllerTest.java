@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.FormerLeader;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.controller.BrokerLiveness.Effect;
 import io.weirlog.metadata.controller.BrokerLiveness.Event;
 import io.weirlog.metadata.controller.BrokerLiveness.Step;
@@ -144,7 +143,7 @@ class NewControllerTest extends LivenessFixture {
     /// As where all nodes were killed and start again.
     @Test
     void afterAnOutageWhoWasRestartedNeedNotWaitSoLong() {
-        apply(new MetadataCommand.FinalizeFeatureLevel(request(), 2));
+
         step(failover(0));
         inService(1, 1, 0);
         inService(2, 2, 0);

@@ -75,6 +75,9 @@ class RandomHeartbeatsTest extends LivenessFixture {
             for (var effect : machine.step(MetadataImage.of(state), event)) {
                 if (effect instanceof Effect.Propose propose) {
                     underWay.add(propose);
+                } else if (effect instanceof Effect.FenceTogether(var lives)) {
+                    lives.forEach(life ->
+                            underWay.add(new Effect.Propose(life.id(), life.epoch(), BrokerLiveness.Step.FENCE)));
                 }
             }
         }

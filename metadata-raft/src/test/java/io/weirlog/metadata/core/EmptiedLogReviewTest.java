@@ -23,14 +23,9 @@ import org.junit.jupiter.api.Test;
 /// Recoveries in which retention has deleted all 80 records of the lost history's log.
 class EmptiedLogReviewTest extends RecoveryScenario {
     @Test
-    void aLaterEpochAtItsOffsetsNeedsAChoice() {
+    void aLaterEpochAtItsArchivedOffsetsNeedsAChoice() {
+        archiveUpTo(80);
         assertNeedsChoice(log(1, 5, 4, 115, 2, 9), emptied(2));
-    }
-
-    @Test
-    void anEqualEpochDoesNotProveThatArchivedRecordsAreServed() {
-        archiveUpTo(9);
-        assertNeedsChoice(log(1, 5, 4, 115, 2, 9), emptied(4));
     }
 
     @Test

@@ -81,11 +81,6 @@ class RecoveryInterplayTest extends RecoveryScenario {
     }
 
     @Test
-    void aCompactedLogOfAnotherHistoryDoesNotDisplaceServedRecords() {
-        assertNeedsChoice(log(2, 6, 1, 90, 0, 30).end());
-    }
-
-    @Test
     void aLogOfAnotherHistoryThatBeginsLaterDoesNotDisplaceServedRecords() {
         assertNeedsChoice(new LogEnd(new BrokerId(2), 70, 90, 90, List.of(new LogEnd.EpochEnd(5, 90))));
     }

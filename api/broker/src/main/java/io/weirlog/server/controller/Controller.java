@@ -89,7 +89,8 @@ public final class Controller implements Submitter, AutoCloseable {
         this.quorum = quorum;
         this.feed = feed;
         this.clock = clock;
-        this.elector = new LogElector(times.sessionMillis(), feed::image, logs, this::attempt, Controller::nowMillis);
+        this.elector =
+                new LogElector(times.sessionMillis(), feed::image, logs, this::attemptAtFloor, Controller::nowMillis);
         this.former = former;
         this.liveness = new BrokerLiveness(times);
         this.moves = new LeadershipMoves(
@@ -97,7 +98,7 @@ public final class Controller implements Submitter, AutoCloseable {
                 balance,
                 feed::image,
                 streams,
-                this::attempt,
+                this::attemptAtFloor,
                 this::execute,
                 Controller::nowMillis);
         roleChanged();
@@ -186,12 +187,11 @@ public final class Controller implements Submitter, AutoCloseable {
         return new Stream(id);
     }
 
-    /// Makes one attempt to append a command to the log. A registration that would replace a live broker is refused
-    /// first. Cancelling a drain is deferred if the broker cannot serve.
     InstantSource clock() {
         return clock;
     }
 
+    /// Makes one attempt to append a command to the log, unless it is a registration that would replace a live broker.
     @Override
     public CompletableFuture<Submission> submit(byte[] command) {
         MetadataCommand decoded;
@@ -212,23 +212,16 @@ public final class Controller implements Submitter, AutoCloseable {
             }
         }
         if (decoded instanceof MetadataCommand.RegisterBroker register) {
-            return submitUnless(() -> barrier(register), command);
-        }
-        if (decoded instanceof MetadataCommand.UnfenceBroker cancel) {
-            return submitUnless(() -> deferral(cancel), command);
-        }
-        if (decoded instanceof MetadataCommand.DrainBroker drain) {
-            return submitUnless(() -> overrideCancel(drain), command);
+            return submitRegistration(register, command);
         }
         return quorum.submit(command);
     }
 
-    /// @param ownReply runs on the controller's thread; if it gives a reply, the command stays out of the log
-    private CompletableFuture<Submission> submitUnless(Supplier<Optional<MetadataReply>> ownReply, byte[] command) {
+    private CompletableFuture<Submission> submitRegistration(MetadataCommand.RegisterBroker register, byte[] command) {
         var judged = new CompletableFuture<Optional<MetadataReply>>();
         execute(() -> {
             followRole();
-            judged.complete(ownReply.get());
+            judged.complete(barrier(register));
         });
         return judged.thenCompose(reply -> reply.isPresent()
                 ? CompletableFuture.<Submission>completedFuture(new Submission.Answered(reply.get()))
@@ -242,21 +235,6 @@ public final class Controller implements Submitter, AutoCloseable {
             elector.registers(register);
         }
         return barrier.map(message -> new MetadataReply.Rejected(RejectReason.BROKER_IN_SERVICE, message));
-    }
-
-    private Optional<MetadataReply> deferral(MetadataCommand.UnfenceBroker cancel) {
-        var image = feed.image();
-        if (!liveness.defersCancel(image, cancel.brokerId(), cancel.epoch(), nowMillis())) {
-            return Optional.empty();
-        }
-        LOG.info("broker {} cannot serve now: the cancel of its drain waits until it can", cancel.brokerId());
-        return Optional.of(new MetadataReply.Done(image.index()));
-    }
-
-    /// Drops a deferred cancellation before a new drain is submitted, or a heartbeat could make it cancel that drain.
-    private Optional<MetadataReply> overrideCancel(MetadataCommand.DrainBroker drain) {
-        liveness.drainAsked(drain.brokerId(), drain.epoch());
-        return Optional.empty();
     }
 
     private void tick() {
@@ -273,7 +251,7 @@ public final class Controller implements Submitter, AutoCloseable {
         followRole();
         var sweep = expiry.tick(feed.image(), clock.millis(), nowMillis());
         if (sweep.isPresent() && term.isPresent()) {
-            var _ = attempt(new MetadataCommand.AlterTrash(Uuids.newRequestId(), sweep.get()));
+            var _ = attemptAtFloor(new MetadataCommand.AlterTrash(Uuids.newRequestId(), sweep.get()));
         }
     }
 
@@ -317,12 +295,22 @@ public final class Controller implements Submitter, AutoCloseable {
                 when elector.defers(propose) -> step(new Event.ProposalEnded(propose.broker()));
                 case Effect.Propose propose -> propose(propose);
                 case Effect.HandOver() -> unreachable.run();
-                case Effect.FenceTogether(var lives) ->
-                    propose(
-                            "brokers " + lives + ": fence",
-                            new MetadataCommand.FenceBrokers(Uuids.newRequestId(), lives),
-                            lives.stream().map(MetadataCommand.BrokerLife::id).toList());
+                case Effect.FenceTogether(var lives) -> fence(lives);
             }
+        }
+    }
+
+    /// A broker cannot register, and so cannot raise the level, until its former incarnation is fenced. So this must
+    /// also work in a cluster whose level has no joint fence.
+    private void fence(List<MetadataCommand.BrokerLife> lives) {
+        var command = new MetadataCommand.FenceBrokers(Uuids.newRequestId(), lives);
+        if (FeatureGate.refusal(feed.image().featureLevel(), command).isPresent()) {
+            lives.forEach(life -> propose(new Effect.Propose(life.id(), life.epoch(), BrokerLiveness.Step.FENCE)));
+        } else {
+            propose(
+                    "brokers " + lives + ": fence",
+                    command,
+                    lives.stream().map(MetadataCommand.BrokerLife::id).toList());
         }
     }
 
@@ -373,6 +361,13 @@ public final class Controller implements Submitter, AutoCloseable {
             }
             execute(() -> brokers.forEach(broker -> step(new Event.ProposalEnded(broker))));
         });
+    }
+
+    /// Below the floor the controller only keeps the brokers' sessions. Its other decisions assume newer rules.
+    private CompletableFuture<Submission> attemptAtFloor(MetadataCommand command) {
+        return feed.image().isBelowFloor()
+                ? CompletableFuture.completedFuture(new Submission.NotAppended("the feature level is not raised yet"))
+                : attempt(command);
     }
 
     /// Submits the command with a timeout, because nothing else is proposed for the same brokers until it completes.

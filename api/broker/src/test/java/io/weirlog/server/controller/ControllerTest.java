@@ -12,10 +12,8 @@ import io.weirlog.common.TopicId;
 import io.weirlog.internal.v1.HeartbeatResponse;
 import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.QuorumRole;
-import io.weirlog.metadata.Submission;
 import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.command.TrashRequest;
 import io.weirlog.metadata.controller.BrokerLiveness;
@@ -24,11 +22,11 @@ import io.weirlog.metadata.controller.LeaderBalancer;
 import io.weirlog.metadata.controller.LinkReport;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.testing.Callbacks;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -184,42 +182,11 @@ class ControllerTest {
     }
 
     @Test
-    @Timeout(30)
-    void aCancelledDrainDoesNotPutADeadBrokerIntoService() {
-        var epoch = new BrokerEpoch(1);
-        var registered = MetadataMachine.apply(MetadataState.EMPTY, 1, register(true));
-        var drained =
-                MetadataMachine.apply(registered.state(), 2, new MetadataCommand.DrainBroker(request(), BROKER, epoch));
-        var proposals = new AtomicInteger();
-        try (var feed = new LocalFeed()) {
-            feed.publish(registered.state(), registered.events());
-            feed.publish(drained.state(), drained.events());
-            try (var controller = new Controller(
-                    () -> new QuorumRole.Active(1),
-                    Optional::empty,
-                    _ -> {
-                        proposals.incrementAndGet();
-                        return CompletableFuture.completedFuture(new Submission.Answered(new MetadataReply.Done(3)));
-                    },
-                    feed,
-                    TIMES,
-                    new LeaderBalancer.Rules(false, 1_000, 10),
-                    NO_LOGS,
-                    InstantSource.system())) {
-                var cancel = new MetadataCommand.UnfenceBroker(request(), BROKER, epoch);
-                var answer = controller.submit(CommandCodec.encode(cancel)).join();
-                assertEquals(0, proposals.get());
-                assertEquals(new Submission.Answered(new MetadataReply.Done(2)), answer);
-            }
-        }
-    }
-
-    @Test
     @Timeout(60)
     void theTrashIsStampedByTheGivenClock() throws Exception {
         var state = MetadataState.EMPTY;
         for (var command : List.of(
-                new MetadataCommand.FinalizeFeatureLevel(request(), 5),
+                new MetadataCommand.FinalizeFeatureLevel(request(), FeatureRange.FLOOR),
                 register(false),
                 new MetadataCommand.CreateTopic(request(), "t", new TopicId(UUID.randomUUID()), 1, 1, Map.of()),
                 new MetadataCommand.DeleteTopic(request(), "t"))) {
@@ -247,60 +214,6 @@ class ControllerTest {
                         return;
                     }
                 }
-            }
-        }
-    }
-
-    @Test
-    @Timeout(30)
-    void aDeferredCancelDoesNotUndoALaterDrain() {
-        var epoch = new BrokerEpoch(1);
-        var registered = MetadataMachine.apply(MetadataState.EMPTY, 1, register(true));
-        var drained =
-                MetadataMachine.apply(registered.state(), 2, new MetadataCommand.DrainBroker(request(), BROKER, epoch));
-        var again = CommandCodec.encode(new MetadataCommand.DrainBroker(request(), BROKER, epoch));
-        var areDrains = new CopyOnWriteArrayList<Boolean>();
-        var busy = new Object();
-        try (var feed = new LocalFeed()) {
-            feed.publish(registered.state(), registered.events());
-            feed.publish(drained.state(), drained.events());
-            var incarnation = feed.image().broker(BROKER).orElseThrow().incarnation();
-            try (var controller = new Controller(
-                    () -> {
-                        synchronized (busy) {
-                            return new QuorumRole.Active(1);
-                        }
-                    },
-                    Optional::empty,
-                    command -> {
-                        areDrains.add(Arrays.equals(command, again));
-                        return CompletableFuture.completedFuture(new Submission.Answered(new MetadataReply.Done(3)));
-                    },
-                    feed,
-                    TIMES,
-                    new LeaderBalancer.Rules(false, 1_000, 10),
-                    NO_LOGS,
-                    InstantSource.system())) {
-                var cancel = new MetadataCommand.UnfenceBroker(request(), BROKER, epoch);
-                var _ = controller.submit(CommandCodec.encode(cancel)).join();
-                // The heartbeat still waits for the controller's thread when the drain comes.
-                synchronized (busy) {
-                    controller
-                            .open(new Callbacks<>(_ -> {}))
-                            .heard(new Controller.Beat(
-                                    BROKER,
-                                    epoch,
-                                    incarnation,
-                                    2,
-                                    BrokerLiveness.Wish.SERVE,
-                                    List.of(),
-                                    List.of(),
-                                    Optional.empty(),
-                                    false));
-                    var _ = controller.submit(again);
-                }
-                await("the cancel and the drain", () -> areDrains.size() == 2);
-                assertEquals(List.of(false, true), areDrains);
             }
         }
     }

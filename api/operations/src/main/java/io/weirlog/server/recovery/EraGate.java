@@ -8,7 +8,7 @@ import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.server.Uuids;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 /// Otherwise an older copy of the metadata could continue an era with indexes that nodes have already seen.
 ///
 /// The era is *cold* unless this process has followed the metadata until just now. They may then be a copy, so leader
-/// epochs leap (ADR 66).
+/// epochs leap (ADR 66). The raise to the floor begins a cold era too, because lower levels may have made no leap.
 public final class EraGate implements Submitter {
     private static final long ANSWER_SECONDS_MAX = 3;
 
@@ -33,6 +33,8 @@ public final class EraGate implements Submitter {
     private final Predicate<MetadataImage> knowsThisProcess;
     private OptionalLong followedNanos = OptionalLong.empty();
     private long term;
+    private boolean wasBelowFloor;
+
     private CompletableFuture<Boolean> begun = CompletableFuture.completedFuture(false);
 
     /// @param quorum submits a command once, through this node's own quorum member
@@ -66,23 +68,31 @@ public final class EraGate implements Submitter {
         if (!(now instanceof QuorumRole.Active active)) {
             return CompletableFuture.completedFuture(false);
         }
-        if (active.term() != term || !begun.getNow(true)) {
+        var image = metadata.get();
+        boolean isRaised = wasBelowFloor && !image.isBelowFloor();
+        wasBelowFloor = image.isBelowFloor();
+        if (isRaised) {
+            followedNanos = OptionalLong.empty();
+        }
+        if (active.term() != term || isRaised || !begun.getNow(true)) {
             term = active.term();
-            // If the feature level is too low for eras, the command that raises it begins this term's era.
-            begun = Feature.HISTORY.isIn(metadata.get().featureLevel())
-                    ? begin()
-                    : CompletableFuture.completedFuture(true);
+            begun = begin(image, !isFailover(image));
         }
         return begun;
     }
 
-    private CompletableFuture<Boolean> begin() {
-        var image = metadata.get();
-        boolean isFailover = knowsThisProcess.test(image)
+    private boolean isFailover(MetadataImage image) {
+        return knowsThisProcess.test(image)
                 && followedNanos.isPresent()
                 && System.nanoTime() - followedNanos.getAsLong() < FAILOVER_NANOS_MAX;
-        var era = new HistoryRequest.BeginEra(!isFailover && Feature.UNIQUE_EPOCHS.isIn(image.featureLevel()));
-        var command = new MetadataCommand.AlterHistory(Uuids.newRequestId(), era);
+    }
+
+    private CompletableFuture<Boolean> begin(MetadataImage image, boolean isCold) {
+        var command = new MetadataCommand.AlterHistory(Uuids.newRequestId(), new HistoryRequest.BeginEra(isCold));
+        // A level without eras must still take the registrations and the raise.
+        if (FeatureGate.refusal(image.featureLevel(), command).isPresent()) {
+            return CompletableFuture.completedFuture(true);
+        }
         return quorum.submit(CommandCodec.encode(command))
                 .thenApply(outcome -> outcome instanceof Submission.Answered(MetadataReply.Done _))
                 .exceptionally(_ -> false)

@@ -179,11 +179,11 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
             }));
             own.complete(controller);
             resources.opened(new InternalTopicMaintenance(
-                    quorum.get()::role, gate, feed, config.coordination().topicCheckInterval()));
+                    this::roleAtFloor, gate, feed, config.coordination().topicCheckInterval()));
             var fanOut = new BrokerFanOut(identity, connections, executor);
-            resources.opened(new LogReviewer(quorum.get()::role, gate, feed::image, new LogProbes(identity, fanOut)));
+            resources.opened(new LogReviewer(this::roleAtFloor, gate, feed::image, new LogProbes(identity, fanOut)));
             var brokers = new BalanceCalls(identity, fanOut);
-            resources.opened(new Rebalancer(quorum.get()::role, gate, feed, brokers, liveConfig));
+            resources.opened(new Rebalancer(this::roleAtFloor, gate, feed, brokers, liveConfig));
             var member = ownMember.orElseThrow();
             var feeds = resources.opened(new FeedServer(feed, () -> hearsFromActive(member.role())));
             resources.opened(disks.afterEachLook(() -> member.look(silent -> new RemoteFeed(
@@ -195,6 +195,13 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
             // A request that another node has forwarded is not forwarded again.
             services.add(new QuorumApi(config.nodeId(), quorum, feed::image, client, Optional::empty)::definition);
         }
+    }
+
+    /// The active controller's background tasks rest below the floor, because they assume newer rules.
+    private QuorumRole roleAtFloor() {
+        return feed.image().isBelowFloor()
+                ? new QuorumRole.Searching()
+                : quorum.orElseThrow().role();
     }
 
     private static List<Path> roots(NodeConfig config) {
