@@ -23,9 +23,7 @@ import java.util.Optional;
 /// <segments>   how many there are
 /// ```
 ///
-/// The count has its own file because version 0.1.0 accepts only a three-line marker. With any other, a downgrade would
-/// scan each log's last segment. That version deletes the second file under its legacy name, as a leftover. The file
-/// need not be durable: without it the check is skipped.
+/// That file need not be durable: without it the check is skipped.
 final class CleanShutdownMarker {
     private static final String VERSION = "0";
     private static final int UNKNOWN = 0;

@@ -8,22 +8,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The two names of the live files that older versions must discard. The *legacy* name ends like that of a leftover,
-/// and [LogFileNames] identifies the file by it. The *plain* name says what the file holds, and needs feature level 5.
+/// The *legacy* names that versions before 0.5.0 gave to six kinds of live files. They end like those of leftovers. New
+/// files get the *plain* names of [LogFileNames].
 ///
 /// Each file is used under the name that it has, so any mix of names is a valid log. Both names exist only if a crash
 /// has kept some of a directory's unsynced changes. Either file is then a state that the crash may leave. The legacy
 /// one counts, and recovery deletes the other.
 final class LiveFileNames {
-    private static final Map<String, String> PLAIN = Map.of(
-            LogFileNames.DROPPED_DELETES, "dropped-deletes",
-            LogFileNames.CLOSED_SEGMENTS, "segment-count",
-            LogFileNames.TRANSACTION_CHECKSUMS, "transaction-checksums",
-            LogFileNames.RECOVERY_POINTS, "recovery-points",
-            LogFileNames.SNAPSHOT_COPY, ".snapshot-copy",
-            LogFileNames.EARLIER_BATCHES, ".earlier-batches");
-    private static final Map<String, String> LEGACY =
-            PLAIN.keySet().stream().collect(Collectors.toUnmodifiableMap(PLAIN::get, name -> name));
+    private static final Map<String, String> LEGACY = Map.of(
+            LogFileNames.DROPPED_DELETES, "cleaner-offset.deleted",
+            LogFileNames.CLOSED_SEGMENTS, "clean-shutdown.deleted",
+            LogFileNames.TRANSACTION_CHECKSUMS, "synced-offset.deleted",
+            LogFileNames.RECOVERY_POINTS, "synced-offset.cleaned",
+            LogFileNames.SNAPSHOT_COPY, ".snapshot.cleaned",
+            LogFileNames.EARLIER_BATCHES, ".snapshot.deleted");
+    private static final Map<String, String> PLAIN =
+            LEGACY.keySet().stream().collect(Collectors.toUnmodifiableMap(LEGACY::get, name -> name));
 
     private LiveFileNames() {}
 
@@ -47,18 +47,13 @@ final class LiveFileNames {
         return translated == null ? name : name.substring(0, start) + translated;
     }
 
-    /// Returns the path under which a file exists, or else the legacy one.
-    static Path find(Storage storage, Path legacy) {
-        return find(storage, legacy, false);
-    }
-
     /// Returns the path under which a file exists, or else the one under which it is to be created.
-    static Path find(Storage storage, Path legacy, boolean createsPlain) {
-        var plain = plain(legacy);
-        if (plain.equals(legacy) || storage.exists(legacy)) {
-            return legacy;
-        }
-        return createsPlain || storage.exists(plain) ? plain : legacy;
+    static Path find(Storage storage, Path plain) {
+        var name = String.valueOf(plain.getFileName());
+        var legacy = legacy(name);
+        return !legacy.equals(name) && storage.exists(plain.resolveSibling(legacy))
+                ? plain.resolveSibling(legacy)
+                : plain;
     }
 
     /// Returns the name that a text file's copy should have, if a crash has kept the renaming of only one of the two.

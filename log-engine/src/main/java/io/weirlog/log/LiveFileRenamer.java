@@ -2,7 +2,6 @@ package io.weirlog.log;
 
 import io.weirlog.log.storage.SmallFiles;
 import java.io.IOException;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,7 +13,6 @@ final class LiveFileRenamer {
     private final LogContext context;
     private final LogState state;
     private final LogProducers producers;
-    private BooleanSupplier isAllowed = () -> false;
     private boolean isDone;
 
     LiveFileRenamer(LogContext context, LogState state, LogProducers producers) {
@@ -23,13 +21,8 @@ final class LiveFileRenamer {
         this.producers = producers;
     }
 
-    void allow(BooleanSupplier condition) {
-        isAllowed = condition;
-        renameIfDue();
-    }
-
     void renameIfDue() {
-        if (isDone || !isAllowed.getAsBoolean() || state.isClosed() || state.isPoisoned()) {
+        if (isDone || state.isClosed() || state.isPoisoned()) {
             return;
         }
         try {
@@ -41,7 +34,6 @@ final class LiveFileRenamer {
 
     /// Returns false if a file has to wait, because a sync thread will open it by its present name.
     private boolean renameAll() throws IOException {
-        context.createPlainNames();
         var unsynced = producers.unsynced().all();
         var isComplete = true;
         for (var name : context.storage().list(context.directory())) {

@@ -26,7 +26,6 @@ final class LogContext {
     /// The extra suffix of segment files: empty, or [LogFileNames#CLEANED] for segments that will replace others.
     private final String stage;
 
-    private volatile boolean createsPlainNames;
     private volatile LogTrash trash = LogTrash.NONE;
 
     /// @param later runs delayed work, such as the deletion of files
@@ -156,18 +155,13 @@ final class LogContext {
         }
     }
 
-    /// Lets new files have the plain one of their [LiveFileNames].
-    void createPlainNames() {
-        createsPlainNames = true;
-    }
-
     Path file(String name) {
-        return LiveFileNames.find(storage, directory.resolve(name), createsPlainNames);
+        return LiveFileNames.find(storage, directory.resolve(name));
     }
 
     Path segmentFile(long baseOffset, String suffix) {
         var file = LogFileNames.segmentFile(directory, baseOffset, suffix + stage);
-        return LiveFileNames.find(storage, file, createsPlainNames);
+        return LiveFileNames.find(storage, file);
     }
 
     /// Whether the log is compacted, or was under an earlier configuration.

@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /// The names in a partition's directory. A segment's files are named after its base offset, in 20 digits.
-/// Live files that are named like leftovers have a second name ([LiveFileNames]).
+/// Some files may still have the name that an older version gave them ([LiveFileNames]).
 final class LogFileNames {
     static final String LOG = ".log";
     static final String OFFSET_INDEX = ".index";
@@ -31,23 +31,21 @@ final class LogFileNames {
     static final String SWAP = ".swap";
     /// The suffix of a segment file that is no longer part of the log.
     static final String DELETED = ".deleted";
-    /// See [DroppedDeletes]. Versions that do not maintain this file delete it as a leftover when they open the log.
-    static final String DROPPED_DELETES = CLEANER_OFFSET + DELETED;
-    /// See [CleanShutdownMarker]. Older versions delete this file as a leftover.
-    static final String CLOSED_SEGMENTS = CLEAN_SHUTDOWN + DELETED;
-    /// See [TransactionChecksums]. Older versions delete this file as a leftover.
-    static final String TRANSACTION_CHECKSUMS = SYNCED_OFFSET + DELETED;
+    /// See [DroppedDeletes].
+    static final String DROPPED_DELETES = "dropped-deletes";
+    /// See [CleanShutdownMarker].
+    static final String CLOSED_SEGMENTS = "segment-count";
+    /// See [TransactionChecksums].
+    static final String TRANSACTION_CHECKSUMS = "transaction-checksums";
+    /// See [RecoveryPoints].
+    static final String RECOVERY_POINTS = "recovery-points";
 
-    /// See [RecoveryPoints]. Older versions delete this file as a leftover.
-    static final String RECOVERY_POINTS = SYNCED_OFFSET + CLEANED;
-
-    /// See [RepairPatch]. Worthless after a crash; its name makes every version delete it as a left-over.
+    /// See [RepairPatch]. It is worthless after a crash, so it is named like a leftover.
     static final String REPAIR_PATCH = METADATA + CLEANED;
-
-    /// See [ProducerSnapshots]. Programs that would let this copy become outdated delete it as a left-over.
-    static final String SNAPSHOT_COPY = SNAPSHOT + CLEANED;
-    /// See [EarlierBatches]. Older versions delete this file as a leftover.
-    static final String EARLIER_BATCHES = SNAPSHOT + DELETED;
+    /// See [ProducerSnapshots].
+    static final String SNAPSHOT_COPY = ".snapshot-copy";
+    /// See [EarlierBatches].
+    static final String EARLIER_BATCHES = ".earlier-batches";
 
     /// These files have a copy with a checksum ([SmallFiles]). Damage to [#CLOSED_SEGMENTS] costs only a scan.
     static final List<String> TEXT_FILES = List.of(
@@ -56,7 +54,7 @@ final class LogFileNames {
     static final int DIGITS = 20;
 
     private static final Pattern SEGMENT_FILE = Pattern.compile(
-            "(\\d{20})(\\.log|\\.index|\\.timeindex|\\.txnindex|\\.snapshot(?:\\.cleaned|\\.deleted)?|\\.scan)");
+            "(\\d{20})(\\.log|\\.index|\\.timeindex|\\.txnindex|\\.snapshot(?:-copy)?|\\.earlier-batches|\\.scan)");
 
     private static final Pattern SWAP_FILE = Pattern.compile("(\\d{20})-(\\d{20})\\.swap");
 
@@ -124,7 +122,7 @@ final class LogFileNames {
     }
 
     static boolean isText(String name) {
-        return TEXT_FILES.contains(LiveFileNames.legacy(name));
+        return TEXT_FILES.contains(LiveFileNames.plain(name));
     }
 
     private static boolean isOursWith(String suffix, String name) {
@@ -132,7 +130,7 @@ final class LogFileNames {
     }
 
     static boolean isOurs(String eitherName) {
-        var name = LiveFileNames.legacy(eitherName);
+        var name = LiveFileNames.plain(eitherName);
         return baseOffset(name, LOG).isPresent()
                 || baseOffset(name, OFFSET_INDEX).isPresent()
                 || baseOffset(name, TIME_INDEX).isPresent()

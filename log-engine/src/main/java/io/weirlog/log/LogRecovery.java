@@ -178,7 +178,7 @@ final class LogRecovery {
             if (rejoined.isPresent()) {
                 storage.rename(context.file(name), context.file(rejoined.get()));
             } else if (LiveFileNames.isShadowed(name, names)) {
-                storage.delete(context.file(name));
+                storage.delete(context.directory().resolve(name));
             } else if (LogFileNames.isOurs(name)) {
                 if (isOrphanIndex(name, bases)) {
                     storage.delete(context.file(name));

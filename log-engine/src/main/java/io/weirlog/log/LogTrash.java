@@ -33,14 +33,6 @@ public interface LogTrash {
         public void take(TrashedSegment segment) {}
     };
 
-    /// What becomes of the jobs that `retention.queue` deletes.
-    enum Jobs {
-        /// The topic has no such queue, or has not had it for long.
-        NONE,
-        DROPPED,
-        ROUTINE
-    }
-
     /// The deletions that need no trash.
     ///
     /// @param retentionMillis the most generous `retention.ms` of late; empty if there was no limit
@@ -49,6 +41,7 @@ public interface LogTrash {
     /// @param follows whether the log deletes what its leader has deleted, whose segments end elsewhere
     /// @param nowMillis the time by which records expire
     /// @param trustsArchive whether the archive will keep its records, so that their local copies are needless
+    /// @param byQueue whether `retention.queue` deletes the topic's finished jobs, and has done so for long
     record Ordinary(
             OptionalLong retentionMillis,
             OptionalLong retentionBytes,
@@ -56,7 +49,7 @@ public interface LogTrash {
             boolean follows,
             long nowMillis,
             boolean trustsArchive,
-            Jobs jobs) {}
+            boolean byQueue) {}
 
     /// Returns empty if no deleted record is to be kept.
     Optional<Ordinary> ordinary();

@@ -55,7 +55,7 @@ final class NewLog {
         if (LogFileNames.baseOffset(name, LogFileNames.LOG).isPresent()) {
             return isOfFirstSegment(name) && hasNoBatch(context.file(name));
         }
-        return MADE.contains(LiveFileNames.legacy(name)) || isOfFirstSegment(name);
+        return MADE.contains(LiveFileNames.plain(name)) || isOfFirstSegment(name);
     }
 
     /// A file that was preallocated has zeros, and no batch has a length of zero.
@@ -87,7 +87,7 @@ final class NewLog {
     LogView make(List<String> names, Optional<LeaderEpoch> firstEpoch) throws IOException {
         for (var name : names) {
             if (LogFileNames.isOurs(name) || LogFileNames.isCopy(name, names)) {
-                storage.delete(context.file(name));
+                storage.delete(context.directory().resolve(name));
             }
         }
         var directory = context.directory();

@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /// One partition's log on disk: record batches in the public format, in segments with sparse indexes.
@@ -132,20 +131,9 @@ public final class PartitionLog implements AutoCloseable {
         context.reconfigure(config);
     }
 
-    /// Lets the log save recovery points while the condition holds, which must not block. Owner thread only.
-    public void allowRecoveryPoints(BooleanSupplier condition) {
-        appender.points().allow(condition);
-    }
-
     /// Lets the log keep copies of its newest small writes, within a budget that all logs share. Owner thread only.
     public void keepFreshWrites(FreshMemory memory) {
         appender.keepFreshWrites(memory);
-    }
-
-    /// Gives the log's files their plain names once the condition holds, which must not block. It is checked now and in
-    /// each [#applyRetention]. Versions before 0.5.0 must not open the log afterwards. Owner thread only.
-    public void allowPlainFileNames(BooleanSupplier condition) {
-        renamer.allow(condition);
     }
 
     public Path directory() {

@@ -48,7 +48,7 @@ final class ProducerSnapshots {
         this.context = context;
         this.unsynced = new UnsyncedFiles(context.storage());
         for (var eitherName : names) {
-            var name = LiveFileNames.legacy(eitherName);
+            var name = LiveFileNames.plain(eitherName);
             LogFileNames.baseOffset(name, LogFileNames.SNAPSHOT).ifPresent(offsets::add);
             LogFileNames.baseOffset(name, LogFileNames.SNAPSHOT_COPY).ifPresent(copied::add);
             LogFileNames.baseOffset(name, LogFileNames.EARLIER_BATCHES).ifPresent(withEarlier::add);

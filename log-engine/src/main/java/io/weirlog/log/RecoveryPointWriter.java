@@ -6,7 +6,6 @@ import io.weirlog.log.storage.SystemLimitException;
 import io.weirlog.record.BatchFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +20,6 @@ final class RecoveryPointWriter {
 
     private final LogContext context;
     private final LogProducers producers;
-    private BooleanSupplier isAllowed = () -> false;
 
     /// The indexes that the file continues. A roll, a truncation and a rebuild replace them.
     private @Nullable SegmentIndexes indexes;
@@ -36,10 +34,6 @@ final class RecoveryPointWriter {
     RecoveryPointWriter(LogContext context, LogProducers producers) {
         this.context = context;
         this.producers = producers;
-    }
-
-    void allow(BooleanSupplier condition) {
-        isAllowed = condition;
     }
 
     /// Must follow each append, once the indexes and the producers include it.
@@ -59,9 +53,7 @@ final class RecoveryPointWriter {
             indexes = current;
             saved = Saved.NOTHING;
         }
-        if (view.activeBytes() >= duePosition
-                && isAllowed.getAsBoolean()
-                && !view.active().indexes().areDoubtful()) {
+        if (view.activeBytes() >= duePosition && !view.active().indexes().areDoubtful()) {
             var encoded = RecoveryPoint.Producers.of(producers.entries());
             long intervals = Math.ceilDiv(encoded.sizeBytes(), PRODUCER_BYTES_PER_INTERVAL);
             duePosition = (view.activeBytes() / interval + intervals) * interval;

@@ -23,7 +23,6 @@ import org.slf4j.LoggerFactory;
 /// | recovery | those up to the synced offset, because later batches may be cut and replaced |
 /// | the replay of a journal | those within the former synced offset and size, so that the scan finds a hole |
 /// | a truncation; compaction or a repair of the segment | none |
-/// | an older version opens the log | none: the legacy name makes the file a leftover |
 ///
 /// An instance must not be kept, because the file may be renamed ([LiveFileNames]).
 final class RecoveryPoints {

@@ -57,11 +57,7 @@ final class TrashRule {
         // Local retention deletes the copies of archived jobs whether or not they are finished.
         var deletedEnd = servingHead().map(head -> head.start().value()).orElse(newStart);
         var jobsEnd = Math.clamp(ordinary.follows() ? deletedEnd : finishedEnd, from, newStart);
-        return switch (config.isCopy() ? LogTrash.Jobs.ROUTINE : ordinary.jobs()) {
-            case NONE -> new Kept(from, from);
-            case DROPPED -> new Kept(jobsEnd, jobsEnd);
-            case ROUTINE -> new Kept(from, jobsEnd);
-        };
+        return new Kept(from, config.isCopy() || ordinary.byQueue() ? jobsEnd : from);
     }
 
     /// The archive of a compacted log is only a backup, which serves no reads and follows each deletion.

@@ -83,7 +83,6 @@ final class CrashRun {
 
     static PartitionLog open(FaultyStorage disk, LogConfig config) throws IOException {
         var log = PartitionLog.open(disk, DIRECTORY, TestLogs.IDENTITY, config);
-        log.allowRecoveryPoints(() -> true);
         // The budget is small, so that the journal takes some bytes from memory and others from the file.
         log.keepFreshWrites(new FreshMemory(4 << 10));
         return log;

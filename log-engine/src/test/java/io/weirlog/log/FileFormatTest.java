@@ -47,12 +47,12 @@ class FileFormatTest {
                         "00000000000000000010.timeindex",
                         "00000000000000000012.snapshot",
                         "clean-shutdown",
-                        "clean-shutdown.deleted",
                         "clean-shutdown.tmp",
                         "leader-epoch-checkpoint",
                         "leader-epoch-checkpoint.tmp",
                         "partition.metadata",
                         "partition.metadata.tmp",
+                        "segment-count",
                         "synced-offset"),
                 TestLogs.names(directory));
 
@@ -76,7 +76,7 @@ class FileFormatTest {
         // Version 0.1.0 believes it only with these three lines.
         assertEquals("0\n12\n77\n", text("clean-shutdown"));
         assertEquals("0\n12\n77\n#crc32c=28e16d7c\n", text("clean-shutdown.tmp"));
-        assertEquals("0\n2\n", text("clean-shutdown.deleted"));
+        assertEquals("0\n2\n", text("segment-count"));
         assertEquals("0\n2\n3 0\n5 6\n", text("leader-epoch-checkpoint"));
         assertEquals("version: 0\ntopic_id: AAAAAAAAAAEAAAAAAAAAAg", text("partition.metadata"));
         // Two syncs, two slots: offset 12 with its CRC32C.
@@ -126,7 +126,7 @@ class FileFormatTest {
                         + "0000000000000001" // last offset
                         + "0000000000000002", // last stable offset
                 hex("00000000000000000000.txnindex"));
-        assertEquals("0\n0 112291291\n", text("synced-offset.deleted"));
+        assertEquals("0\n0 112291291\n", text("transaction-checksums"));
         assertEquals(
                 "00000001" // one producer
                         + "0000000000000007" // producer id

@@ -12,11 +12,11 @@ import io.weirlog.log.fault.Operation;
 import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.record.TransactionMarker.Outcome;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class LiveFileNamesTest {
@@ -38,7 +38,24 @@ class LiveFileNamesTest {
                 LogFileNames.segmentFile(DIRECTORY, 9, LogFileNames.SNAPSHOT_COPY),
                 ByteBuffer.wrap(snapshot));
         run.steps(CrashRun.reopen());
+        for (var name : run.disk.list(DIRECTORY)) {
+            var file = name.replace(SmallFiles.TEMPORARY, "");
+            if (!LiveFileNames.legacy(file).equals(file)) {
+                run.disk.rename(
+                        DIRECTORY.resolve(name), DIRECTORY.resolve(name.replace(file, LiveFileNames.legacy(file))));
+            }
+        }
+        run.disk.syncDirectory(DIRECTORY);
+        run.steps(CrashRun.reopen());
         return run;
+    }
+
+    private static void rename(CrashRun run) {
+        try {
+            run.log().applyRetention(TestLogs.NOW, Offset.ZERO);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static List<String> legacyNames(FaultyStorage disk) throws IOException {
@@ -48,17 +65,20 @@ class LiveFileNamesTest {
     }
 
     @Test
-    void anOpenLogRenamesItsFilesOnceItMayAndACopyFollows() throws Exception {
+    void anOpenLogRenamesItsFilesAndACopyFollows() throws Exception {
         var run = written();
         var before = run.disk.list(DIRECTORY);
-        var isAllowed = new AtomicBoolean();
-        run.log().allowPlainFileNames(isAllowed::get);
-        assertEquals(before, run.disk.list(DIRECTORY));
+        assertTrue(before.containsAll(List.of(
+                "00000000000000000009.snapshot.cleaned",
+                "00000000000000000009.snapshot.deleted",
+                "clean-shutdown.deleted",
+                "cleaner-offset.deleted",
+                "synced-offset.cleaned",
+                "synced-offset.deleted")));
         var target = Path.of("/data/copy");
         var copy = new LogCopy(run.log(), run.disk, target);
         copy.advance(Long.MAX_VALUE);
 
-        isAllowed.set(true);
         run.log().applyRetention(TestLogs.NOW, Offset.ZERO);
 
         assertEquals(List.of(), legacyNames(run.disk));
@@ -83,14 +103,10 @@ class LiveFileNamesTest {
     }
 
     @Test
-    void aFileKeepsItsNameUntilItIsSynced() throws Exception {
+    void aNewFileGetsItsPlainNameBesideLegacyOnes() throws Exception {
         var run = written();
         run.steps(CrashRun.produce(1, 50), CrashRun.roll());
-        run.log().allowPlainFileNames(() -> true);
-        assertEquals(List.of("00000000000000000016.snapshot.deleted"), legacyNames(run.disk));
-        run.log().sync();
-        run.log().applyRetention(TestLogs.NOW, Offset.ZERO);
-        assertEquals(List.of(), legacyNames(run.disk));
+        assertTrue(run.disk.exists(DIRECTORY.resolve("00000000000000000016.earlier-batches")));
     }
 
     @Test
@@ -106,7 +122,7 @@ class LiveFileNamesTest {
     @Test
     void aCopyThatACrashPartedFromItsFileStillMendsIt() throws Exception {
         var run = written();
-        var file = DIRECTORY.resolve(LogFileNames.DROPPED_DELETES);
+        var file = DIRECTORY.resolve("cleaner-offset.deleted");
         run.disk.rename(SmallFiles.temporary(file), DIRECTORY.resolve("dropped-deletes.tmp"));
         SmallFiles.writeUnsynced(run.disk, file, "4\n1\n");
         run.steps(CrashRun.reopen());
@@ -118,7 +134,7 @@ class LiveFileNamesTest {
         for (var nth = legacyNames(written().disk).size(); nth > 0; nth--) {
             var run = written();
             run.disk.faults().failNth(Operation.RENAME, nth);
-            run.log().allowPlainFileNames(() -> true);
+            rename(run);
             assertFalse(legacyNames(run.disk).isEmpty());
             run.log().compaction().deletes().noteUpTo(new Offset(2));
             run.log().applyRetention(TestLogs.NOW, Offset.ZERO);
@@ -134,7 +150,7 @@ class LiveFileNamesTest {
         run.steps(CrashRun.followTransaction(Outcome.ABORT), CrashRun.roll());
         run.onBoundary(next -> {
             if (next == Operation.SYNC_FILE_SYSTEM) {
-                run.log().allowPlainFileNames(() -> true);
+                rename(run);
             }
         });
         run.steps(CrashRun.syncShared());
@@ -143,7 +159,6 @@ class LiveFileNamesTest {
         assertTrue(lines.orElseThrow().getLast().startsWith("9 "), lines::toString);
     }
 
-    /// Each start is without the permission, as after metadata that went back.
     @Test
     void aCrashAtAnyStepLosesNothing() throws Exception {
         var run = written();
@@ -160,11 +175,11 @@ class LiveFileNamesTest {
                         .isBefore(run.log().compaction().deletes().end()));
                 assertEquals(run.log().producersAt(new Offset(9)), left.log().producersAt(new Offset(9)));
                 left.log().sync();
-                left.log().allowPlainFileNames(() -> true);
+                rename(left);
                 assertEquals(List.of(), legacyNames(left.disk));
             }
         });
-        run.log().allowPlainFileNames(() -> true);
+        rename(run);
         run.log().compaction().deletes().noteUpTo(new Offset(2));
         run.steps(
                 CrashRun.followTransaction(Outcome.ABORT),

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,12 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Logs as the first released program left them: `compacted` was closed, `copied` is a follower's copy of it and
 /// `plain` has lost its first records to a deletion; these two were killed. Beside each is what it read from them.
 class OlderProgramTest {
-    /// What it keeps, or deletes because it takes it for a left-over. Anything else it would only leave alone, and
-    /// believe once more after years.
-    private static final Pattern KNOWN_TO_IT =
-            Pattern.compile("\\d{20}\\.(log|index|timeindex|txnindex|snapshot(\\.deleted)?)|(leader-epoch-checkpoint"
-                    + "|partition\\.metadata|log-start-offset"
-                    + "|(synced-offset|clean-shutdown|cleaner-offset)(\\.deleted)?)(\\.tmp)?");
 
     private static final LeaderEpoch NEXT = new LeaderEpoch(9);
 
@@ -62,7 +55,7 @@ class OlderProgramTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"compacted", "copied", "plain"})
-    void itsLogOpensWholeAndCanGoBack(String name) throws Exception {
+    void itsLogOpensWhole(String name) throws Exception {
         TestLogs.copyDirectory(found(name), directory);
         var expected = Files.readAllLines(found(name + ".txt"));
         try (var log = open(name)) {
@@ -73,11 +66,6 @@ class OlderProgramTest {
             log.append(List.of(TestLogs.batch(1, 5)), NEXT, 0);
             log.roll();
         }
-        // With any other it would read the last segment of each log.
-        assertTrue(
-                Files.readString(directory.resolve(LogFileNames.CLEAN_SHUTDOWN)).matches("0\n\\d{1,18}\n\\d{1,18}\n"));
-        var names = TestLogs.names(directory);
-        assertTrue(names.stream().allMatch(KNOWN_TO_IT.asMatchPredicate()), names.toString());
         try (var log = open(name)) {
             assertTrue(log.recovery().clean());
             assertEquals(expected, lines(log).subList(0, expected.size()));

@@ -124,7 +124,6 @@ class RecoveryPointsTest {
     @Tag("slow")
     void aStartWithTheDefaultsReadsFiveOfAHundredMebibytes(@TempDir Path directory) throws Exception {
         var log = TestLogs.openLeader(directory, LogConfig.defaults());
-        log.allowRecoveryPoints(() -> true);
         var batch = List.of(TestLogs.batch(4, 1100));
         while (log.sizeBytes() < 100 << 20) {
             log.append(batch, TestLogs.EPOCH, TestLogs.NOW);
@@ -138,14 +137,10 @@ class RecoveryPointsTest {
     }
 
     @Test
-    void pointsWaitForTheirFeatureAndCostNoSync() throws Exception {
+    void pointsCostNoSync() throws Exception {
         var run = CrashRun.after(CONFIG, epoch(0));
         var syncs = run.disk.faults().syncs();
-        run.log().allowRecoveryPoints(() -> false);
         run.steps(append(3, 1, INTERVAL));
-        assertFalse(run.disk.exists(POINTS));
-        run.log().allowRecoveryPoints(() -> true);
-        run.steps(append(1, 1, 1));
         assertTrue(run.disk.exists(POINTS));
         assertEquals(syncs, run.disk.faults().syncs());
     }

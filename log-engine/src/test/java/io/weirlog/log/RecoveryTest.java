@@ -120,6 +120,8 @@ class RecoveryTest {
     private void damageSyncedBytes(int bytesApart) throws Exception {
         var origin = directory.resolve("origin");
         writeAndDie(origin);
+        // Recovery does not read the bytes before a recovery point, and leaves them to the scrubber.
+        Files.delete(origin.resolve(LogFileNames.RECOVERY_POINTS));
         var last = lastSegment(origin);
         var bytes = Files.readAllBytes(origin.resolve(last));
         var syncedBytes = bytes.length - TestLogs.batch(3, 50).remaining();

@@ -245,7 +245,7 @@ class RepeatedBatchesTest {
         append(2, "c");
         var entries = log.producers();
         log.close();
-        var bytes = disk.content(CrashRun.DIRECTORY.resolve("00000000000000000006.snapshot.deleted"));
+        var bytes = disk.content(CrashRun.DIRECTORY.resolve("00000000000000000006.earlier-batches"));
         assertEquals(
                 "0001" + "e5760acd" // version, checksum
                         + "01" + "00000000" // one batch, its base sequence

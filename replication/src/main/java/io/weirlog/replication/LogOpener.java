@@ -24,7 +24,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,8 +44,6 @@ final class LogOpener {
     private final DelayedTasks later;
     private final FreshMemory freshMemory;
     private final LogRoom room;
-    private final BooleanSupplier recoveryPointsAllowed;
-    private final BooleanSupplier plainFileNamesAllowed;
 
     sealed interface Result {}
 
@@ -72,8 +69,6 @@ final class LogOpener {
         this.later = later;
         this.room = disks.logRoom;
         this.freshMemory = disks.freshMemory;
-        this.recoveryPointsAllowed = disks::allowsRecoveryPoints;
-        this.plainFileNamesAllowed = disks::allowsPlainFileNames;
     }
 
     /// Asks the host for its assignment at each step, because the metadata may change while a log is recovered.
@@ -160,8 +155,6 @@ final class LogOpener {
                         .withRoom(room)
                         .withTrash(trashOf(directory, host)));
         log.keepFreshWrites(freshMemory);
-        log.allowRecoveryPoints(recoveryPointsAllowed);
-        log.allowPlainFileNames(plainFileNamesAllowed);
         var found = log.recovery();
         if (!found.foreignFiles().isEmpty()) {
             LOG.warn("{}: ignoring files that do not belong to its log: {}", directory, found.foreignFiles());

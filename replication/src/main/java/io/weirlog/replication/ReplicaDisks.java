@@ -37,7 +37,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,8 +61,6 @@ public final class ReplicaDisks {
     private final DirectoryReports reports;
     private final HistoryMarks marks;
     private final ReplicaManagerConfig config;
-    private volatile BooleanSupplier recoveryPointsAllowed = () -> false;
-    private volatile BooleanSupplier plainFileNamesAllowed = () -> false;
 
     /// @param hosts a live view of all hosted partitions
     /// @param allGone called when the last data directory has failed
@@ -91,6 +88,7 @@ public final class ReplicaDisks {
         this.logRoom = new LogRoom(config.account());
         this.tails = new KeptTails(logStorage);
         this.freshMemory = new FreshMemory(FixedPool.FRESH_WRITES.bytesMax(execution.heapBytes()));
+        syncer.allowJournals(this::hasRoomForJournal);
         directories.online().forEach(tails::scan);
     }
 
@@ -117,33 +115,11 @@ public final class ReplicaDisks {
         return directories.isUnreplayed(folder);
     }
 
-    /// Lets data directories with enough free space create journals.
-    ///
-    /// @param isSupported whether every version that may open the directories replays a journal; must not block
-    public void allowJournals(BooleanSupplier isSupported) {
-        // The syncs of a restore must not cause a journal, because that would take the room of its copy.
-        syncer.allowJournals(folder -> isSupported.getAsBoolean()
-                && !trash.copies().isRestoring()
+    /// The syncs of a restore must not cause a journal, because that would take the room of its copy.
+    private boolean hasRoomForJournal(Path folder) {
+        return !trash.copies().isRestoring()
                 && config.room().mayResume(folder)
-                && config.room().mayWrite(folder, 2L * config.sync().journalBytes()));
-    }
-
-    /// @param isSupported whether the cluster's feature level has recovery points; must not block
-    public void allowRecoveryPoints(BooleanSupplier isSupported) {
-        recoveryPointsAllowed = isSupported;
-    }
-
-    boolean allowsRecoveryPoints() {
-        return recoveryPointsAllowed.getAsBoolean();
-    }
-
-    /// @param isSupported whether the cluster's feature level has the plain names of live files; must not block
-    public void allowPlainFileNames(BooleanSupplier isSupported) {
-        plainFileNamesAllowed = isSupported;
-    }
-
-    boolean allowsPlainFileNames() {
-        return plainFileNamesAllowed.getAsBoolean();
+                && config.room().mayWrite(folder, 2L * config.sync().journalBytes());
     }
 
     /// Returns the data directories, each with the reason why it is offline, if it is.

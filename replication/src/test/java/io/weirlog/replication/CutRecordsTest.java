@@ -150,7 +150,7 @@ class CutRecordsTest extends ThreeBrokers {
     /// The third broker is away for two epochs, and misses a tombstone that its leader drops.
     @ParameterizedTest
     @EnumSource
-    void aPrefixOfACompactedLogNeedsNoCopyOnceTheLeaderMaySaySo(CutDetails details) throws Exception {
+    void aPrefixOfACompactedLogNeedsNoCopy(CutDetails details) throws Exception {
         var config = LogConfig.builder().compacted(true).wasCompacted(true).build();
         start(config, 1);
         controller().limitTo(details);
@@ -171,9 +171,7 @@ class CutRecordsTest extends ThreeBrokers {
         controller().restartWith(List.of(ONE));
 
         await(() -> highWatermark(THREE) == 4);
-        assertEquals(
-                details == CutDetails.NONE ? 1 : 0,
-                broker(THREE).disks().keptTails().size());
+        assertEquals(0, broker(THREE).disks().keptTails().size());
     }
 
     @Test

@@ -114,7 +114,6 @@ class DirectoryMoveFaultsTest {
         var crashes = new ConcurrentLinkedQueue<Crash>();
         var acknowledged = new AtomicLong();
         try (var broker = start(disk, 1)) {
-            broker.disks().allowJournals(() -> true);
             await(() -> append(broker)
                     && acknowledged.incrementAndGet() > 20
                     && disk.list(A.resolve("orders-0")).stream().anyMatch(name -> name.startsWith("journal.")));

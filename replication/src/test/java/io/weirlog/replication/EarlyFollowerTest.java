@@ -95,8 +95,7 @@ class EarlyFollowerTest {
                 new BrokerEpoch(1),
                 Optional.empty(),
                 Offset.ZERO,
-                Offset.ZERO,
-                true);
+                Offset.ZERO);
         stream.received(new ToLeader.Say(ID, open));
     }
 

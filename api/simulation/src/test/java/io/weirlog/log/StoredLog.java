@@ -30,7 +30,7 @@ public record StoredLog(FaultyStorage disk, Path directory) {
 
     /// Whether this is a text file that has a copy, or that copy.
     public static boolean isText(Path file) {
-        var name = LiveFileNames.legacy(original(file).getFileName().toString());
+        var name = LiveFileNames.plain(original(file).getFileName().toString());
         return !Character.isDigit(name.charAt(0))
                 && !name.equals(Journal.FILE)
                 && !name.equals(LogFileNames.SYNCED_OFFSET)
@@ -129,14 +129,15 @@ public record StoredLog(FaultyStorage disk, Path directory) {
     /// Whether this is a snapshot of producers, or its copy.
     public static boolean isSnapshot(Path file) {
         return file.toString().endsWith(LogFileNames.SNAPSHOT)
-                || LiveFileNames.legacy(file.getFileName().toString()).endsWith(LogFileNames.SNAPSHOT_COPY);
+                || LiveFileNames.plain(file.getFileName().toString()).endsWith(LogFileNames.SNAPSHOT_COPY);
     }
 
     /// Whether a snapshot and its copy are equal.
     public static boolean hasSoundTwin(FaultyStorage disk, Path either) throws IOException {
-        var name = LiveFileNames.legacy(either.getFileName().toString());
-        var file = either.resolveSibling(name.replace(LogFileNames.CLEANED, ""));
-        var copy = LiveFileNames.find(disk, Path.of(file + LogFileNames.CLEANED));
+        var name = LiveFileNames.plain(either.getFileName().toString());
+        var file = either.resolveSibling(name.replace(LogFileNames.SNAPSHOT_COPY, LogFileNames.SNAPSHOT));
+        var copy = LiveFileNames.find(
+                disk, Path.of(file.toString().replace(LogFileNames.SNAPSHOT, LogFileNames.SNAPSHOT_COPY)));
         return disk.exists(file) && disk.exists(copy) && Arrays.equals(disk.content(file), disk.content(copy));
     }
 

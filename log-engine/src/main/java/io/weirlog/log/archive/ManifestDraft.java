@@ -223,7 +223,7 @@ public final class ManifestDraft {
         holes.removeIf(one -> one.offsets().overlaps(page.offsets()));
     }
 
-    /// Turns the objects with any of these offsets into gaps, which a cluster can read from feature level 4 on.
+    /// Turns the objects with any of these offsets into gaps.
     public void giveUp(OffsetRange offsets) throws IOException {
         for (var entry : remove(offsets)) {
             add(new Manifest.Entry(ArchivedObject.gap(entry.object().offsets()), entry.timeMillis(nowMillis)));

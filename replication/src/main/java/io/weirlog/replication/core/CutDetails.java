@@ -1,11 +1,7 @@
 package io.weirlog.replication.core;
 
-import java.util.Optional;
-
 /// The details that a leader may add when it makes a follower cut its log. They become the follower's [CutEvidence].
 public enum CutDetails {
-    /// The cluster's feature level allows none.
-    NONE,
     /// Coordinators write while too few replicas are in sync, so an internal topic is overwritten after most outages.
     COMMON_PART,
     ALL;
@@ -16,7 +12,7 @@ public enum CutDetails {
             return new LeaderMessage.Diverged(session, epoch, end, false);
         }
         if (this != ALL && message instanceof LeaderMessage.StartOver(var session, var start, var common, var _)) {
-            return new LeaderMessage.StartOver(session, start, this == NONE ? Optional.empty() : common, false);
+            return new LeaderMessage.StartOver(session, start, common, false);
         }
         return message;
     }

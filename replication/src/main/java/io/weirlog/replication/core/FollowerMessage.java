@@ -16,15 +16,13 @@ public sealed interface FollowerMessage {
     ///     (KIP-903)
     /// @param lastEpoch the last leader epoch of the follower's log; empty if it knows none
     /// @param droppedDeletesEnd see [LogOutline#droppedDeletesEnd]; beyond the log's end while it is being copied
-    /// @param answersProbes whether the follower's version knows [LeaderMessage.Probe]
     record Open(
             StreamSession session,
             LeaderEpoch leaderEpoch,
             BrokerEpoch brokerEpoch,
             Optional<LeaderEpoch> lastEpoch,
             Offset logEnd,
-            Offset droppedDeletesEnd,
-            boolean answersProbes)
+            Offset droppedDeletesEnd)
             implements FollowerMessage {}
 
     /// The follower has stored the records before `end` with the topic's durability.

@@ -236,8 +236,7 @@ public class FollowerPartition {
                 options.brokerEpoch(),
                 log.latestEpoch(),
                 log.end(),
-                log.droppedDeletesEnd(),
-                true)));
+                log.droppedDeletesEnd())));
     }
 
     private void onAccepted(LeaderMessage.Accepted accepted, List<FollowerEffect> effects) {

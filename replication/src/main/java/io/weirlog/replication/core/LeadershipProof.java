@@ -20,7 +20,7 @@ import java.util.Map;
 ///         second tick without a proof           round: the controller is asked too
 /// ```
 ///
-/// The controller is asked at once if an in-sync follower has no session, or runs version 0.1.0, which lacks probes.
+/// The controller is asked at once if an in-sync follower has no session.
 ///
 /// With fewer replicas in sync than `min.insync.replicas`, replicas outside of the set can be elected (KIP-966):
 /// then only the controller's word counts. An unclean election can choose any replica; like acknowledgements, the
@@ -90,11 +90,11 @@ final class LeadershipProof {
         }
     }
 
-    /// Probes the follower if a proof is in progress and its session supports probes.
+    /// Probes the follower if a proof is in progress and it has a session.
     void follows(BrokerId follower, List<LeaderEffect> effects) {
         var progress = followers.get(follower);
         if (!isIdle() && progress != null) {
-            progress.provingSession()
+            progress.followingSession()
                     .ifPresent(session ->
                             effects.add(new LeaderEffect.Answer(follower, new LeaderMessage.Probe(session, probed()))));
         }
@@ -110,7 +110,7 @@ final class LeadershipProof {
                         .filter(replica -> !replica.equals(self))
                         .map(followers::get)
                         .allMatch(progress ->
-                                progress != null && progress.provingSession().isPresent());
+                                progress != null && progress.followingSession().isPresent());
     }
 
     void answered(BrokerId follower, long number, List<LeaderEffect> effects) {
@@ -128,10 +128,7 @@ final class LeadershipProof {
             proved(effects);
         }
         if (awaitsLogStart()) {
-            long byAll = inSync.maximal().stream()
-                    .filter(this::mayAnswer)
-                    .mapToLong(this::answeredBy)
-                    .reduce(proved, Math::min);
+            long byAll = inSync.maximal().stream().mapToLong(this::answeredBy).reduce(proved, Math::min);
             if (byAll > logStartProved) {
                 logStartProved = byAll;
                 effects.add(new LeaderEffect.LogStartProved(byAll));
@@ -141,14 +138,6 @@ final class LeadershipProof {
 
     private long answeredBy(BrokerId replica) {
         return replica.equals(self) ? newest : answered.getOrDefault(replica, NONE);
-    }
-
-    /// A follower whose version lacks probes would never answer.
-    private boolean mayAnswer(BrokerId replica) {
-        var progress = followers.get(replica);
-        return progress == null
-                || progress.followingSession().isEmpty()
-                || progress.provingSession().isPresent();
     }
 
     private boolean awaitsLogStart() {

@@ -47,7 +47,7 @@ public final class RepairSources {
         // The leader comes last: it has the most other work.
         others.stream().sorted(Comparator.comparing(Source::leads)).forEach(other -> replicas.add(other.id()));
         Collections.rotate(replicas, -attempt);
-        // Below feature level 5 two metadata histories may share an epoch, so the repair waits for their comparison.
+        // In old data two metadata histories may share an epoch, so the repair waits for their comparison.
         // A closed log cannot wait for long, because the comparison waits for it.
         var hasOwnSource = hasOwnArchive || !others.stream().allMatch(Source::isOfOtherHistory);
         asksOtherHistory =

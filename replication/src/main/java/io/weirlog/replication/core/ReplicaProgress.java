@@ -16,7 +16,6 @@ final class ReplicaProgress {
     private @Nullable BrokerEpoch brokerEpoch;
     private @Nullable Offset acknowledgedEnd;
     private boolean following;
-    private boolean answersProbes;
     /// The leader's log end at [#sampleMillis]. A follower that acknowledges it counts as caught up at that time.
     private Offset sampleEnd;
     private long sampleMillis;
@@ -42,11 +41,6 @@ final class ReplicaProgress {
         return following ? Optional.ofNullable(session) : Optional.empty();
     }
 
-    /// Returns the open session if the follower answers probes.
-    Optional<StreamSession> provingSession() {
-        return answersProbes ? followingSession() : Optional.empty();
-    }
-
     /// Returns whether the replica is following and has unacknowledged records.
     boolean isBehind(Offset leaderEnd) {
         return following && (acknowledgedEnd == null || acknowledgedEnd.isBefore(leaderEnd));
@@ -69,7 +63,6 @@ final class ReplicaProgress {
         brokerEpoch = open.brokerEpoch();
         acknowledgedEnd = null;
         following = accepted;
-        answersProbes = open.answersProbes();
     }
 
     void closed() {

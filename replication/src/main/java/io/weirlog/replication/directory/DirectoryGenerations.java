@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
@@ -27,8 +26,8 @@ public final class DirectoryGenerations {
 
     /// The cluster's metadata, which record each generation outside its directory.
     public interface Registry {
-        /// Returns the directory's recorded generation, 0 if it has none; empty if the cluster records none yet.
-        OptionalLong recorded(Path folder);
+        /// Returns the directory's recorded generation, 0 if it has none.
+        long recorded(Path folder);
 
         /// Proposes a generation. The future completes when the attempt has ended, whatever its outcome.
         CompletableFuture<?> record(Path folder, long generation);
@@ -66,14 +65,14 @@ public final class DirectoryGenerations {
         synchronized void advance(Registry witness, boolean hasGrown) throws IOException {
             isDue |= hasGrown;
             var recorded = witness.recorded(path);
-            if (recorded.isEmpty() || !proposal.isDone()) {
+            if (!proposal.isDone()) {
                 return;
             }
-            if (isDue || durable < recorded.getAsLong()) {
-                store(Math.max(files.isEmpty() ? 0 : files.getLast(), recorded.getAsLong()) + 1);
+            if (isDue || durable < recorded) {
+                store(Math.max(files.isEmpty() ? 0 : files.getLast(), recorded) + 1);
                 isDue = false;
             }
-            if (durable > recorded.getAsLong()) {
+            if (durable > recorded) {
                 proposal = witness.record(path, durable);
             }
         }
@@ -129,7 +128,7 @@ public final class DirectoryGenerations {
     public void begin(Registry witness) {
         registry = witness;
         for (var folder : folders.values()) {
-            var recorded = witness.recorded(folder.path).orElse(0);
+            var recorded = witness.recorded(folder.path);
             if (folder.found < recorded) {
                 LOG.warn(
                         "the data directory {} is an older copy: it has generation {}, and had reached {}. Its"

@@ -266,7 +266,6 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
                                 ? "It is asked to resign"
                                 : "It may have committed others since. To give those up, stop it and elect a leader");
             case FollowerEffect.NoteDroppedDeletes(var end) -> {
-                // A leader of version 0.1.0 does not report its dropped deletes, even for a log that is not compacted.
                 if (log.config().wasCompacted()) {
                     log.compaction().deletes().noteUpTo(end);
                 }

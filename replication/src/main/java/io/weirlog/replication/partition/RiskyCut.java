@@ -24,7 +24,7 @@ import java.util.Optional;
 /// | precede an unclean election, or lie below the watermark of a log that is not compacted | lost |
 /// | are at least two epochs old and committed, answered or overwritten, and the replica returned eligible | lost |
 /// | are at least two epochs old otherwise | unsure |
-/// | may precede an unclean election that the feature level does not record | unsure |
+/// | may precede an unclean election from before the metadata recorded them | unsure |
 /// | lie below the watermark of a complete replica, whose log is compacted | unsure |
 /// | lie before the leader's start | none, or unsure after an unclean election and during a recovery |
 /// | are in the leader's compacted log too | none, unless the replica is complete or a recovery is open |

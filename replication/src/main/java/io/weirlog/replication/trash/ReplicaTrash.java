@@ -46,7 +46,7 @@ record ReplicaTrash(
                 !leads.getAsBoolean(),
                 clock.trustedMillis(),
                 live.configs() == TrashPolicy.Configs.SETTLED,
-                live.jobs()));
+                live.byQueue()));
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.LogTrash;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -17,19 +16,17 @@ import java.util.function.IntFunction;
 ///
 /// @param keepMillis `trash.keep.ms`; 0 if the trash is off
 /// @param isHeld whether nothing may expire or be erased, as during a recovery
-/// @param marksEvictions whether an empty segment may note an eviction, which version 0.5.0 would take for damage
 /// @param erasedBefore no file may keep a partition's deleted records before these offsets
 /// @param restored the topics with an unfinished restore, whose records do not expire
 /// @param topics must not block
 public record TrashPolicy(
         long keepMillis,
         boolean isHeld,
-        boolean marksEvictions,
         Map<TopicPartition, Offset> erasedBefore,
         Set<TopicId> restored,
         Function<TopicId, Topic> topics) {
-    /// Applies until the broker has metadata with a trash: nothing enters it, and only pressure removes anything.
-    public static final TrashPolicy UNKNOWN = new TrashPolicy(0, true, false, Map.of(), Set.of(), _ -> new Unknown());
+    /// Applies until the broker has metadata: nothing enters it, and only pressure removes anything.
+    public static final TrashPolicy UNKNOWN = new TrashPolicy(0, true, Map.of(), Set.of(), _ -> new Unknown());
 
     public sealed interface Topic {
         /// Whether Kafka Streams uses the topic only to pass records on, and purges them afterwards.
@@ -54,21 +51,14 @@ public record TrashPolicy(
     public record Live(
             OptionalLong retentionMillis,
             OptionalLong retentionBytes,
-            LogTrash.Jobs jobs,
+            boolean byQueue,
             Configs configs,
             boolean defersCompaction,
             boolean isRepartition,
             Map<Integer, ArchiveHead> archived)
             implements Topic {
         public Live(OptionalLong retentionMillis, OptionalLong retentionBytes, boolean byQueue) {
-            this(
-                    retentionMillis,
-                    retentionBytes,
-                    byQueue ? LogTrash.Jobs.ROUTINE : LogTrash.Jobs.NONE,
-                    Configs.SETTLED,
-                    false,
-                    false,
-                    Map.of());
+            this(retentionMillis, retentionBytes, byQueue, Configs.SETTLED, false, false, Map.of());
         }
 
         /// Whether repeated deletions are likely to be meant. A changed config and wrong timestamps repeat theirs too.

@@ -186,7 +186,7 @@ public final class TrashUpkeep {
             return;
         }
         try {
-            if (!segment.isMark() && trash.policy().marksEvictions()) {
+            if (!segment.isMark()) {
                 folder.create(TrashNames.markOf(segment));
                 return;
             }

@@ -65,7 +65,7 @@ class DeletedKeysModelTest {
         /// An older program has had the log, and has dropped and noted nothing.
         void keptByOlderProgram(Offset highWatermark) throws Exception {
             log.close();
-            disk.delete(Path.of("/data/t-0/cleaner-offset.deleted"));
+            disk.delete(Path.of("/data/t-0/dropped-deletes"));
             log = open();
             log.compaction().deletes().noteUpTo(highWatermark);
         }

@@ -93,7 +93,7 @@ class DeletionDecisionTest {
         leader.step(new LeaderEvent.FollowerOpened(
                 FOLLOWER,
                 new FollowerMessage.Open(
-                        SESSION, EPOCH, new BrokerEpoch(1), Optional.of(EPOCH), new Offset(end), Offset.ZERO, true)));
+                        SESSION, EPOCH, new BrokerEpoch(1), Optional.of(EPOCH), new Offset(end), Offset.ZERO)));
         leader.step(new LeaderEvent.FollowerAcked(FOLLOWER, new FollowerMessage.Ack(SESSION, new Offset(end))));
     }
 }

@@ -35,10 +35,6 @@ class LeadershipProofTest {
     }
 
     private void follows(BrokerId follower) {
-        follows(follower, true);
-    }
-
-    private void follows(BrokerId follower, boolean answersProbes) {
         var progress = new ReplicaProgress(Offset.ZERO, 0);
         progress.opened(
                 new FollowerMessage.Open(
@@ -47,8 +43,7 @@ class LeadershipProofTest {
                         new BrokerEpoch(1),
                         Optional.empty(),
                         Offset.ZERO,
-                        Offset.ZERO,
-                        answersProbes),
+                        Offset.ZERO),
                 true);
         followers.put(follower, progress);
     }
@@ -59,24 +54,6 @@ class LeadershipProofTest {
 
     private static LeaderEffect proved(long number) {
         return new LeaderEffect.LeadershipProved(number);
-    }
-
-    @Test
-    void theControllerReplacesOnlyAFollowerWithoutProbesIfTheFollowersAreNeeded() {
-        follows(TWO);
-        follows(THREE, false);
-        var proof = proof(List.of(SELF, TWO, THREE), 2);
-        var effects = new ArrayList<LeaderEffect>();
-        proof.askedOfFollowers(1, effects);
-        effects.clear();
-        proof.controllerAnswered(1, true, effects);
-        proof.tick(effects);
-        proof.tick(effects);
-        assertEquals(List.of(proved(1), probe(TWO, 1), probe(TWO, 1)), effects);
-        effects.clear();
-        proof.answered(TWO, 1, effects);
-        assertEquals(List.of(new LeaderEffect.LogStartProved(1)), effects);
-        assertTrue(proof.isIdle());
     }
 
     @Test
@@ -150,11 +127,10 @@ class LeadershipProofTest {
         assertEquals(List.of(proved(1)), effects);
     }
 
-    /// A follower of version 0.1.0: nobody waits until it could have answered.
+    /// A follower without a session: nobody waits until it could have answered.
     @Test
     void theControllerIsAskedAtOnceForAFollowerThatCannotBe() {
         follows(TWO);
-        follows(THREE, false);
         var proof = proof(List.of(SELF, TWO, THREE), 2);
         var effects = new ArrayList<LeaderEffect>();
         proof.asked(1, effects);

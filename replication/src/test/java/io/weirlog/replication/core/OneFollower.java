@@ -18,7 +18,7 @@ final class OneFollower {
     /// @param life the follower's broker epoch
     static LeaderEvent opened(long life, Offset end) {
         var open = new FollowerMessage.Open(
-                SESSION, PlainLog.EPOCH, new BrokerEpoch(life), Optional.of(PlainLog.EPOCH), end, Offset.ZERO, true);
+                SESSION, PlainLog.EPOCH, new BrokerEpoch(life), Optional.of(PlainLog.EPOCH), end, Offset.ZERO);
         return new LeaderEvent.FollowerOpened(FOLLOWER, open);
     }
 

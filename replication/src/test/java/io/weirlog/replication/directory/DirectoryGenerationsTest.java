@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,11 +22,11 @@ class DirectoryGenerationsTest {
 
     private static final class Witness implements DirectoryGenerations.Registry {
         final List<Long> proposed = new ArrayList<>();
-        OptionalLong recorded = OptionalLong.of(0);
+        long recorded = 0;
         boolean isReachable = true;
 
         @Override
-        public OptionalLong recorded(Path folder) {
+        public long recorded(Path folder) {
             return recorded;
         }
 
@@ -35,7 +34,7 @@ class DirectoryGenerationsTest {
         public CompletableFuture<?> record(Path folder, long generation) {
             proposed.add(generation);
             if (isReachable) {
-                recorded = OptionalLong.of(generation);
+                recorded = generation;
             }
             return CompletableFuture.completedFuture(null);
         }
@@ -76,16 +75,12 @@ class DirectoryGenerationsTest {
     }
 
     @Test
-    void nothingIsWrittenBeforeTheRegistrationOrBelowTheFeatureLevel() throws IOException {
+    void nothingIsWrittenBeforeTheRegistration() throws IOException {
         var generations = start();
-        generations.checkpointed(FOLDER, true);
-        witness.recorded = OptionalLong.empty();
-        generations.begin(witness);
         generations.checkpointed(FOLDER, true);
         assertEquals(List.of(), disk.list(FOLDER));
 
-        witness.recorded = OptionalLong.of(0);
-        generations.checkpointed(FOLDER, false);
+        generations.begin(witness);
         assertEquals(List.of("generation.1"), disk.list(FOLDER));
     }
 
@@ -104,7 +99,7 @@ class DirectoryGenerationsTest {
     void aCopyLaidOverTheDirectoryCountsAsOldAndContinuesAboveTheRecordedGeneration() throws IOException {
         disk.openForWrite(FOLDER.resolve("generation.3")).close();
         disk.openForWrite(FOLDER.resolve("generation.10")).close();
-        witness.recorded = OptionalLong.of(12);
+        witness.recorded = 12;
         var generations = start();
         assertEquals(Map.of(FOLDER, 3L), generations.found());
         generations.begin(witness);

@@ -74,8 +74,7 @@ class FollowerStreamsTest {
                         new BrokerEpoch(1),
                         Optional.empty(),
                         Offset.ZERO,
-                        Offset.ZERO,
-                        true));
+                        Offset.ZERO));
     }
 
     /// Otherwise the leader would answer over the stream that is dead, and the follower wait until it asks again.

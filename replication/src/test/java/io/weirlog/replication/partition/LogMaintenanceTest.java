@@ -69,7 +69,7 @@ class LogMaintenanceTest {
         broker.host(config);
         assertEquals(Offset.ZERO, broker.leading().log().compaction().deletes().end());
         broker.close();
-        Files.delete(folder.resolve("orders-0/cleaner-offset.deleted"));
+        Files.delete(folder.resolve("orders-0/dropped-deletes"));
         broker.restart();
         broker.host(config);
         assertEquals(

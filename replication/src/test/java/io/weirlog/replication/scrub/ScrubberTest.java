@@ -132,7 +132,6 @@ class ScrubberTest {
     }
 
     private void crashWithDamageBeforeARecoveryPoint() throws Exception {
-        broker.partitions().disks().allowRecoveryPoints(() -> true);
         broker.append();
         var damagedAt = Math.toIntExact(Files.size(file(6, "log")) - 1);
         // Recovery validates a point's last batch, so a small one follows the damaged one.

@@ -107,7 +107,7 @@ class CopiesTest {
         one.deleteBefore(15);
         one.follow(UNLIMITED, 12);
         one.erase(12);
-        one.trash.follow(new TrashPolicy(TrashedLog.DAY, false, false, Map.of(), Set.of(), _ -> UNLIMITED));
+        one.trash.follow(new TrashPolicy(TrashedLog.DAY, false, Map.of(), Set.of(), _ -> UNLIMITED));
 
         one.upkeep.evict(Long.MAX_VALUE);
         one.deleteBefore(18);

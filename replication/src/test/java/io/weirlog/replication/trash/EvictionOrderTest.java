@@ -13,7 +13,6 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.LogHints;
-import io.weirlog.log.LogTrash;
 import io.weirlog.log.PartitionIdentity;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.fault.FaultyStorage;
@@ -33,8 +32,7 @@ class EvictionOrderTest {
     private final TrashedLog one = TrashedLog.ofThreeSegments(FaultyStorage.ofOneThread(1));
 
     EvictionOrderTest() throws IOException {
-        one.trash.follow(
-                new TrashPolicy(DAY, false, true, Map.of(), Set.of(), id -> topics.getOrDefault(id, UNLIMITED)));
+        one.trash.follow(new TrashPolicy(DAY, false, Map.of(), Set.of(), id -> topics.getOrDefault(id, UNLIMITED)));
     }
 
     @Test
@@ -52,7 +50,7 @@ class EvictionOrderTest {
     @Test
     void theFirstPurgeOfARepartitionTopicIsRoutine() throws Exception {
         deleteTopic(10, DELETED);
-        topics.put(ID.topicId(), TrashedLog.live(LogTrash.Jobs.NONE, TrashPolicy.Configs.SETTLED, true, Map.of()));
+        topics.put(ID.topicId(), TrashedLog.live(false, TrashPolicy.Configs.SETTLED, true, Map.of()));
         one.deleteBefore(30);
 
         one.upkeep.evict(1);
@@ -62,7 +60,7 @@ class EvictionOrderTest {
 
     @Test
     void finishedJobsLeaveBeforeAnOlderPurgeOfTheSameTopic() throws Exception {
-        topics.put(ID.topicId(), TrashedLog.live(LogTrash.Jobs.ROUTINE, TrashPolicy.Configs.SETTLED, false, Map.of()));
+        topics.put(ID.topicId(), TrashedLog.live(true, TrashPolicy.Configs.SETTLED, false, Map.of()));
         one.deleteBefore(4);
         one.log().markFinished(new Offset(30));
         one.deleteBefore(30);
@@ -75,7 +73,7 @@ class EvictionOrderTest {
     @Test
     void theRepeatedDeletionsOfAMistypedRetentionStayAMistake() throws Exception {
         var older = deleteTopic(10, DELETED);
-        topics.put(ID.topicId(), TrashedLog.live(LogTrash.Jobs.NONE, TrashPolicy.Configs.CHANGED, false, Map.of()));
+        topics.put(ID.topicId(), TrashedLog.live(false, TrashPolicy.Configs.CHANGED, false, Map.of()));
         for (var offset = 2; offset <= 30; offset += 2) {
             one.deleteBefore(offset);
         }
@@ -123,7 +121,7 @@ class EvictionOrderTest {
     }
 
     private void finishAllJobs() throws IOException {
-        topics.put(ID.topicId(), TrashedLog.live(LogTrash.Jobs.ROUTINE, TrashPolicy.Configs.SETTLED, false, Map.of()));
+        topics.put(ID.topicId(), TrashedLog.live(true, TrashPolicy.Configs.SETTLED, false, Map.of()));
         one.log().markFinished(new Offset(30));
         one.deleteBefore(30);
     }

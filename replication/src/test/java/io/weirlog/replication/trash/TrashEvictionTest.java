@@ -38,10 +38,10 @@ class TrashEvictionTest {
         assertEquals(List.of("0-15", "15-25"), one.held());
 
         one.nowMillis++;
-        one.trash.follow(new TrashPolicy(DAY, true, true, Map.of(), Set.of(), _ -> UNLIMITED));
+        one.trash.follow(new TrashPolicy(DAY, true, Map.of(), Set.of(), _ -> UNLIMITED));
         one.upkeep.expire();
         assertEquals(List.of("0-15", "15-25"), one.held());
-        one.trash.follow(new TrashPolicy(DAY, false, true, Map.of(), Set.of(ID.topicId()), _ -> UNLIMITED));
+        one.trash.follow(new TrashPolicy(DAY, false, Map.of(), Set.of(ID.topicId()), _ -> UNLIMITED));
         one.upkeep.expire();
         assertEquals(List.of("0-15", "15-25"), one.held());
         one.follow(UNLIMITED, 0);
@@ -86,7 +86,7 @@ class TrashEvictionTest {
         one.follow(DELETED, 0);
         one.deleteLog();
 
-        one.trash.follow(new TrashPolicy(0, false, true, Map.of(), Set.of(), _ -> new TrashPolicy.Unknown()));
+        one.trash.follow(new TrashPolicy(0, false, Map.of(), Set.of(), _ -> new TrashPolicy.Unknown()));
         one.upkeep.expire();
         assertEquals(List.of("0-30"), one.held());
 
@@ -135,7 +135,7 @@ class TrashEvictionTest {
         var one = TrashedLog.ofThreeSegments(disk);
         one.deleteBefore(20);
         var lookups = new AtomicInteger();
-        one.trash.follow(new TrashPolicy(DAY, false, true, Map.of(), Set.of(), _ -> {
+        one.trash.follow(new TrashPolicy(DAY, false, Map.of(), Set.of(), _ -> {
             lookups.incrementAndGet();
             return UNLIMITED;
         }));

@@ -13,7 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Offset;
 import io.weirlog.log.CorruptLogException;
-import io.weirlog.log.LogTrash;
 import io.weirlog.log.TrashReader;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
@@ -140,21 +139,6 @@ class TrashKeepingTest {
     }
 
     @Test
-    void beforeLevelSixFinishedJobsNeedNoTrashButThoseThatAnOperatorDeletesDo() throws Exception {
-        var one = TrashedLog.ofThreeSegments(disk);
-        one.follow(TrashedLog.live(LogTrash.Jobs.DROPPED, TrashPolicy.Configs.SETTLED, false, Map.of()), 0);
-        one.log().markFinished(new Offset(4));
-        one.deleteBefore(4);
-        one.deleteBefore(12);
-        one.log().markFinished(new Offset(26));
-        one.deleteBefore(26);
-        one.leads = false;
-        one.deleteBefore(28);
-
-        assertEquals(offsets(4, 12), one.read());
-    }
-
-    @Test
     void finishedJobsAreRoutineAlsoAfterARestartAndAFollowerTakesAllJobsForSuch() throws Exception {
         var one = TrashedLog.ofThreeSegments(disk);
         one.follow(new TrashPolicy.Live(OptionalLong.empty(), OptionalLong.empty(), true), 0);
@@ -178,7 +162,7 @@ class TrashKeepingTest {
         var contents = new ArchiveHead.Contents("manifest", 1, one.nowMillis, new Offset(20), 1, one.nowMillis);
         var head = new ArchiveHead(Offset.ZERO, new Offset(20), Optional.empty(), 1, Optional.of(contents));
         one.log().tier().setHead(Optional.of(head));
-        one.follow(TrashedLog.live(LogTrash.Jobs.NONE, TrashPolicy.Configs.CHANGED, false, Map.of(0, head)), 0);
+        one.follow(TrashedLog.live(false, TrashPolicy.Configs.CHANGED, false, Map.of(0, head)), 0);
 
         one.deleteBefore(20);
         assertEquals(List.of(), one.held());

@@ -11,7 +11,6 @@ import io.weirlog.log.CompactionMemory;
 import io.weirlog.log.DelayedTasks;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.LogHints;
-import io.weirlog.log.LogTrash;
 import io.weirlog.log.OwnerThread;
 import io.weirlog.log.PartitionIdentity;
 import io.weirlog.log.PartitionLog;
@@ -89,9 +88,9 @@ final class TrashedLog implements ReplicationClock {
 
     /// Returns a topic without limits of retention.
     static TrashPolicy.Live live(
-            LogTrash.Jobs jobs, TrashPolicy.Configs configs, boolean isRepartition, Map<Integer, ArchiveHead> heads) {
+            boolean byQueue, TrashPolicy.Configs configs, boolean isRepartition, Map<Integer, ArchiveHead> heads) {
         return new TrashPolicy.Live(
-                OptionalLong.empty(), OptionalLong.empty(), jobs, configs, false, isRepartition, heads);
+                OptionalLong.empty(), OptionalLong.empty(), byQueue, configs, false, isRepartition, heads);
     }
 
     static List<Long> offsets(long from, long to) {
@@ -119,7 +118,7 @@ final class TrashedLog implements ReplicationClock {
     }
 
     void follow(TrashPolicy.Topic topic, long erasedBefore) {
-        trash.follow(new TrashPolicy(DAY, false, true, Map.of(ID, new Offset(erasedBefore)), Set.of(), _ -> topic));
+        trash.follow(new TrashPolicy(DAY, false, Map.of(ID, new Offset(erasedBefore)), Set.of(), _ -> topic));
     }
 
     TrashedLog open() throws IOException {

@@ -7,7 +7,6 @@ import io.weirlog.log.LogRoom;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.command.MetadataEvent;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Cordon;
 import io.weirlog.metadata.image.PartitionImage;
@@ -206,11 +205,6 @@ public final class BrokerMetadataPublisher implements MetadataListener {
         }
     }
 
-    /// Returns the feature level of the last assignments, without waiting for one in progress.
-    public int featureLevel() {
-        return assigned.featureLevel();
-    }
-
     /// Keeps these replicas, and no others, from joining the in-sync sets of the partitions that this broker leads.
     public synchronized void bar(Map<BrokerId, Set<TopicPartition>> replicas) {
         var before = barred;
@@ -285,7 +279,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                         partition.cleanSince(),
                         Set.copyOf(partition.review().foreign()),
                         Set.copyOf(partition.review().discarded()),
-                        cutDetails(image, topic)),
+                        cutDetails(topic)),
                 image.isRecovering() || partition.review().isPending()
                         ? settings.held(topic, image)
                         : topicSettings.logConfig(),
@@ -295,10 +289,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                         : Optional.empty());
     }
 
-    private static CutDetails cutDetails(MetadataImage image, TopicImage topic) {
-        if (!Feature.EXPLAINED_CUTS.isIn(image.featureLevel())) {
-            return CutDetails.NONE;
-        }
+    private static CutDetails cutDetails(TopicImage topic) {
         return InternalTopics.isInternal(topic.name()) ? CutDetails.COMMON_PART : CutDetails.ALL;
     }
 

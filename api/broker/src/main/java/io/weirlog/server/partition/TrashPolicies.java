@@ -4,9 +4,7 @@ import com.google.common.base.Suppliers;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.LogTrash;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.core.TrashRules;
 import io.weirlog.metadata.image.TopicImage;
@@ -52,9 +50,6 @@ final class TrashPolicies {
     }
 
     TrashPolicy of(MetadataImage image) {
-        if (!Feature.TRASH.isIn(image.featureLevel())) {
-            return TrashPolicy.UNKNOWN;
-        }
         if (!image.trash().equals(table)) {
             table = image.trash();
             deletedCopies = table.deletedCopies();
@@ -70,7 +65,6 @@ final class TrashPolicies {
         return new TrashPolicy(
                 table.keepMillis(),
                 image.isRecovering(),
-                Feature.COPIES_FREE_THE_TRASH.isIn(image.featureLevel()),
                 erasedBefore,
                 restored(),
                 id -> topics.computeIfAbsent(id, _ -> topic(image, deleted, id)));
@@ -111,13 +105,10 @@ final class TrashPolicies {
                         || configs.limit(TopicConfigs.RETENTION_BYTES).orElse(Long.MAX_VALUE) < ORDINARY_BYTES_MIN);
         var hasChanged = image.trash().entry(topic.id()).stream()
                 .anyMatch(entry -> !entry.formers().isEmpty());
-        var jobs = Feature.FINISHED_JOBS_IN_TRASH.isIn(image.featureLevel())
-                ? LogTrash.Jobs.ROUTINE
-                : LogTrash.Jobs.DROPPED;
         return new TrashPolicy.Live(
                 isBrief ? OptionalLong.empty() : millis,
                 isSmall ? OptionalLong.empty() : bytes,
-                byQueue ? jobs : LogTrash.Jobs.NONE,
+                byQueue,
                 hasChanged
                         ? TrashPolicy.Configs.CHANGED
                         : isBrief || isSmall || hasTinyLimit ? TrashPolicy.Configs.TINY : TrashPolicy.Configs.SETTLED,

@@ -117,7 +117,7 @@ final class FollowRequests {
                 .setBrokerEpoch(open.brokerEpoch().value())
                 .setLogEnd(open.logEnd().value())
                 .setDroppedDeletesEnd(open.droppedDeletesEnd().value())
-                .setAnswersProbes(open.answersProbes());
+                .setAnswersProbes(true);
         open.lastEpoch().ifPresent(epoch -> encoded.setLastEpoch(epoch.value()));
         return encoded.build();
     }
@@ -164,8 +164,7 @@ final class FollowRequests {
                         new BrokerEpoch(open.getBrokerEpoch()),
                         open.hasLastEpoch() ? Optional.of(new LeaderEpoch(open.getLastEpoch())) : Optional.empty(),
                         offset(open.getLogEnd()),
-                        offset(open.getDroppedDeletesEnd()),
-                        open.getAnswersProbes()));
+                        offset(open.getDroppedDeletesEnd())));
     }
 
     private List<ToLeader> acks(FollowAcks acks) throws Malformed {

@@ -199,10 +199,7 @@ final class FollowResponses {
                         new LeaderMessage.Accepted(
                                 FollowRequests.session(said.getSession()),
                                 progress,
-                                // A leader of version 0.1.0 may have dropped any committed tombstone.
-                                said.hasDroppedDeletesEnd()
-                                        ? FollowRequests.offset(said.getDroppedDeletesEnd())
-                                        : progress.highWatermark(),
+                                FollowRequests.offset(said.getDroppedDeletesEnd()),
                                 producers(said.getProducers(), said.getEarlierBatches())));
             }
             case DIVERGED -> {

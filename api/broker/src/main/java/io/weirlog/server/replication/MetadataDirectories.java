@@ -6,7 +6,6 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.replication.directory.DirectoryReports;
 import io.weirlog.server.Uuids;
@@ -35,7 +34,7 @@ public record MetadataDirectories(
     @Override
     public Optional<DirectoryReports.Recorded> recorded() {
         var state = image.get().state();
-        if (directoryIds.size() == 1 || !state.has(Feature.REPLICA_DIRECTORIES)) {
+        if (directoryIds.size() == 1) {
             return Optional.empty();
         }
         var known = state.replicaDirectories(self);

@@ -5,13 +5,11 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.replication.directory.DirectoryGenerations;
 import io.weirlog.server.Uuids;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -36,11 +34,8 @@ public record MetadataGenerations(
     }
 
     @Override
-    public OptionalLong recorded(Path directory) {
-        var now = image.get();
-        return Feature.DIRECTORY_GENERATIONS.isIn(now.featureLevel())
-                ? OptionalLong.of(now.state().generations(self).getOrDefault(idOf(directory), 0L))
-                : OptionalLong.empty();
+    public long recorded(Path directory) {
+        return image.get().state().generations(self).getOrDefault(idOf(directory), 0L);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.weirlog.server.replication;
 
-import io.grpc.Status;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.BrokerServiceGrpc;
@@ -51,10 +50,7 @@ public final class RepairCalls implements AutoCloseable {
                     .withMaxInboundMessageSize(messageBytesMax);
             return ServiceBuilder.<ReadForRepairResponse>responseOf(answer -> stub.readForRepair(message, answer))
                     .thenApply(RepairMessages::read)
-                    .exceptionally(failure -> {
-                        var isOlder = Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
-                        return isOlder ? new RepairAnswer.Declined() : new RepairAnswer.Unavailable();
-                    });
+                    .exceptionally(_ -> new RepairAnswer.Unavailable());
         } catch (IllegalStateException e) {
             return CompletableFuture.completedFuture(new RepairAnswer.Unavailable()); // The node is stopping.
         }

@@ -72,7 +72,7 @@ class FramesFuzzTargetTest extends FuzzTarget {
                         new ToLeader.Say(
                                 ID,
                                 new FollowerMessage.Open(
-                                        SESSION, EPOCH, new BrokerEpoch(5), Optional.of(EPOCH), END, END, true)),
+                                        SESSION, EPOCH, new BrokerEpoch(5), Optional.of(EPOCH), END, END)),
                         new ToLeader.Say(ID, new FollowerMessage.Ack(SESSION, END)),
                         new ToLeader.Say(ID, new FollowerMessage.StillFollows(SESSION, 6)),
                         new ToLeader.Say(ID, new FollowerMessage.Close(SESSION))));

@@ -4,7 +4,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.memory.HeapAccount;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.ReplicaManagerConfig;
 import io.weirlog.replication.directory.DataDirectory;
@@ -182,18 +181,11 @@ final class BrokerStorage implements AutoCloseable {
                 .reports()
                 .begin(new MetadataDirectories(
                         self, epoch, devices.directoryIds(), metadata.client(), metadata.feed()::image));
-        partitions.disks().allowJournals(() -> has(Feature.JOURNAL));
-        partitions.disks().allowRecoveryPoints(() -> has(Feature.RECOVERY_POINTS));
-        partitions.disks().allowPlainFileNames(() -> has(Feature.PLAIN_FILE_NAMES));
         partitions
                 .disks()
                 .generations()
                 .begin(new MetadataGenerations(
                         self, epoch, devices.directoryIds(), metadata.client(), metadata.feed()::image));
-    }
-
-    private boolean has(Feature feature) {
-        return feature.isIn(metadata.feed().image().featureLevel());
     }
 
     @Override
