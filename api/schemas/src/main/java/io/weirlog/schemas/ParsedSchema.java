@@ -29,7 +29,7 @@ public interface ParsedSchema {
         return Optional.empty();
     }
 
-    /// Returns why version 0.4.0 cannot parse [#canonical], if that is so.
+    /// Returns the first rule of the language that [#canonical] breaks, if the parser has tolerated one.
     default Optional<String> novelty() {
         return Optional.empty();
     }

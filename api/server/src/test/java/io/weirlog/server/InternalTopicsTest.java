@@ -1,6 +1,5 @@
 package io.weirlog.server;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,7 +11,6 @@ import io.weirlog.metadata.access.HostPattern;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.coordinator.LoneBroker;
 import io.weirlog.server.request.ClientIdentity;
@@ -20,48 +18,20 @@ import io.weirlog.server.security.AclAuthorizer;
 import io.weirlog.server.security.AuditLog;
 import io.weirlog.server.security.DenialRecorder;
 import io.weirlog.server.security.FixedRights;
-import io.weirlog.server.transaction.TransactionsTopic;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class InternalTopicsTest {
-    /// The first release let clients have any name but one.
-    @Test
-    void aTopicFromBeforeTransactionsIsItsOwners(@TempDir Path folder) throws Exception {
-        var level = Feature.TRANSACTIONS.since();
-        try (var broker = new LoneBroker(folder)) {
-            assertEquals(Optional.empty(), InternalTopics.taken(broker.topics().image(), level));
-            broker.create(InternalTopics.TRANSACTIONS, 1);
-            var image = broker.topics().image();
-            assertEquals(Optional.empty(), TransactionsTopic.in(image));
-            assertEquals(Optional.empty(), InternalTopics.taken(image, level - 1));
-            assertEquals(Optional.of(InternalTopics.TRANSACTIONS), InternalTopics.taken(image, level));
-            broker.raiseFeatureLevel();
-            assertEquals(Optional.empty(), InternalTopics.taken(broker.topics().image(), level));
-        }
-    }
 
     @Test
-    void theRulesDecideWhoReadsATopicFromBeforeQueues(@TempDir Path folder) throws Exception {
+    void onlyALiteralRuleOpensTheDelayedRecords(@TempDir Path folder) throws Exception {
         try (var broker = new LoneBroker(folder)) {
             var fixed = new FixedRights(Set.of(), false, broker.topics()::image);
-            Supplier<FixedRights.Result> read =
-                    () -> fixed.verdict(false, Operation.READ, ResourceType.TOPIC, InternalTopics.DELAYED);
-            assertEquals(FixedRights.Result.DENIED, read.get());
-            broker.create(InternalTopics.DELAYED, 1);
-            assertEquals(FixedRights.Result.OPEN, read.get());
-            BooleanSupplier needsLiteralRule = () -> FixedRights.needsLiteralRule(
-                    broker.topics().image(), Operation.READ, ResourceType.TOPIC, InternalTopics.DELAYED);
-            assertFalse(needsLiteralRule.getAsBoolean());
-            broker.raiseFeatureLevel();
-            assertTrue(needsLiteralRule.getAsBoolean());
 
             var every = ResourcePattern.literal(ResourceType.TOPIC, "*");
             var prefix = new ResourcePattern(ResourceType.TOPIC, InternalTopics.DELAYED, true);

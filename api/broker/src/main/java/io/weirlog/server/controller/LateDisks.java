@@ -6,7 +6,6 @@ import io.weirlog.metadata.controller.Demotion;
 import io.weirlog.metadata.controller.DiskDelay;
 import io.weirlog.metadata.controller.DiskShortage;
 import io.weirlog.metadata.controller.LinkReport;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.core.DiskHealth;
 import io.weirlog.replication.directory.DiskWatch;
@@ -81,9 +80,6 @@ public final class LateDisks implements BrokerLifecycleManager.Subject {
 
     @Override
     public List<DiskShortage> scarceDirectories() {
-        if (!Feature.FULL_LEADERS_HAND_OVER.isIn(broker.featureLevel())) {
-            return List.of();
-        }
         return reserve.rooms().stream()
                 .filter(room -> room.full() || !reserve.mayMoveIn(room.folder(), 0))
                 .map(room -> new DiskShortage(room.full(), partitions.hosted().in(room.folder())))

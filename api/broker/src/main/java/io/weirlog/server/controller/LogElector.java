@@ -12,7 +12,6 @@ import io.weirlog.metadata.controller.BrokerLiveness;
 import io.weirlog.metadata.controller.ColdStart;
 import io.weirlog.metadata.controller.LogElections;
 import io.weirlog.metadata.controller.LogEnd;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.server.Uuids;
 import java.time.Duration;
@@ -141,11 +140,8 @@ public final class LogElector {
 
     private MetadataCommand election(MetadataImage image, Map<TopicPartition, BrokerId> leaders) {
         var epochs = new HashMap<TopicPartition, Long>();
-        if (Feature.ELECTIONS_COMPARE_LOGS.isIn(image.featureLevel())) {
-            leaders.keySet()
-                    .forEach(id ->
-                            epochs.put(id, image.partition(id).orElseThrow().partitionEpoch()));
-        }
+        leaders.keySet()
+                .forEach(id -> epochs.put(id, image.partition(id).orElseThrow().partitionEpoch()));
         return new MetadataCommand.ElectLeaders(
                 electionId, ElectionKind.UNCLEAN, List.copyOf(leaders.keySet()), leaders, epochs);
     }

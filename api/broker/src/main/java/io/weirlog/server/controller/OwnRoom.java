@@ -14,7 +14,6 @@ import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.TrashRequest;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.image.NodeRoom;
 import io.weirlog.replication.HostedPartitions;
@@ -103,7 +102,7 @@ public final class OwnRoom implements MetadataListener {
     }
 
     private boolean isDue(MetadataImage image) {
-        return image.state().has(Feature.NODE_ROOM) && image.state().isRegistered(self) && !isKnownIn(image);
+        return image.state().isRegistered(self) && !isKnownIn(image);
     }
 
     private boolean isKnownIn(MetadataImage image) {

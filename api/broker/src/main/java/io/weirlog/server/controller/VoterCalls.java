@@ -70,7 +70,7 @@ public record VoterCalls(NodeIdentity identity, NodeConnections connections) {
         }
     }
 
-    /// Fails if the node does not answer. Completes empty if it has no metadata or an older version.
+    /// Fails if the node does not answer. Completes empty if it has no metadata yet.
     public CompletableFuture<Optional<VoterHistory>> ask(BrokerId voter, Endpoint address) {
         var request = DescribeVoterRequest.newBuilder()
                 .setCaller(identity.callerTo(voter))

@@ -49,7 +49,7 @@ public final class RequestDecoder {
 
     private static final int MESSAGES_MIN = 100_000;
     private static final int DEPTH_MAX = 100;
-    /// Programs of version 0.3.0 may add this many receipts to a `Write` that has as many records as the limit allows.
+    /// A program may add this many receipts to a `Write` that has as many records as the limit allows.
     private static final int WRITE_RECEIPTS_MAX = 10_000;
 
     /// The parser's input, its result, and the copy that a service makes or that a list of appends needs.

@@ -5,7 +5,6 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.HistoryPosition;
 import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.metadata.image.PartitionImage;
@@ -112,7 +111,7 @@ record FormerLogs(BrokerId self, ReplicaManager partitions, TopicSettings settin
     }
 
     private void deleteStrays(MetadataImage image, Set<TopicId> deleted) {
-        if (Feature.HISTORY.isIn(image.featureLevel()) && !image.isRecovering()) {
+        if (!image.isRecovering()) {
             partitions.assignments().deleteStrays(deleted);
         }
     }

@@ -3,7 +3,6 @@ package io.weirlog.server.partition;
 import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.DeletedArchive;
 import io.weirlog.metadata.image.TopicImage;
@@ -21,7 +20,7 @@ import java.util.stream.Stream;
 /// Relates restored topics to their sources.
 ///
 /// The id of a restored topic is half random, because no id may be used twice (M4). Its other half is a fingerprint of
-/// the source's id. So a repeated restore recognises its own topics, also below feature level 4.
+/// the source's id. So a repeated restore recognises its own topics.
 ///
 /// The id of a topic from the trash also has a UUID version of its own, so every node knows such a topic by its id.
 public final class RestoredTopics {
@@ -77,8 +76,7 @@ public final class RestoredTopics {
 
     /// Returns whether brokers may free the segments of this topic's trash that a restore has copied (ADR 105).
     public static boolean mayFreeTrash(MetadataImage image, TopicId source) {
-        return Feature.COPIES_FREE_THE_TRASH.isIn(image.featureLevel())
-                && !image.isRecovering()
+        return !image.isRecovering()
                 && image.trash()
                         .entry(source)
                         .flatMap(TrashEntry::restore)

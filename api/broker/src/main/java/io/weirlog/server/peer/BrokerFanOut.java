@@ -1,6 +1,5 @@
 package io.weirlog.server.peer;
 
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Futures;
@@ -106,7 +105,6 @@ public final class BrokerFanOut {
                 switch (all.get(i)) {
                     case Answer.Given<T>(var answer) -> given.put(brokers.get(i).id(), answer);
                     case Answer.Silence<T> _ -> silent.add(brokers.get(i).id());
-                    case Answer.Older<T> _ -> {}
                 }
             }
             return new Answers<>(given, silent);
@@ -125,9 +123,6 @@ public final class BrokerFanOut {
         record Given<T>(T answer) implements Answer<T> {}
 
         record Silence<T>() implements Answer<T> {}
-
-        /// The broker's version does not implement the call.
-        record Older<T>() implements Answer<T> {}
     }
 
     private <T> Answer<T> call(BrokerImage broker, Question<T> question) {
@@ -139,9 +134,6 @@ public final class BrokerFanOut {
             return new Answer.Given<>(
                     question.ask(connections.brokerService(broker.id(), address, answerMax), broker.id()));
         } catch (StatusRuntimeException e) {
-            if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                return new Answer.Older<>();
-            }
             if (silences.take(System.nanoTime()).isPresent()) {
                 LOG.info("broker {} did not report its status: {}", broker.id(), e.getMessage());
             }

@@ -21,7 +21,6 @@ import io.weirlog.metadata.controller.Demotion;
 import io.weirlog.metadata.controller.LinkDelay;
 import io.weirlog.metadata.controller.LinkReport;
 import io.weirlog.metadata.controller.LinkTimes;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.replication.link.StreamSilence;
 import io.weirlog.scheduler.Scheduler;
@@ -159,13 +158,11 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
 
     private Map<BrokerId, BrokerEpoch> othersIn(MetadataImage known) {
         var found = new TreeMap<BrokerId, BrokerEpoch>();
-        if (Feature.LINKS_ARE_JUDGED.isIn(known.featureLevel())) {
-            for (var broker : known.brokers()) {
-                if (!broker.fenced()
-                        && !broker.id().equals(identity.nodeId())
-                        && broker.endpoints().containsKey(ListenerNames.INTERNAL)) {
-                    found.put(broker.id(), broker.epoch());
-                }
+        for (var broker : known.brokers()) {
+            if (!broker.fenced()
+                    && !broker.id().equals(identity.nodeId())
+                    && broker.endpoints().containsKey(ListenerNames.INTERNAL)) {
+                found.put(broker.id(), broker.epoch());
             }
         }
         return found;
@@ -192,7 +189,7 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
                 endStream(route);
             }
             // A repeated probe needs a deadline of its own.
-            if (probe.needsSuccessor() || !Feature.PROBES_ARE_STREAMED.isIn(ticked.featureLevel())) {
+            if (probe.needsSuccessor()) {
                 LinkServiceGrpc.newStub(lane.channel(address))
                         .withExecutor(Runnable::run)
                         .withDeadlineAfter(PROBE_MAX.toMillis(), TimeUnit.MILLISECONDS)
@@ -276,9 +273,7 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
 
     /// Returns the part of a heartbeat that is about links; empty while they are not measured.
     public Optional<LinkReport> report() {
-        return ticks.isCancelled() || !Feature.LINKS_ARE_JUDGED.isIn(image.featureLevel())
-                ? Optional.empty()
-                : Optional.of(new LinkReport(delays(), demotions()));
+        return ticks.isCancelled() ? Optional.empty() : Optional.of(new LinkReport(delays(), demotions()));
     }
 
     private synchronized List<LinkDelay> delays() {
@@ -331,7 +326,7 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
     }
 
     /// Returns the time since the broker last answered a probe or sent one, without the pauses of this process. It is
-    /// empty if the broker is not measured: it is not in service, or the feature level is too low.
+    /// empty if the broker is not in service.
     public synchronized OptionalLong silenceMillis(BrokerId other) {
         var millis = watch.silences(nowMillis()).get(other);
         return millis == null ? OptionalLong.empty() : OptionalLong.of(millis);

@@ -252,7 +252,7 @@ public final class AclAuthorizer implements Authorizer {
 
     private AccessDecision decision(
             AccessImage image, ClientIdentity client, Operation operation, ResourceType type, String name) {
-        if (FixedRights.needsLiteralRule(fixed.metadata().get(), operation, type, name)) {
+        if (FixedRights.needsLiteralRule(operation, type, name)) {
             return image.decisions()
                     .explainLiteral(
                             client.principalName(),

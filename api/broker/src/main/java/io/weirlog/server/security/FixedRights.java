@@ -3,10 +3,8 @@ package io.weirlog.server.security;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.request.ClientIdentity;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -16,8 +14,6 @@ import java.util.function.Supplier;
 /// @param superUsers the super users of this broker's configuration
 /// @param hasAdminToken whether `auth.admin.token.file` is set
 public record FixedRights(Set<String> superUsers, boolean hasAdminToken, Supplier<MetadataImage> metadata) {
-    /// Version 0.2.0, which runs below this level, makes a super user of every login named `admin`.
-    private static final int ADMIN_NAME_SAFE_LEVEL = 3;
 
     public enum Result {
         ALLOWED,
@@ -39,14 +35,6 @@ public record FixedRights(Set<String> superUsers, boolean hasAdminToken, Supplie
     /// name `admin` means the stored user if there is one, and otherwise the admin token.
     public boolean explainsAsSuper(String name) {
         return isListed(name) || meansAdminToken(name);
-    }
-
-    /// Returns why no password or token may be created for this name; empty if they may.
-    public Optional<String> newNameProblem(String name) {
-        return metadata.get().featureLevel() < ADMIN_NAME_SAFE_LEVEL && !isListed(name) && meansAdminToken(name)
-                ? Optional.of("a node of version 0.2.0 would take a user '" + name + "' for a super user:"
-                        + " run `weirlog cluster upgrade` first, or put the name into auth.super.users")
-                : Optional.empty();
     }
 
     private boolean isListed(String name) {
@@ -74,23 +62,13 @@ public record FixedRights(Set<String> superUsers, boolean hasAdminToken, Supplie
         return type == ResourceType.TOPIC
                         && operation == Operation.READ
                         && InternalTopics.isInternal(name)
-                        && !isOfClient(name)
-                        && !needsLiteralRule(metadata.get(), operation, type, name)
+                        && !needsLiteralRule(operation, type, name)
                 ? Result.DENIED
                 : Result.OPEN;
     }
 
     /// Returns whether rules decide, but only one that names the resource literally can allow the operation.
-    public static boolean needsLiteralRule(MetadataImage image, Operation operation, ResourceType type, String name) {
-        return type == ResourceType.TOPIC
-                && operation == Operation.READ
-                && name.equals(InternalTopics.DELAYED)
-                && Feature.MIRRORS.isIn(image.featureLevel());
-    }
-
-    /// A topic that a client created before its name was reserved keeps its readers.
-    private boolean isOfClient(String topic) {
-        var image = metadata.get();
-        return image.topic(topic).isPresent() && !InternalTopics.isInternal(topic);
+    public static boolean needsLiteralRule(Operation operation, ResourceType type, String name) {
+        return type == ResourceType.TOPIC && operation == Operation.READ && name.equals(InternalTopics.DELAYED);
     }
 }

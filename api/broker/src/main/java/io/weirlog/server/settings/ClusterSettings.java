@@ -56,7 +56,7 @@ public final class ClusterSettings {
                     .getSettings();
         } catch (StatusRuntimeException e) {
             var why = e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
-                    ? " runs a version that does not report its settings"
+                    ? " is still starting"
                     : " does not answer" + Contact.suffix(List.of(connections.contact(node, address(image, node))));
             throw new ProblemException(ServerProblems.unknownBroker(node.value()).toBuilder()
                     .setMessage("node " + node + why)

@@ -85,13 +85,6 @@ class StoredLoginsTest {
     }
 
     @Test
-    void noAdminIsCreatedWhileAnOlderNodeCouldMakeItASuperUser() {
-        assertTrue(UNLISTED.newNameProblem(ADMIN).isPresent());
-        assertEquals(Optional.empty(), UNLISTED.newNameProblem("ann"));
-        assertEquals(Optional.empty(), LISTED.newNameProblem(ADMIN));
-    }
-
-    @Test
     void aPlainPasswordMayBeThatOfEitherMechanism() throws Exception {
         var authenticator = authenticator();
         store("ann", "one", "two");

@@ -41,19 +41,9 @@ final class Changes {
         return topics.topics();
     }
 
-    /// Whether the feature level lets a classic group store the ids of its members.
-    boolean storesMemberIds() {
-        return topics.topics().hasKafkaGroups();
-    }
-
-    /// Whether the feature level lets groups store their classic members, and the silences of all members.
-    boolean storesMembers() {
-        return topics.topics().hasStoredMembers();
-    }
-
     /// Whether silences are stored now. While commits are late, such a record would hold up all later answers.
     boolean storesSilences() {
-        return storesMembers() && !commitsAreLate;
+        return !commitsAreLate;
     }
 
     /// Removes the member's stored silence, if it has one.

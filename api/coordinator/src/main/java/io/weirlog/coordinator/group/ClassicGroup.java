@@ -443,9 +443,7 @@ final class ClassicGroup {
         }
         generation = rules.nextGroupEpoch(meta.epoch(), generation);
         var ids = new TreeMap<MemberId, Integer>();
-        if (changes.storesMemberIds()) {
-            members.all().forEach(member -> ids.put(member.id(), generation));
-        }
+        members.all().forEach(member -> ids.put(member.id(), generation));
         var next = meta.inGeneration(generation, emptySince, members.size(), members.sessionMillisMax(), ids);
         changes.put(new GroupRecord.GroupChanged(id, next));
     }

@@ -56,7 +56,7 @@ final class ClassicGroups {
     }
 
     /// Looks for partitions without an owner, of which a member may have learned before this broker. Also stores a
-    /// group that became stable below feature level 5, without waiting for its next rebalance.
+    /// group whose members an older version has not stored, without waiting for its next rebalance.
     void followMetadata(GroupId id, Changes changes) {
         living(id).ifPresent(group -> {
             group.assignLeftovers(changes);

@@ -10,7 +10,7 @@ import java.util.Optional;
 /// |---|---|
 /// | a stable group | continues its generation, with the same assignments |
 /// | a rebalance, before or after the join phase | lets the stored members join again |
-/// | no members, below feature level 5 or if they are too large | waits for them to return ([JoinPhase]) |
+/// | no members, if they are too large or an older version wrote them | waits for them to return ([JoinPhase]) |
 ///
 /// A member is stored from its first generation on, because it owns nothing before. All records of one change share a
 /// batch with the group's generation. A record shares its metadata and its assignment with the member, so the member's
@@ -29,10 +29,7 @@ final class ClassicRecords {
             long bytes = members.stream()
                     .mapToLong(member -> member.bytes() + Footprints.idExcess(group.id()))
                     .sum();
-            if (!changes.storesMembers()
-                    || !stored.meta().hasMembers()
-                    || group.isReturning()
-                    || bytes > GroupConfig.STORED_CLASSIC_BYTES_MAX) {
+            if (!stored.meta().hasMembers() || group.isReturning() || bytes > GroupConfig.STORED_CLASSIC_BYTES_MAX) {
                 remove(stored, changes);
             } else {
                 update(stored, group, members, changes);

@@ -26,7 +26,7 @@ import java.util.UUID;
 /// @param user is charged for the group's memory; empty text in records of older versions
 /// @param isKafkaConsumer whether the coordinator assigns for Kafka's members, or did until the group became empty
 /// @param generations of a classic group: its members, each with its generation. That is `epoch` unless the group
-///     has just become classic again. Empty below feature level 4
+///     has just become classic again. Empty in records of older versions
 public record GroupMeta(
         int epoch,
         OptionalLong emptySinceMillis,

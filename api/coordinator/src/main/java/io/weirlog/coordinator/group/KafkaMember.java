@@ -3,7 +3,6 @@ package io.weirlog.coordinator.group;
 import java.util.List;
 
 /// The details that only Kafka's members have. A member with these follows Kafka's rules where those of gRPC differ.
-/// The Kafka port supplies them from feature level 4 on, because older coordinators would drop them.
 ///
 /// @param host the client's address, for descriptions of the group; may be empty
 /// @param isReleased whether a static member has stopped, so that another process may take its instance id

@@ -81,15 +81,13 @@ public sealed interface TransactionRequest {
     /// @param id the name of the producer that is made if none is idle: it lies in the same partition of
     ///     `__transactions` as the request
     /// @param user is charged for the transaction and its answer
-    /// @param idsPerUser whether each user has request ids of their own, which version 0.2.0 cannot read
     record BeginWrite(
             TransactionalId id,
             WriteKey write,
             int timeoutMillis,
             NavigableSet<TopicPartition> partitions,
             long waitMillis,
-            String user,
-            boolean idsPerUser)
+            String user)
             implements Patient {
         public BeginWrite {
             partitions = Collections.unmodifiableNavigableSet(new TreeSet<>(partitions));
@@ -97,12 +95,12 @@ public sealed interface TransactionRequest {
 
         @Override
         public BeginWrite atOnce() {
-            return new BeginWrite(id, write, timeoutMillis, partitions, 0, user, idsPerUser);
+            return new BeginWrite(id, write, timeoutMillis, partitions, 0, user);
         }
     }
 
     /// Looks up the result of a Write without opening a transaction.
-    record FindWrite(WriteKey write, String user, boolean idsPerUser) implements TransactionRequest {}
+    record FindWrite(WriteKey write, String user) implements TransactionRequest {}
 
     /// Commits the transaction of a Write and stores its result.
     ///

@@ -62,20 +62,20 @@ final class Writes {
     }
 
     /// Returns the storage key for a user's request.
-    private WriteKey storedKey(WriteKey write, String user, boolean idsPerUser) {
+    private WriteKey storedKey(WriteKey write, String user) {
         var own = write.of(user);
-        // The other user's request may have been forgotten since, and this broker may not know the feature level yet.
+        // The other user's request may have been forgotten since.
         if (holder(own).filter(holder -> holder.user().equals(user)).isPresent()) {
             return own;
         }
         boolean isTaken =
                 holder(write).map(holder -> !holder.mayBe(user, write)).orElseGet(write::isReserved);
-        return idsPerUser && isTaken ? own : write;
+        return isTaken ? own : write;
     }
 
     /// Returns the stored result; empty unless the user has committed a request with this request id.
     Optional<TransactionReply> find(TransactionRequest.FindWrite find) {
-        return find(storedKey(find.write(), find.user(), find.idsPerUser()), find.write());
+        return find(storedKey(find.write(), find.user()), find.write());
     }
 
     private Optional<TransactionReply> find(WriteKey stored, WriteKey asked) {
@@ -87,7 +87,7 @@ final class Writes {
 
     /// An empty answer means that the request has to wait for the end of a transaction of `begin.id`.
     Optional<TransactionReply> begin(TransactionRequest.BeginWrite begin, Changes changes) {
-        var write = storedKey(begin.write(), begin.user(), begin.idsPerUser());
+        var write = storedKey(begin.write(), begin.user());
         // Check the user's memory share only now, because the commit must not fail for lack of memory.
         var answer = find(write, begin.write())
                 .or(() -> endings.refusal(begin.partitions()))

@@ -128,11 +128,11 @@ class ClassicOffsetsTest {
         assertEquals(List.of(), bench.machine.machine().records(), "nothing is left of the group");
     }
 
-    /// Members are in no log, but the generation is.
+    /// The log has the generation even if it lacks the members.
     @Test
     void membersComeAgainToANewCoordinator() {
         bench.stable("a", "b", "c");
-        bench.machine.failOver();
+        bench.machine.failOverWithoutMembers();
         assertEquals(State.PREPARING_REBALANCE, bench.state());
         assertEquals(DONE, bench.commit(Optional.of(ref("a", 1)), 0, 5).results(), "what it has read meanwhile");
         assertEquals(GroupError.UNKNOWN_MEMBER, bench.beat("x", 0).refused(), "of an earlier generation");
@@ -152,7 +152,7 @@ class ClassicOffsetsTest {
     @Test
     void whoeverDoesNotComeAgainIsWaitedForAsLongAsASession() {
         bench.stable("a", "b", "c");
-        bench.machine.failOver();
+        bench.machine.failOverWithoutMembers();
         bench.machine.pass(2_000);
         var a = bench.joinAgain("a", reads("orders"));
         bench.pass(ClassicBench.SESSION_MILLIS - 2_001, 1, "b");
@@ -169,7 +169,7 @@ class ClassicOffsetsTest {
     @Test
     void aMemberThatComesAgainMayTakeItsTimeToJoin() {
         bench.stable("a", "b");
-        bench.machine.failOver();
+        bench.machine.failOverWithoutMembers();
         bench.beat("a", 1);
         bench.beat("b", 1);
         bench.pass(GroupConfig.DEFAULT.rebalanceMillisMax() - 3_000, 1, "a", "b");
@@ -183,7 +183,7 @@ class ClassicOffsetsTest {
     @Test
     void whoeverLeavesNeedNotComeAgain() {
         bench.stable("a", "b");
-        bench.machine.failOver();
+        bench.machine.failOverWithoutMembers();
         bench.leave("b");
         assertEquals(2, bench.joinAgain("a", reads("orders")).joined().generation());
     }
@@ -192,7 +192,7 @@ class ClassicOffsetsTest {
     void aGroupIsEmptyOnceNobodyComesAgain() {
         bench.stable("a");
         bench.commit(Optional.of(ref("a", 1)), 0, 5);
-        bench.machine.failOver();
+        bench.machine.failOverWithoutMembers();
         var join =
                 new GroupRequest.Join(GROUP, new MemberId("g"), metadata(Optional.empty(), Subscription.of("orders")));
         bench.machine.assertRefused(GroupError.COORDINATOR_LOADING, join);

@@ -8,10 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.coordinator.group.ClassicReply.State;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// How long a new coordinator waits for the former members of a classic group.
+/// How long a new coordinator waits for the former members of a classic group whose members are not stored.
 class ClassicReturnTest {
     private static final int LONG_MILLIS = 30_000;
     private static final int VERY_LONG_MILLIS = 300_000;
@@ -34,7 +33,7 @@ class ClassicReturnTest {
 
     /// The coordinator changes, and no member comes back.
     private void assertNextCoordinatorWaits(int millis) {
-        bench.machine.failOver();
+        bench.machine.failOverWithoutMembers();
         bench.machine.pass(millis - 1);
         assertEquals(State.PREPARING_REBALANCE, bench.state());
         bench.machine.pass(1);
@@ -50,7 +49,7 @@ class ClassicReturnTest {
     @Test
     void aMemberThatComesBackAsANewOneWaitsForItsFormerSession() {
         bench.stable("a");
-        bench.machine.failOver();
+        bench.machine.failOverWithoutMembers();
         var next = bench.join("a2", SHORT);
         bench.machine.pass(SESSION_MILLIS - 1);
         assertTrue(next.waits());
@@ -67,7 +66,7 @@ class ClassicReturnTest {
     @Test
     void aMemberThatIsBackMayBeSilentForTheLongestSession() {
         bench.stable(_ -> lasting(VERY_LONG_MILLIS, SHORT), "a");
-        bench.machine.failOver();
+        bench.machine.failOverWithoutMembers();
         bench.beat("a", 1);
         bench.machine.pass(VERY_LONG_MILLIS - 1);
         assertEquals(State.PREPARING_REBALANCE, bench.state());
@@ -86,7 +85,7 @@ class ClassicReturnTest {
     void aShortSessionDoesNotStandForUnknownOnes() {
         bench.stable("a", "b");
         storeSessionMillis(0);
-        bench.machine.failOver();
+        bench.machine.failOverWithoutMembers();
         bench.beat("a", 1).done();
         bench.joinAgain("a", SHORT);
         assertNextCoordinatorWaits(45_000);
@@ -126,16 +125,14 @@ class ClassicReturnTest {
         bench.stable("a", "b");
         bench.joinAgain("b", LONG);
         var records = bench.machine.log.size();
-        for (var metadata : List.of(LONG, SHORT, LONG)) {
-            assertEquals(1, bench.joinAgain("b", metadata).joined().generation());
-        }
+        assertEquals(1, bench.joinAgain("b", LONG).joined().generation());
         assertEquals(records, bench.machine.log.size());
     }
 
     @Test
     void theSecondNewCoordinatorWaitsAsLongAsTheFirst() {
         bench.stable(name -> name.equals("b") ? LONG : SHORT, "a", "b");
-        bench.machine.failOver();
+        bench.machine.failOverWithoutMembers();
         bench.beat("a", 1).done();
         bench.joinAgain("a", SHORT);
         bench.machine.pass(LONG_MILLIS / 2);
@@ -162,7 +159,7 @@ class ClassicReturnTest {
     void aStaticMemberThatRestartsDuringTheChangeWaitsAtMost45Seconds() {
         var metadata = lasting(VERY_LONG_MILLIS, named("a", "orders"));
         bench.stable(_ -> metadata, "a");
-        bench.machine.failOver();
+        bench.machine.failOverWithoutMembers();
         var next = bench.join("a2", metadata);
         bench.machine.pass(45_000 - 1);
         assertTrue(next.waits());
@@ -182,7 +179,7 @@ class ClassicReturnTest {
     void anEmptyGroupWaitsForNobodyAndForgetsTheSession() {
         bench.stable(_ -> LONG, "a");
         bench.leave("a");
-        bench.machine.failOver();
+        bench.machine.failOverWithoutMembers();
         assertEquals(State.EMPTY, bench.state());
         assertEquals(0, bench.machine.describe().meta().sessionMillisMax());
         bench.stable("b");

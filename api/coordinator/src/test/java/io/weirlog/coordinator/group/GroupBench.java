@@ -106,6 +106,13 @@ final class GroupBench {
         failOver(0);
     }
 
+    /// The same with a log that lacks the classic members, as for a very large group or from an older version.
+    void failOverWithoutMembers() {
+        log.removeIf(record ->
+                record instanceof GroupRecord.ClassicMemberChanged || record instanceof GroupRecord.SilenceChanged);
+        failOver();
+    }
+
     /// The same with a broker that follows the metadata only after so long.
     void failOver(long topicsLateMillis) {
         failOver(new ExpiryPause(), topicsLateMillis);
@@ -128,11 +135,6 @@ final class GroupBench {
     void topicsBecome(Topics newer) {
         topics = newer;
         take(machine.step(new GroupEvent.TopicsChanged(now(), newer)));
-    }
-
-    /// Raises the feature level to 5.
-    void storeMembers() {
-        topicsBecome(topics.withKafkaGroups(true).withStoredMembers(true));
     }
 
     Topics topics() {

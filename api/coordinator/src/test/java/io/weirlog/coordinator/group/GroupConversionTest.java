@@ -130,9 +130,8 @@ class GroupConversionTest {
 
     @Test
     void newcomerDoesNotEndTheWaitForAFormerMember() {
-        bench.topicsBecome(TOPICS.withKafkaGroups(true));
         begin(holding(), assignment(0, 1, 2, 3));
-        bench.failOver();
+        bench.failOverWithoutMembers();
         assertTrue(classic.joinAgain("newcomer", holding()).waits());
         assertEquals(Optional.empty(), commit(1, 0));
     }

@@ -240,7 +240,7 @@ class GroupMemoryTest {
         var members = IntStream.range(0, 10).mapToObj(i -> "m" + i).toArray(String[]::new);
         var _ = classic.stable(members);
         classic.machine.budget.divisor = 64;
-        classic.machine.failOver();
+        classic.machine.failOverWithoutMembers();
         var joins = Stream.of(members)
                 .map(member -> classic.join(member, ClassicBench.reads("orders")))
                 .toList();

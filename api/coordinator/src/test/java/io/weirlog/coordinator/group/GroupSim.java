@@ -58,7 +58,6 @@ final class GroupSim {
     private int epochs;
     private long wallAheadMillis = WALL_START_MILLIS;
     private boolean calm;
-    private boolean storesMembers;
     /// Whether members find their coordinator at the first attempt.
     private boolean isQuiet;
 
@@ -109,12 +108,6 @@ final class GroupSim {
         oracle = new GroupOracle(this);
     }
 
-    /// Runs the cluster at feature level 5.
-    GroupSim storingMembers() {
-        storesMembers = true;
-        return this;
-    }
-
     Result run() {
         for (int i = 0; i < plan.brokers(); i++) {
             brokers.add(new SimGroupBroker(this, i));
@@ -154,14 +147,12 @@ final class GroupSim {
         return new Result(queue.traceHash(), queue.events(), queue.nowMillis(), coverage);
     }
 
-    /// A group without events stays as it is. A stored one also outlasts a change of its coordinator.
+    /// A group without events stays as it is, also after a change of its coordinator.
     private void staysAtRest(long sinceMillis, IntSupplier checkedGeneration) {
         queue.runUntil(sinceMillis);
         var generation = checkedGeneration.getAsInt();
-        if (storesMembers) {
-            isQuiet = true;
-            elect();
-        }
+        isQuiet = true;
+        elect();
         queue.runUntil(sinceMillis + QUIET_MILLIS);
         if (checkedGeneration.getAsInt() != generation) {
             throw new GroupOracle.Violation(
@@ -271,9 +262,7 @@ final class GroupSim {
     }
 
     Topics currentTopics() {
-        return new Topics(metadataIndex, topics, false)
-                .withKafkaGroups(protocol == Protocol.MIXED || storesMembers)
-                .withStoredMembers(storesMembers);
+        return new Topics(metadataIndex, topics, false);
     }
 
     /// Sends a request to a broker; just one of the two is called.
@@ -340,10 +329,7 @@ final class GroupSim {
     GroupMachine newMachine() {
         var config = new GroupConfig(
                 1 << 30, 100, 1_000, 60_000, 60_000, 700, plan.retentionMillis(), plan.restMillis(), 5_000);
-        return new GroupMachine(
-                config,
-                config::memoryBytes,
-                switches.rules(plan.restMillis(), storesMembers ? SILENCE : Silence.Limits.DEFAULT));
+        return new GroupMachine(config, config::memoryBytes, switches.rules(plan.restMillis(), SILENCE));
     }
 
     /// The records of a log, as they are left when some of it was compacted. A replica that was away has an

@@ -13,8 +13,6 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /// Runs groups under as many seeds as asked for, `-Dweirlog.groups.seeds=N`, from `-Dweirlog.seeds.first=F` on; a seed
 /// that fails is printed, and fails again with `-Dweirlog.groups.seed=S`.
@@ -51,6 +49,8 @@ class GroupSimTest {
                 GroupSim.Protocol.GRPC,
                 List.of(
                         "commits acknowledged",
+                        "silences stored",
+                        "silences continued",
                         "offsets read",
                         "partitions taken",
                         "partitions taken from fenced members",
@@ -80,6 +80,8 @@ class GroupSimTest {
                 GroupSim.Protocol.CLASSIC,
                 List.of(
                         "commits acknowledged",
+                        "silences stored",
+                        "silences continued",
                         "generations joined",
                         "assignments told",
                         "offsets expired",
@@ -108,6 +110,8 @@ class GroupSimTest {
                 GroupSim.Protocol.MIXED,
                 List.of(
                         "commits acknowledged",
+                        "silences stored",
+                        "silences continued",
                         "partitions taken",
                         "upgrades",
                         "downgrades",
@@ -116,36 +120,12 @@ class GroupSimTest {
                         "refused: UNRELEASED_INSTANCE"));
     }
 
-    /// Feature level 5, at which classic members and silences are stored.
-    @ParameterizedTest
-    @EnumSource
-    void storedGroupsOutlastTheirCoordinator(GroupSim.Protocol protocol) {
-        runStoredGroups(Seeds.first(QUICK_SEEDS / 10), protocol);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    @Tag("long")
-    void storedGroupsOutlastTheirCoordinatorWithAllSeeds(GroupSim.Protocol protocol) {
-        runStoredGroups(Seeds.first(SEEDS / 10), protocol);
-    }
-
-    private static void runStoredGroups(LongStream seeds, GroupSim.Protocol protocol) {
-        run(
-                seeds,
-                seed -> sim(seed, protocol).storingMembers(),
-                List.of("commits acknowledged", "silences stored", "silences continued"));
-    }
-
     private static LongStream withFailedSeeds(int count) {
         return LongStream.concat(Seeds.first(count), LongStream.of(FAILED_SEEDS));
     }
 
     private static void run(LongStream seeds, GroupSim.Protocol protocol, List<String> mustHappen) {
-        run(seeds, seed -> sim(seed, protocol), mustHappen);
-    }
-
-    private static void run(LongStream seeds, LongFunction<GroupSim> sims, List<String> mustHappen) {
+        LongFunction<GroupSim> sims = seed -> sim(seed, protocol);
         var only = Long.getLong("weirlog.groups.seed");
         if (only != null) {
             sims.apply(only).run();

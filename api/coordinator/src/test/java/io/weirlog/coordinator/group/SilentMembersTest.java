@@ -37,14 +37,11 @@ class SilentMembersTest {
         final int epoch;
 
         Lone(Protocol protocol) {
-            this(protocol, Optional.empty(), true);
+            this(protocol, Optional.empty());
         }
 
-        Lone(Protocol protocol, Optional<InstanceId> instance, boolean stores) {
+        Lone(Protocol protocol, Optional<InstanceId> instance) {
             this.protocol = protocol;
-            if (stores) {
-                bench.storeMembers();
-            }
             if (protocol == Protocol.CLASSIC) {
                 epoch = classic.stable(_ -> ClassicBench.consumer(instance, SESSION_MILLIS, 300_000, List.of()), "a");
             } else {
@@ -168,15 +165,6 @@ class SilentMembersTest {
 
     @ParameterizedTest
     @EnumSource
-    void aLowerLevelStoresNoSilence(Protocol protocol) {
-        var group = new Lone(protocol, Optional.empty(), false);
-        int records = group.bench.log.size();
-        group.bench.pass(SESSION_MILLIS - 1);
-        assertEquals(records, group.bench.log.size());
-    }
-
-    @ParameterizedTest
-    @EnumSource
     void aDisconnectedMemberIsRemovedAfterTwoHeartbeats(Protocol protocol) {
         var group = new Lone(protocol);
         group.disconnect();
@@ -196,7 +184,7 @@ class SilentMembersTest {
     @ParameterizedTest
     @EnumSource
     void aDisconnectedStaticMemberKeepsItsSession(Protocol protocol) {
-        var group = new Lone(protocol, Optional.of(new InstanceId("host")), true);
+        var group = new Lone(protocol, Optional.of(new InstanceId("host")));
         group.disconnect();
         assertEquals(SESSION_MILLIS, group.millisUntilRemoved());
     }

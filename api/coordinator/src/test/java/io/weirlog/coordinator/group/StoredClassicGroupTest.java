@@ -22,13 +22,7 @@ import org.junit.jupiter.api.Test;
 class StoredClassicGroupTest {
     private static final ClassicMetadata ORDERS = reads("orders");
 
-    private final ClassicBench bench = stored(GroupConfig.DEFAULT);
-
-    private static ClassicBench stored(GroupConfig config) {
-        var bench = new ClassicBench(config);
-        bench.machine.storeMembers();
-        return bench;
-    }
+    private final ClassicBench bench = new ClassicBench(GroupConfig.DEFAULT);
 
     private static List<String> storedMembers(ClassicBench bench) {
         return bench.machine.machine().records().stream()
@@ -157,16 +151,6 @@ class StoredClassicGroupTest {
     }
 
     @Test
-    void raisingTheLevelStoresARunningGroup() {
-        var older = new ClassicBench(GroupConfig.DEFAULT);
-        older.stable("a", "b");
-        assertEquals(List.of(), storedMembers(older));
-        older.machine.storeMembers();
-        older.machine.failOver();
-        assertEquals("b", older.sync("b", 1).assignment());
-    }
-
-    @Test
     void aGroupThatGrowsTooLargeWaitsForItsMembersInstead() {
         var large = withBytes(900_000);
         bench.stable(_ -> large, "a", "b", "c", "d");
@@ -193,7 +177,7 @@ class StoredClassicGroupTest {
     void storedMembersTakeNoMemoryFromOthers() {
         var config = GroupBench.withMemory(1 << 20);
         assertEquals(4, membersThatFit(new ClassicBench(config)));
-        var small = stored(config);
+        var small = new ClassicBench(config);
         assertEquals(4, membersThatFit(small));
         assertEquals(List.of("a", "b", "c"), storedMembers(small));
     }

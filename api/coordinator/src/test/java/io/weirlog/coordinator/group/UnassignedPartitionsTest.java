@@ -17,7 +17,6 @@ class UnassignedPartitionsTest {
 
     @BeforeEach
     void join() {
-        bench.storeMembers();
         classic.join("a", named("a", "orders"));
         classic.join("b", named("b", "orders"));
         bench.pass(3_000);
@@ -36,9 +35,7 @@ class UnassignedPartitionsTest {
 
     private void ordersHas(int partitions) {
         var orders = Map.of("orders", new Topics.Topic(GroupBench.ORDERS, partitions));
-        bench.topicsBecome(GroupBench.topics(bench.topics().metadataIndex() + 1, orders)
-                .withKafkaGroups(true)
-                .withStoredMembers(true));
+        bench.topicsBecome(GroupBench.topics(bench.topics().metadataIndex() + 1, orders));
     }
 
     @Test

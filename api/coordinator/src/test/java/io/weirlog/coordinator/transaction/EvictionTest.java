@@ -9,7 +9,9 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.MemoryShares;
 import io.weirlog.record.TransactionMarker.Outcome;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Test;
 class EvictionTest {
     private static final int HOUR_MILLIS = 3_600_000;
     private static final TransactionConfig SMALL = config(256 << 10);
+    private final Map<Integer, String> writers = new HashMap<>();
 
     private TransactionBench bench = new TransactionBench(SMALL);
 
@@ -98,10 +101,11 @@ class EvictionTest {
 
     private static TransactionRequest.BeginWrite begin(String user, int number, int partitions) {
         return new TransactionRequest.BeginWrite(
-                TransactionalId.ofWriter(key(number).request()), key(number), 5_000, many(partitions), 0, user, true);
+                TransactionalId.ofWriter(key(number).request()), key(number), 5_000, many(partitions), 0, user);
     }
 
     private void write(String user, int number, int partitions) {
+        writers.put(number, user);
         var begun = bench.ask(TransactionReply.WriteBegun.class, begin(user, number, partitions));
         var records = many(partitions).stream()
                 .map(one -> new WrittenRecords(one, number, 1, 0))
@@ -113,7 +117,8 @@ class EvictionTest {
     }
 
     private boolean isRemembered(int number) {
-        return ask(new TransactionRequest.FindWrite(key(number), "", false)) instanceof TransactionReply.WriteDone;
+        return ask(new TransactionRequest.FindWrite(key(number), writers.getOrDefault(number, "")))
+                instanceof TransactionReply.WriteDone;
     }
 
     /// Flink's sink takes a new id for each subtask and checkpoint, with a timeout of an hour. One of the 16

@@ -73,8 +73,7 @@ final class SimWriter {
                 TransactionSim.TIMEOUT_MILLIS,
                 partitions,
                 100,
-                "ann",
-                true);
+                "ann");
         sim.ask(begin, reply -> {
             if (reply.isEmpty()) {
                 return;

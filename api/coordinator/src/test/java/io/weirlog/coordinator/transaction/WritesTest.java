@@ -28,12 +28,12 @@ class WritesTest {
     }
 
     private static TransactionRequest.BeginWrite begin(WriteKey write) {
-        return begin(write, "ann", true);
+        return begin(write, "ann");
     }
 
-    private static TransactionRequest.BeginWrite begin(WriteKey write, String user, boolean idsPerUser) {
+    private static TransactionRequest.BeginWrite begin(WriteKey write, String user) {
         return new TransactionRequest.BeginWrite(
-                TransactionalId.ofWriter(write.request()), write, 5_000, partitions(1, 2), 0, user, idsPerUser);
+                TransactionalId.ofWriter(write.request()), write, 5_000, partitions(1, 2), 0, user);
     }
 
     private static TransactionRequest.CommitWrite commit(WriteBegun begun, WriteKey write) {
@@ -65,27 +65,24 @@ class WritesTest {
         return commit;
     }
 
-    private TransactionRequest.CommitWrite writeAt(long offset, WriteKey write, String user, boolean idsPerUser) {
-        return commitAt(offset, bench.ask(WriteBegun.class, begin(write, user, idsPerUser)), write, user);
+    private TransactionRequest.CommitWrite writeAt(long offset, WriteKey write, String user) {
+        return commitAt(offset, bench.ask(WriteBegun.class, begin(write, user)), write, user);
     }
 
     @Test
     void eachUserHasIdsOfTheirOwn() {
         var other = new WriteKey(key(1).request(), 5);
-        writeAt(10, key(1), "ann", true);
-        var bobs = writeAt(20, key(1), "bob", true);
-        writeAt(30, other, "eva", true);
+        writeAt(10, key(1), "ann");
+        var bobs = writeAt(20, key(1), "bob");
+        writeAt(30, other, "eva");
         bench.failOver();
-        assertEquals(
-                at(10), bench.ask(WriteDone.class, begin(key(1), "ann", true)).records());
-        assertEquals(
-                at(20), bench.ask(WriteDone.class, begin(key(1), "bob", true)).records());
-        // The new coordinator's broker may not know the feature level yet.
+        assertEquals(at(10), bench.ask(WriteDone.class, begin(key(1), "ann")).records());
+        assertEquals(at(20), bench.ask(WriteDone.class, begin(key(1), "bob")).records());
         assertEquals(
                 at(30),
-                bench.ask(WriteDone.class, new TransactionRequest.FindWrite(other, "eva", false))
+                bench.ask(WriteDone.class, new TransactionRequest.FindWrite(other, "eva"))
                         .records());
-        assertEquals(TransactionError.OTHER_REQUEST, bench.refusal(begin(other, "bob", true)));
+        assertEquals(TransactionError.OTHER_REQUEST, bench.refusal(begin(other, "bob")));
         assertTrue(bench.ask(TransactionReply.Ended.class, bobs).isVisible());
     }
 
@@ -93,37 +90,34 @@ class WritesTest {
     void aUserDoesNotTakeOverTheWriteOfAnother() {
         write(key(2));
         bench.writeMarkers();
-        var anns = bench.ask(WriteBegun.class, begin(key(1), "ann", true));
-        var bobs = bench.ask(WriteBegun.class, begin(key(1), "bob", true));
+        var anns = bench.ask(WriteBegun.class, begin(key(1), "ann"));
+        var bobs = bench.ask(WriteBegun.class, begin(key(1), "bob"));
         commitAt(10, anns, key(1), "ann");
-        var again = bench.ask(WriteBegun.class, begin(key(1), "bob", true));
+        var again = bench.ask(WriteBegun.class, begin(key(1), "bob"));
         assertEquals(TransactionError.FENCED, bench.refusal(commit(bobs, key(1))));
         commitAt(20, again, key(1), "bob");
     }
 
     @Test
     void nobodyCanTakeTheKeyOfAnotherUser() {
-        writeAt(10, key(1), "eva", true);
-        writeAt(20, key(1).of("ann"), "eva", true);
-        writeAt(30, key(1), "ann", true);
+        writeAt(10, key(1), "eva");
+        writeAt(20, key(1).of("ann"), "eva");
+        writeAt(30, key(1), "ann");
         assertEquals(at(30), bench.ask(WriteDone.class, begin(key(1))).records());
     }
 
     @Test
     void aRepetitionAfterTheUpgradeOrWithALoginIsRecognised() {
-        writeAt(10, key(1), "ann", false);
-        assertEquals(
-                TransactionError.OTHER_REQUEST, bench.refusal(begin(new WriteKey(key(1).request(), 5), "bob", false)));
-        writeAt(20, key(2), "", false); // Version 0.2.0 stores no user.
-        writeAt(30, key(3), "ANONYMOUS", true);
+        writeAt(10, key(1), "ann");
+        writeAt(20, key(2), ""); // Version 0.2.0 stores no user.
+        writeAt(30, key(3), "ANONYMOUS");
         for (int number = 1; number <= 3; number++) {
             assertEquals(
                     at(10L * number),
                     bench.ask(WriteDone.class, begin(key(number))).records());
         }
         assertEquals(
-                at(10),
-                bench.ask(WriteDone.class, begin(key(1), "ANONYMOUS", true)).records());
+                at(10), bench.ask(WriteDone.class, begin(key(1), "ANONYMOUS")).records());
     }
 
     @Test
@@ -233,7 +227,7 @@ class WritesTest {
         assertTrue(refused.message().contains(partitions(2).first().toString()), refused::message);
         var _ = large.ask(WriteDone.class, begin(key(0)));
         var healthy = new TransactionRequest.BeginWrite(
-                TransactionalId.ofWriter(key(101).request()), key(101), 5_000, partitions(1), 0, "ann", true);
+                TransactionalId.ofWriter(key(101).request()), key(101), 5_000, partitions(1), 0, "ann");
         var _ = large.ask(WriteBegun.class, healthy);
 
         large.send(new TransactionRequest.MarkersWritten(

@@ -5,7 +5,6 @@ import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.access.Operation;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.v1.AlterReplicaDirectoriesRequest;
 import java.util.LinkedHashMap;
@@ -61,8 +60,6 @@ public final class AlterReplicaLogDirsHandler
             return Errors.LOG_DIR_NOT_FOUND;
         } else if (directory.id().isEmpty()) {
             return Errors.KAFKA_STORAGE_ERROR;
-        } else if (!Feature.CORDONS.isIn(image.featureLevel())) {
-            return Errors.UNSUPPORTED_VERSION;
         } else if (new CordonedLogDirs(broker, topics).contains(directory.path())) {
             return Errors.INVALID_REPLICA_ASSIGNMENT;
         } else if (topic.isEmpty()) {

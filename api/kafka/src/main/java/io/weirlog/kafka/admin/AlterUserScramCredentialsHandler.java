@@ -9,7 +9,6 @@ import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.access.ScramMechanism;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.LoginMethod;
@@ -65,9 +64,7 @@ public final class AlterUserScramCredentialsHandler
     /// Returns whether to treat the request as a password-authenticated client changing its own password. That always
     /// replaces all mechanisms, so a client with `ALTER` permission that only adds one takes the ordinary path.
     private boolean isSelfService(AlterUserScramCredentialsRequestData request, RequestAuthorizer authorizer) {
-        var image = topics.image();
         if (!(authorizer.isOn()
-                && Feature.SELF_SERVICE.isIn(image.featureLevel())
                 && authorizer.client().principal() instanceof ClientIdentity.Principal.User user
                 && user.method() == LoginMethod.PASSWORD
                 && request.deletions().isEmpty()

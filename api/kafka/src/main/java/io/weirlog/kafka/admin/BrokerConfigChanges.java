@@ -2,7 +2,6 @@ package io.weirlog.kafka.admin;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.SafeText;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigKey;
 import io.weirlog.metadata.image.SettingImage;
 import io.weirlog.server.ServerProblems;
@@ -48,10 +47,6 @@ final class BrokerConfigChanges {
         cordon.ifPresent(one -> calls.askCluster(service ->
                 service.alterCordon(one.toBuilder().setValidateOnly(true).build())));
         var request = request(node, settings, KafkaConfigNames::key, BrokerConfigChanges::plain);
-        if (!Feature.SETTINGS.isIn(topics.image().featureLevel())) {
-            // A move must not fail because its throttle cannot be stored yet.
-            KafkaConfigNames.throttles().forEach(key -> request.removeSet(key.name()));
-        }
         try {
             send(calls, request.setValidateOnly(validateOnly));
         } catch (InvalidConfigurationException e) {

@@ -120,11 +120,10 @@ final class ConfigChanges {
             throw Errors.INVALID_REQUEST.exception("the request changes a config more than once");
         }
         // MirrorMaker deletes all configs that have their default at its source, also those of other versions.
-        var featureLevel = topics.image().featureLevel();
-        deleted.removeIf(name -> !KafkaTopicConfigs.isStored(name, featureLevel));
+        deleted.removeIf(name -> KafkaTopicConfigs.find(name).isEmpty());
         var request = AlterTopicRequest.newBuilder()
                 .setName(topic)
-                .putAllSetConfigs(KafkaTopicConfigs.toSet(values, featureLevel))
+                .putAllSetConfigs(KafkaTopicConfigs.toSet(values))
                 .setLenientConfigs(true)
                 .addAllDeleteConfigs(deleted)
                 .setValidateOnly(validateOnly)

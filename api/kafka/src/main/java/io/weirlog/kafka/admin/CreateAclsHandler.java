@@ -56,8 +56,7 @@ public final class CreateAclsHandler extends BrokerHandler<CreateAclsRequestData
     }
 
     private AclRule checked(AclRule rule) {
-        var image = topics.image();
-        var problem = RuleChecks.problem(rule, image.access().roles(), image.featureLevel());
+        var problem = RuleChecks.problem(rule, topics.image().access().roles());
         if (problem.isPresent()) {
             throw Errors.INVALID_REQUEST.exception(problem.get());
         }

@@ -97,7 +97,7 @@ public final class CreateTopicsHandler extends BrokerHandler<CreateTopicsRequest
                 .setPartitions(topic.numPartitions() == BROKER_DEFAULT ? partitions : topic.numPartitions())
                 .setReplicationFactor(topic.replicationFactor() == BROKER_DEFAULT ? factor : topic.replicationFactor())
                 .addAllReplicas(replicas)
-                .putAllConfigs(KafkaTopicConfigs.toSet(wanted, topics.image().featureLevel()))
+                .putAllConfigs(KafkaTopicConfigs.toSet(wanted))
                 .setLenientConfigs(true)
                 .setValidateOnly(validateOnly)
                 .build();

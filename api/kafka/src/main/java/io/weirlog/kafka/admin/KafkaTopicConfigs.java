@@ -1,6 +1,5 @@
 package io.weirlog.kafka.admin;
 
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.LenientConfigs;
 import io.weirlog.metadata.core.TopicConfigKey;
 import io.weirlog.metadata.core.TopicConfigType;
@@ -59,16 +58,10 @@ public final class KafkaTopicConfigs {
                 && !name.endsWith(".throttled.replicas");
     }
 
-    /// Whether a topic can have a value for this name.
-    static boolean isStored(String name, int featureLevel) {
-        return find(name).filter(key -> key.since() <= featureLevel).isPresent();
-    }
-
-    /// The configs that the service has to set. It checks their values. Configs without an effect are checked here
-    /// and left out while the metadata cannot store them.
+    /// The configs that the service has to set. It checks their values.
     ///
     /// @throws org.apache.kafka.common.errors.ApiException if a value is missing or illegal
-    static Map<String, String> toSet(Map<String, @Nullable String> wanted, int featureLevel) {
+    static Map<String, String> toSet(Map<String, @Nullable String> wanted) {
         var configs = new TreeMap<String, String>();
         wanted.forEach((name, text) -> {
             if (text == null) {
@@ -78,19 +71,7 @@ public final class KafkaTopicConfigs {
             if (name.equals(TopicConfigs.MIRROR)) {
                 throw Errors.INVALID_CONFIG.exception(name + ": only weirlog mirror sets this config");
             }
-            var value = find(name).map(key -> plain(key, text)).orElse(text);
-            if ((hasNoEffectWithoutArchive(name) || LenientConfigs.isLevel(name)) && !isStored(name, featureLevel)) {
-                if (name.equals(TopicConfigs.REMOTE_STORAGE_ENABLE) && Boolean.parseBoolean(value)) {
-                    throw Errors.INVALID_CONFIG.exception(
-                            name + ": the archive needs feature level " + Feature.ARCHIVE.since());
-                }
-                LenientConfigs.problem(name, value, Feature.LENIENT_CONFIGS.since())
-                        .ifPresent(problem -> {
-                            throw Errors.INVALID_CONFIG.exception(problem);
-                        });
-            } else {
-                configs.put(name, value);
-            }
+            configs.put(name, find(name).map(key -> plain(key, text)).orElse(text));
         });
         return configs;
     }

@@ -5,7 +5,6 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicNames;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
@@ -99,15 +98,5 @@ public final class ClusterView {
 
     public Stream<BrokerImage> liveBrokers() {
         return topics.image().brokers().stream().filter(broker -> !broker.fenced());
-    }
-
-    /// Fails below the feature level of transactions. The error is fatal for transactional producers.
-    public void requireTransactions() {
-        var level = topics.image().featureLevel();
-        if (!Feature.TRANSACTIONS.isIn(level)) {
-            throw Errors.UNSUPPORTED_VERSION.exception(
-                    "transactions need feature level %d, and the cluster works at %d: raise it with 'weirlog cluster upgrade'"
-                            .formatted(Feature.TRANSACTIONS.since(), level));
-        }
     }
 }

@@ -6,7 +6,6 @@ import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.security.Authorizer;
 import io.weirlog.server.security.RequiredPermission;
-import io.weirlog.server.security.TopicPatterns;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
@@ -41,14 +40,6 @@ public record RequestAuthorizer(Authorizer authorizer, ClientIdentity client) {
     public void require(Operation operation, ResourceType type, String name) {
         if (!may(operation, type, name)) {
             throw error(type).exception();
-        }
-    }
-
-    /// Fails the request unless the client may describe all topics that the pattern can match, future ones included.
-    public void requireAllMatches(String pattern) {
-        if (!authorizer.allowsEvery(client, Operation.DESCRIBE, ResourceType.TOPIC, TopicPatterns.prefix(pattern))) {
-            throw Errors.TOPIC_AUTHORIZATION_FAILED.exception(
-                    "a subscription pattern needs DESCRIBE on all topics with its prefix: add a rule for that prefix");
         }
     }
 

@@ -15,7 +15,6 @@ import io.weirlog.kafka.auth.RequestAuthorizer;
 import io.weirlog.kafka.share.ConsumerGroups;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.server.listener.ServedBroker;
 import java.util.Collection;
@@ -71,12 +70,6 @@ public final class ConsumerGroupHeartbeatHandler
         if (request.subscribedTopicNames() != null) {
             request.subscribedTopicNames()
                     .forEach(topic -> authorizer.require(Operation.DESCRIBE, ResourceType.TOPIC, topic));
-        }
-        if (!Feature.VISIBLE_MATCHES.isIn(topics.image().featureLevel())) {
-            // The coordinator assigns all matches. An empty pattern ends a subscription by pattern.
-            Optional.ofNullable(request.subscribedTopicRegex())
-                    .filter(pattern -> !pattern.isEmpty())
-                    .ifPresent(authorizer::requireAllMatches);
         }
         return handle(request, context);
     }
@@ -136,7 +129,7 @@ public final class ConsumerGroupHeartbeatHandler
                 new MemberId(request.memberId().isEmpty() ? UUID.randomUUID().toString() : request.memberId());
         return configured(
                 group,
-                ConsumerOptions.first(request, context.client(), topics.image().featureLevel()),
+                ConsumerOptions.first(request, context.client()),
                 context,
                 metadata -> groups.from(context)
                         .checking(consumerGroups)
@@ -154,10 +147,7 @@ public final class ConsumerGroupHeartbeatHandler
             MemberMetadata sent,
             RequestContext context,
             Function<MemberMetadata, CompletableFuture<Answered>> call) {
-        var metadata = sent.kafka().isEmpty()
-                        && Feature.KAFKA_GROUPS.isIn(topics.image().featureLevel())
-                ? sent.with(ConsumerOptions.details(context.client()))
-                : sent;
+        var metadata = sent.kafka().isEmpty() ? sent.with(ConsumerOptions.details(context.client())) : sent;
         return consumerGroups
                 .timeouts(group.value(), metadata.sessionMillis())
                 .thenComposeAsync(

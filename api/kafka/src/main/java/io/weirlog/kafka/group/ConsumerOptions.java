@@ -6,7 +6,6 @@ import io.weirlog.coordinator.group.InstanceId;
 import io.weirlog.coordinator.group.KafkaMember;
 import io.weirlog.coordinator.group.MemberMetadata;
 import io.weirlog.coordinator.group.Subscription;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.request.ClientIdentity;
 import java.net.InetAddress;
 import java.util.List;
@@ -23,7 +22,7 @@ final class ConsumerOptions {
 
     private ConsumerOptions() {}
 
-    static MemberMetadata first(ConsumerGroupHeartbeatRequestData request, ClientIdentity client, int featureLevel) {
+    static MemberMetadata first(ConsumerGroupHeartbeatRequestData request, ClientIdentity client) {
         if (request.subscribedTopicNames() == null && request.subscribedTopicRegex() == null) {
             throw Errors.INVALID_REQUEST.exception("a joining member must send its subscription");
         }
@@ -40,8 +39,7 @@ final class ConsumerOptions {
                 GroupConfig.SESSION_MILLIS_DEFAULT,
                 GroupConfig.REBALANCE_MILLIS_DEFAULT,
                 AssignorKind.STICKY);
-        var mayAbstain = Feature.ASSIGNOR_ABSTENTIONS.isIn(featureLevel);
-        return changed(mayAbstain ? nothing.with(details(client).abstaining(true)) : nothing, request);
+        return changed(nothing.with(details(client).abstaining(true)), request);
     }
 
     static KafkaMember details(ClientIdentity client) {

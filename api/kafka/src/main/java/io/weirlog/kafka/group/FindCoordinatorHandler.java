@@ -7,7 +7,6 @@ import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.server.coordinator.CoordinatorTopic;
 import io.weirlog.server.group.OffsetsTopic;
@@ -83,7 +82,6 @@ public final class FindCoordinatorHandler
             return obstacle(broker.entries().groups().makeTopic());
         }
         if (type == CoordinatorType.TRANSACTION.id()
-                && Feature.TRANSACTIONS.isIn(image.featureLevel())
                 && TransactionsTopic.in(image).isEmpty()) {
             return obstacle(broker.entries().transactions().makeTopic());
         }
@@ -128,7 +126,6 @@ public final class FindCoordinatorHandler
             return OffsetsTopic.in(topics.image()).map(topic -> OffsetsTopic.partitionOf(new GroupId(key), topic));
         }
         if (type == CoordinatorType.TRANSACTION.id()) {
-            cluster.requireTransactions();
             return TransactionsTopic.in(topics.image()).map(topic -> CoordinatorTopic.partitionOf(key, topic));
         }
         throw Errors.INVALID_REQUEST.exception(

@@ -9,7 +9,6 @@ import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.share.ConsumerGroups;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.Timers;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.group.LocalGroups;
@@ -111,8 +110,7 @@ public final class GroupCalls {
     }
 
     private CompletableFuture<Answer<GroupReply>> send(GroupRequest request, boolean mayCreate) {
-        var mayCommitNegative = Feature.NEGATIVE_OFFSETS.isIn(topics.image().featureLevel());
-        return groups.ask(new GroupRequest.From(new Caller(user, "", true, mayCommitNegative, mayCreate), request));
+        return groups.ask(new GroupRequest.From(new Caller(user, "", true, true, mayCreate), request));
     }
 
     public CompletableFuture<GroupReply> ask(ClassicRequest request) {

@@ -9,7 +9,6 @@ import io.weirlog.memory.HeapAccount;
 import io.weirlog.memory.HeapCache;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.ResourceType;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.security.TopicPatterns;
 import java.util.List;
@@ -47,13 +46,11 @@ final class VisibleMatches {
         matches = new HeapCache<>(account, FixedPool.VISIBLE_MATCHES.bytesMax(), (query, _) -> query.bytes());
     }
 
-    /// Returns the subscription unchanged if no match can be hidden, or the feature level is too low.
+    /// Returns the subscription unchanged if no match can be hidden.
     Subscription narrow(Subscription wanted, MetadataImage image, RequestAuthorizer authorizer) {
         var pattern = wanted.pattern().orElse("");
         var prefix = TopicPatterns.prefix(pattern);
-        if (pattern.isEmpty()
-                || !Feature.VISIBLE_MATCHES.isIn(image.featureLevel())
-                || authorizer.seesAllTopics(prefix)) {
+        if (pattern.isEmpty() || authorizer.seesAllTopics(prefix)) {
             return wanted;
         }
         var visible = image.topics().stream()

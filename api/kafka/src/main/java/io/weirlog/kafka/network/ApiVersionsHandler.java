@@ -4,7 +4,6 @@ import io.weirlog.kafka.api.ApiHandler;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -62,12 +61,8 @@ final class ApiVersionsHandler extends ApiHandler<ApiVersionsRequestData, ApiVer
         addFeature(answer, "metadata.version", METADATA_VERSION, METADATA_VERSION);
         addFeature(answer, "group.version", (short) 1, (short) 1);
         addFeature(answer, "eligible.leader.replicas.version", (short) 1, (short) 1);
-        if (Feature.TRANSACTIONS.isIn(image.featureLevel())) {
-            addFeature(answer, "transaction.version", (short) 1, TRANSACTION_VERSION);
-        }
-        if (Feature.QUEUES.isIn(image.featureLevel())) {
-            addFeature(answer, "share.version", (short) 1, SHARE_VERSION);
-        }
+        addFeature(answer, "transaction.version", (short) 1, TRANSACTION_VERSION);
+        addFeature(answer, "share.version", (short) 1, SHARE_VERSION);
         for (var handler : handlers) {
             answer.apiKeys()
                     .add(new ApiVersion()

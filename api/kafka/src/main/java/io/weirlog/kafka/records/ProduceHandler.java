@@ -7,7 +7,6 @@ import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.api.ResponseEntries;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.BatchFormat;
@@ -21,14 +20,12 @@ import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.partition.BatchAppend;
 import io.weirlog.server.partition.BatchAppends;
-import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.wire.ReceivedPayload;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -51,7 +48,7 @@ public final class ProduceHandler extends BrokerHandler<ProduceRequestData, Prod
 
     private final BatchAppends appends;
     private final ReplicationClock clock;
-    private final IntSupplier batchBytesMax;
+    private final int batchBytesMax;
     private final InvalidBatchLog invalid = new InvalidBatchLog();
     private final FirstBatches firstBatches = new FirstBatches();
 
@@ -75,18 +72,16 @@ public final class ProduceHandler extends BrokerHandler<ProduceRequestData, Prod
         declares(Operation.WRITE, ResourceType.TRANSACTIONAL_ID);
         this.appends = broker.entries().appends();
         this.clock = broker.dependencies().clock();
-        this.batchBytesMax = batchBytesMax(broker.config(), topics);
+        this.batchBytesMax = batchBytesMax(broker.config());
     }
 
     /// Returns the broker's batch size limit, which applies in addition to the topic's. The limit is
-    /// `max.request.bytes` if an operator has set it, or while followers may be unable to copy a larger batch.
-    private static IntSupplier batchBytesMax(NodeConfig config, TopicLookup topics) {
+    /// `max.request.bytes` if an operator has set it.
+    private static int batchBytesMax(NodeConfig config) {
         var isSet = config.settings().stream()
                 .anyMatch(setting -> setting.key().equals(RequestKeys.MAX_REQUEST_BYTES.name())
                         && !(setting.origin() instanceof ConfigOrigin.Default));
-        return () -> isSet || !Feature.LARGE_BATCHES.isIn(topics.image().featureLevel())
-                ? config.limits().maxRequestBytes()
-                : Integer.MAX_VALUE;
+        return isSet ? config.limits().maxRequestBytes() : Integer.MAX_VALUE;
     }
 
     /// librdkafka sends nothing compressed to a broker that does not announce version 0 (KAFKA-18659).
@@ -229,10 +224,10 @@ public final class ProduceHandler extends BrokerHandler<ProduceRequestData, Prod
                     "the message formats before Kafka 0.11 (magic 0 and 1) are not supported, only magic 2 is");
         } else if (!bytes.hasRemaining() || isSeveral(bytes)) {
             expected.rejected(Errors.INVALID_RECORD, "a request must have exactly one batch for each partition");
-        } else if (bytes.remaining() > batchBytesMax.getAsInt()) {
+        } else if (bytes.remaining() > batchBytesMax) {
             expected.rejected(
                     Errors.MESSAGE_TOO_LARGE,
-                    "the batch has " + bytes.remaining() + " bytes, max.request.bytes is " + batchBytesMax.getAsInt());
+                    "the batch has " + bytes.remaining() + " bytes, max.request.bytes is " + batchBytesMax);
         } else if (options.transactionalId().isPresent() && options.acks() == Acks.NONE) {
             expected.rejected(
                     Errors.INVALID_REQUIRED_ACKS,

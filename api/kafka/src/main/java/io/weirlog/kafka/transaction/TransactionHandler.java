@@ -62,7 +62,6 @@ abstract class TransactionHandler<Q extends ApiMessage, R extends ApiMessage> ex
     /// @param responder builds the response
     final CompletableFuture<TransactionReply> ask(
             String transactionalId, TransactionRequest request, KnownErrors known, Executor responder) {
-        cluster.requireTransactions();
         return Timers.orTimeout(transactions.ask(transactionalId, request), ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .handleAsync(
                         (given, failure) -> {

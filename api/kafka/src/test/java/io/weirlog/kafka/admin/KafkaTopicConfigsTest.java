@@ -2,7 +2,6 @@ package io.weirlog.kafka.admin;
 
 import static io.weirlog.kafka.Admins.known;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -41,25 +40,13 @@ class KafkaTopicConfigsTest {
         assertEquals(
                 Map.of("preallocate", "true", "retention.ms", "5", "cleanup.policy", "compact, delete"),
                 KafkaTopicConfigs.toSet(
-                        Map.of("preallocate", "True", "retention.ms", " 5 ", "cleanup.policy", "compact, delete"), 3));
+                        Map.of("preallocate", "True", "retention.ms", " 5 ", "cleanup.policy", "compact, delete")));
     }
 
     @Test
     void theMirrorsMarkIsNeitherSetNorDeleted() {
-        assertThrows(
-                InvalidConfigurationException.class, () -> KafkaTopicConfigs.toSet(Map.of("mirror", "demoted/0"), 6));
-        assertFalse(KafkaTopicConfigs.isStored("mirror", 6));
-    }
-
-    @Test
-    void configsWithoutEffectAreLeftOutWhileTheMetadataCannotStoreThem() {
-        assertEquals(
-                Map.of(),
-                KafkaTopicConfigs.toSet(Map.of("remote.storage.enable", "FALSE", "local.retention.ms", "5"), 2));
-        var refused = assertThrows(
-                InvalidConfigurationException.class,
-                () -> KafkaTopicConfigs.toSet(Map.of("remote.storage.enable", "true"), 2));
-        assertTrue(known(refused.getMessage()).contains("remote.storage.enable"));
+        assertThrows(InvalidConfigurationException.class, () -> KafkaTopicConfigs.toSet(Map.of("mirror", "demoted/0")));
+        assertTrue(KafkaTopicConfigs.find("mirror").isEmpty());
     }
 
     @Test

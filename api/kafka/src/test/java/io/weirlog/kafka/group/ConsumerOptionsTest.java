@@ -13,12 +13,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ConsumerOptionsTest {
     @ParameterizedTest
-    @CsvSource({"4,,false", "5,,true", "5,uniform,false"})
-    void aMemberWithoutAnAssignorAbstainsFromLevelFiveOn(int level, @Nullable String assignor, boolean abstains) {
+    @CsvSource({",true", "uniform,false"})
+    void aMemberWithoutAnAssignorAbstains(@Nullable String assignor, boolean abstains) {
         var request = new ConsumerGroupHeartbeatRequestData()
                 .setSubscribedTopicNames(List.of("orders"))
                 .setServerAssignor(assignor);
-        var options = ConsumerOptions.first(request, ClientIdentity.at("kafka", Optional.empty()), level);
+        var options = ConsumerOptions.first(request, ClientIdentity.at("kafka", Optional.empty()));
         assertEquals(abstains, options.kafka().filter(KafkaMember::abstains).isPresent());
     }
 }

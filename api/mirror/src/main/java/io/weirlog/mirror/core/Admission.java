@@ -1,6 +1,6 @@
 package io.weirlog.mirror.core;
 
-import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.storage.v1.MirrorPhase;
 import io.weirlog.wire.MirrorMark;
@@ -27,10 +27,10 @@ sealed interface Admission {
             return new Refuse("the source and the target are the same cluster");
         }
         for (var cluster : List.of(source, target)) {
-            if (!Feature.MIRRORS.isIn(cluster.traits().featureLevel())) {
+            if (cluster.traits().featureLevel() < FeatureRange.FLOOR) {
                 return new Refuse("the " + (cluster.identity().equals(source.identity()) ? "source" : "target")
                         + " has feature level " + cluster.traits().featureLevel() + ", and a mirror needs "
-                        + Feature.MIRRORS.since() + ": run weirlog cluster upgrade there");
+                        + FeatureRange.FLOOR + ": run weirlog cluster upgrade there");
             }
         }
         if (target.hasLostState()) {

@@ -3,7 +3,7 @@ package io.weirlog.mirror.role;
 import static io.weirlog.server.explain.text.FindingTexts.count;
 import static io.weirlog.server.explain.text.FindingTexts.names;
 
-import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.mirror.readers.StandbyReaders;
 import io.weirlog.mirror.schemas.StandbySubjects;
 import io.weirlog.mirror.site.Site;
@@ -124,9 +124,9 @@ public final class Demotion {
 
     private static boolean hasWork(RoleChange change, MirrorState state) throws RoleChangeFailed {
         int level = change.cluster().getFeatureLevel();
-        if (!Feature.MIRRORS.isIn(level)) {
+        if (level < FeatureRange.FLOOR) {
             throw new RoleChangeFailed(
-                    "a mirror needs feature level " + Feature.MIRRORS.since() + ", but the cluster has level " + level
+                    "a mirror needs feature level " + FeatureRange.FLOOR + ", but the cluster has level " + level
                             + ": upgrade all nodes, and then run `weirlog cluster upgrade`");
         }
         var topics = change.catalog.topics().values();

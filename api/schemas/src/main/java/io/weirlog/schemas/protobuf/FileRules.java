@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /// The rules of the language that protoc enforces, but Java's descriptors do not. Only those that decoding needs are
-/// required. A breach of the others is tolerated, as in Confluent's registry, and noted because 0.4.0 refuses it.
+/// required. A breach of the others is tolerated, as in Confluent's registry, and noted.
 final class FileRules {
     static final int NUMBER_MAX = (1 << 29) - 1;
 

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 /// wrong.
 ///
 /// @param brokerId tells a client behind a load balancer which of its calls a broker's fencing concerns
-/// @param identity supplies empty text below feature level 4
+/// @param identity supplies empty text until the cluster has an identity
 public record IdentityInterceptor(String clusterId, BrokerId brokerId, Supplier<String> identity)
         implements ServerInterceptor {
     private static final Metadata.Key<String> HEADER =

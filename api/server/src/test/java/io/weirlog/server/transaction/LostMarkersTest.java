@@ -86,7 +86,6 @@ class LostMarkersTest {
     void start(@TempDir Path folder) throws Exception {
         broker = new LoneBroker(folder);
         broker.create("orders", 1);
-        broker.raiseFeatureLevel();
         broker.create(InternalTopics.TRANSACTIONS, 1);
     }
 

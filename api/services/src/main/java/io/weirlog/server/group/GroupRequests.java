@@ -13,7 +13,6 @@ import io.weirlog.coordinator.group.InstanceId;
 import io.weirlog.coordinator.group.MemberMetadata;
 import io.weirlog.coordinator.group.Subscription;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.MirrorProblems;
 import io.weirlog.server.ProtoTimes;
@@ -171,9 +170,7 @@ public final class GroupRequests {
                 GroupTopics.partition(commit.getTopic(), commit.getTopicId(), commit.getPartition(), image),
                 commit.getNextOffset(),
                 commit.hasLeaderEpoch() ? OptionalInt.of(commit.getLeaderEpoch()) : OptionalInt.empty(),
-                commit.hasEpochReadFrom() && Feature.COMMITS_LOCATE_EPOCHS.isIn(image.featureLevel())
-                        ? commit.getNextOffset() - commit.getEpochReadFrom()
-                        : 0,
+                commit.hasEpochReadFrom() ? commit.getNextOffset() - commit.getEpochReadFrom() : 0,
                 commit.getNote());
     }
 

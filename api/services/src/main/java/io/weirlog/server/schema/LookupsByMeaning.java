@@ -1,7 +1,6 @@
 package io.weirlog.server.schema;
 
 import io.weirlog.coordinator.schemas.SchemaRefusal;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.schemas.ParsedSchema;
 import io.weirlog.schemas.SchemaLimits;
 import io.weirlog.server.request.ProblemException;
@@ -39,12 +38,9 @@ record LookupsByMeaning(SchemaCalls calls, SchemaWork work, MeaningSearch search
         }
     }
 
-    /// Of the registrations only Avro's go by meaning, because its generated classes write their references out. They
-    /// wait for the level at which a topic's readers may fetch the references of the version that they get instead.
+    /// Of the registrations only Avro's go by meaning, because its generated classes write their references out.
     private boolean goesByMeaning(LookUpSchemaRequest request) {
-        return !request.getAsRegistration()
-                || (request.getSchema().getType() == SchemaType.SCHEMA_TYPE_AVRO
-                        && calls.knows(Feature.SUBJECT_RIGHTS));
+        return !request.getAsRegistration() || request.getSchema().getType() == SchemaType.SCHEMA_TYPE_AVRO;
     }
 
     /// Repeats the lookup with the stored text, which also confirms that the subject still has it.

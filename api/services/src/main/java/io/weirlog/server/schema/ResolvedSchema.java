@@ -1,10 +1,8 @@
 package io.weirlog.server.schema;
 
 import io.weirlog.coordinator.schemas.SchemaChecks;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.v1.SchemaDefinition;
 import io.weirlog.v1.SchemaDependency;
-import io.weirlog.v1.SchemaMetadata;
 import io.weirlog.v1.SchemaType;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,12 +20,6 @@ record ResolvedSchema(SchemaDefinition given, List<Integer> referenceIds, List<S
         var schema = given.toBuilder();
         if (given.getType() == SchemaType.SCHEMA_TYPE_UNSPECIFIED) {
             schema.setType(SchemaType.SCHEMA_TYPE_AVRO);
-        }
-        if (given.hasMetadata() && !calls.knows(Feature.SCHEMA_METADATA)) {
-            if (!given.getMetadata().equals(SchemaMetadata.getDefaultInstance())) {
-                throw SchemaProblems.tooNew("the field 'metadata'");
-            }
-            schema.clearMetadata();
         }
         SchemaChecks.definition(SchemaMessages.definition(schema.build()));
         var dependencies = given.getReferencesCount() == 0

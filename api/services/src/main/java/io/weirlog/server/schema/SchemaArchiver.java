@@ -15,7 +15,6 @@ import io.weirlog.internal.v1.SchemaCoordinatorServiceGrpc;
 import io.weirlog.internal.v1.SchemaMergeCall;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreException;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ServerProblems;
@@ -249,9 +248,6 @@ public final class SchemaArchiver {
         var gaps = request.getBackup().isEmpty()
                 ? List.<String>of()
                 : load(new SchemaCopies(own.unguarded(), request.getBackup()), call);
-        if (!ports.calls().knows(Feature.SCHEMA_METADATA)) {
-            SchemaTransfers.refuseMetadata(call.getEntriesList());
-        }
         var merged = topic().isEmpty() && request.getValidateOnly()
                 ? new SchemaTransfers(new SchemaMachine(config.bytesMax())).merge(call.build(), _ -> {})
                 : ask(AskRegistryRequest.newBuilder().setMerge(call)).getMerged();

@@ -4,7 +4,6 @@ import io.weirlog.common.Futures;
 import io.weirlog.internal.v1.AskRegistryRequest;
 import io.weirlog.internal.v1.AskRegistryResponse;
 import io.weirlog.internal.v1.SchemaCoordinatorServiceGrpc;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.coordinator.CallsInFlight;
@@ -48,23 +47,7 @@ public final class SchemaCalls implements AutoCloseable {
 
     CompletableFuture<AskRegistryResponse> ask(UnaryOperator<AskRegistryRequest.Builder> call, long waitMillisMax) {
         var request = call.apply(AskRegistryRequest.newBuilder()).build();
-        if (Feature.SCHEMAS.isIn(topics.image().featureLevel())) {
-            return send(request, waitMillisMax);
-        }
-        return topics.newest().thenCompose(_ -> {
-            int level = topics.image().featureLevel();
-            return Feature.SCHEMAS.isIn(level)
-                    ? send(request, waitMillisMax)
-                    : ProblemException.failed(SchemaProblems.unsupported(level));
-        });
-    }
-
-    /// Returns whether the cluster has the feature. It blocks for up to a second before it says no.
-    boolean has(Feature feature) {
-        if (!feature.isIn(topics.image().featureLevel())) {
-            await(topics.newest());
-        }
-        return feature.isIn(topics.image().featureLevel());
+        return inFlight.untilClosed(calls.call(ASK, request, waitMillisMax));
     }
 
     /// As [#ask], but blocks.
@@ -79,11 +62,6 @@ public final class SchemaCalls implements AutoCloseable {
         } catch (CompletionException e) {
             throw Futures.cause(e) instanceof RuntimeException cause ? cause : e;
         }
-    }
-
-    /// Returns whether this broker knows that the cluster has the feature.
-    public boolean knows(Feature feature) {
-        return feature.isIn(topics.image().featureLevel());
     }
 
     boolean knowsTopic() {
@@ -104,10 +82,6 @@ public final class SchemaCalls implements AutoCloseable {
             }
             return exists;
         });
-    }
-
-    private CompletableFuture<AskRegistryResponse> send(AskRegistryRequest request, long waitMillisMax) {
-        return inFlight.untilClosed(calls.call(ASK, request, waitMillisMax));
     }
 
     @Override

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.weirlog.common.Futures;
 import io.weirlog.coordinator.schemas.SchemaRefusal;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ErrorReason;
@@ -71,19 +70,6 @@ public final class SchemaProblems {
 
     public static Problem off() {
         return ServerProblems.unsupported("the schema registry is off on this broker: set schemas.port");
-    }
-
-    static Problem unsupported(int featureLevel) {
-        return ServerProblems.unsupported(
-                "the schema registry needs feature level %d, and the cluster is at %d: run weirlog cluster upgrade"
-                        .formatted(Feature.SCHEMAS.since(), featureLevel));
-    }
-
-    /// @param what a part of the request that [Feature#SCHEMA_METADATA] brings
-    static SchemaRefusal tooNew(String what) {
-        return new SchemaRefusal(
-                SchemaRefusal.Reason.NOT_PERMITTED,
-                what + " needs feature level " + Feature.SCHEMA_METADATA.since() + ": run weirlog cluster upgrade");
     }
 
     static Problem timedOut(String message) {

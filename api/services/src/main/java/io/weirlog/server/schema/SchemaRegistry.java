@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.weirlog.coordinator.schemas.SchemaRefusal;
 import io.weirlog.internal.v1.AskRegistryResponse;
 import io.weirlog.internal.v1.SchemaAddition;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.request.ProblemException;
@@ -99,7 +98,7 @@ public final class SchemaRegistry {
             RegisterSchemaRequest request, ResolvedSchema schema, long deadlineNanos) {
         Candidate candidate;
         try {
-            candidate = Candidate.of(calls, work, schema, request.getNormalize());
+            candidate = Candidate.of(work, schema, request.getNormalize());
         } catch (SchemaRefusal refusal) {
             return addUnparsed(request, schema, refusal);
         }
@@ -120,7 +119,7 @@ public final class SchemaRegistry {
             var lookup = LookUpSchemaRequest.newBuilder().setSubject(request.getSubject());
             return unchanged(lookups.findUnparsed(lookup.build(), schema, refusal));
         }
-        if (schema.given().getText().isBlank() || !calls.has(Feature.SCHEMAS_AS_WRITTEN)) {
+        if (schema.given().getText().isBlank()) {
             throw refusal;
         }
         var addition = SchemaAddition.newBuilder()
@@ -139,7 +138,7 @@ public final class SchemaRegistry {
             if (!SchemaProblems.is(e, SchemaError.SCHEMA_ERROR_NOT_PERMITTED)) {
                 throw e;
             }
-            return tryToAdd(request, Candidate.of(calls, work, shorter, false), deadlineNanos);
+            return tryToAdd(request, Candidate.of(work, shorter, false), deadlineNanos);
         }
     }
 
@@ -152,7 +151,7 @@ public final class SchemaRegistry {
         if (own.isPresent()) {
             return unchanged(own.get());
         }
-        var other = lookups.existing(request.getSubject(), false, Candidate.of(calls, work, shorter, false));
+        var other = lookups.existing(request.getSubject(), false, Candidate.of(work, shorter, false));
         if (Subjects.isForKeys(request.getSubject())) {
             return other.isPresent() ? unchanged(other.get()) : addKey(request, candidate, shorter, deadlineNanos);
         }
@@ -188,7 +187,7 @@ public final class SchemaRegistry {
             return unchanged(known.get());
         }
         var stored = schema.withText(known.get().getSchema().getText());
-        return tryToAdd(request, Candidate.of(calls, work, stored, false), deadlineNanos);
+        return tryToAdd(request, Candidate.of(work, stored, false), deadlineNanos);
     }
 
     private boolean isLatest(SchemaVersion version) {
@@ -216,7 +215,7 @@ public final class SchemaRegistry {
 
     /// Applies the setting `normalize`. An import keeps its text.
     private RegisterSchemaRequest withSettings(RegisterSchemaRequest request) {
-        if (request.getNormalize() || request.hasId() || !calls.knows(Feature.SCHEMA_METADATA)) {
+        if (request.getNormalize() || request.hasId()) {
             return request;
         }
         var subject = GetSchemaSettingsRequest.newBuilder().setSubject(request.getSubject());
@@ -307,8 +306,8 @@ public final class SchemaRegistry {
 
     public CompletableFuture<CheckCompatibilityResponse> check(CheckCompatibilityRequest request) {
         return work.submit(request.getSerializedSize(), () -> {
-            var candidate = Candidate.of(
-                    calls, work, ResolvedSchema.of(calls, request.getSubject(), request.getSchema()), false);
+            var candidate =
+                    Candidate.of(work, ResolvedSchema.of(calls, request.getSubject(), request.getSchema()), false);
             var predecessors = calls.await(
                             call -> call.setPredecessors(request.toBuilder().clearSchema()))
                     .getPredecessors();
@@ -370,12 +369,6 @@ public final class SchemaRegistry {
 
     public CompletableFuture<AlterSchemaSettingsResponse> alter(AlterSchemaSettingsRequest request) {
         var identified = request.toBuilder().setRequestId(requestId(request.getRequestId()));
-        if (!calls.knows(Feature.SCHEMA_METADATA)) {
-            if (request.getNormalize()) {
-                return ProblemException.failed(SchemaProblems.of(SchemaProblems.tooNew("the config 'normalize'")));
-            }
-            identified.clearNormalization();
-        }
         return calls.ask(call -> call.setAlterSettings(identified)).thenApply(AskRegistryResponse::getAltered);
     }
 

@@ -1,7 +1,6 @@
 package io.weirlog.server.schema;
 
 import io.weirlog.coordinator.KeyedRecord;
-import io.weirlog.coordinator.schemas.Definition;
 import io.weirlog.coordinator.schemas.SchemaMachine;
 import io.weirlog.coordinator.schemas.SchemaMerge;
 import io.weirlog.coordinator.schemas.SchemaRecord;
@@ -54,26 +53,6 @@ final class SchemaTransfers {
         unsavedBytes = 0;
         isComplete = true;
         return entries;
-    }
-
-    /// Refuses entries that version 0.4.0 could not keep. The level of a backup's checkpoint does not rule them out,
-    /// because the registry's uploads may be newer than it.
-    static void refuseMetadata(List<SchemaEntryRecord> entries) {
-        for (var entry : entries) {
-            var record = decode(entry);
-            if (record instanceof SchemaRecord.Id id
-                    && id.schema().flatMap(Definition::metadata).isPresent()) {
-                throw tooNew("the backup's schema " + id.id() + ", which has metadata,");
-            }
-            if (record instanceof SchemaRecord.Settings values
-                    && values.settings().normalize().isPresent()) {
-                throw tooNew("the backup's config 'normalize'");
-            }
-        }
-    }
-
-    private static ProblemException tooNew(String what) {
-        return new ProblemException(SchemaProblems.of(SchemaProblems.tooNew(what)));
     }
 
     private static SchemaRecord decode(SchemaEntryRecord entry) {

@@ -41,7 +41,7 @@ final class VersionLookups {
         var serialized = schema.withText(candidate.parsed().serialized().orElseThrow());
         Candidate descriptor;
         try {
-            descriptor = Candidate.of(calls, work, serialized, false);
+            descriptor = Candidate.of(work, serialized, false);
         } catch (SchemaRefusal _) {
             // The descriptor can exceed a limit that the text keeps.
             return Optional.empty();
@@ -67,7 +67,7 @@ final class VersionLookups {
     LookUpSchemaResponse lookUp(LookUpSchemaRequest request, ResolvedSchema schema) {
         Candidate candidate;
         try {
-            candidate = Candidate.of(calls, work, schema, request.getNormalize());
+            candidate = Candidate.of(work, schema, request.getNormalize());
         } catch (SchemaRefusal refusal) {
             return LookUpSchemaResponse.newBuilder()
                     .setVersion(findUnparsed(request, schema, refusal))
@@ -106,8 +106,7 @@ final class VersionLookups {
             return search(own, request, candidate);
         }
         Supplier<SchemaVersion> shorter = () -> find(
-                request,
-                Candidate.of(calls, work, schema.withText(abbreviation.get().text()), false));
+                request, Candidate.of(work, schema.withText(abbreviation.get().text()), false));
         return abbreviation.get().fitsSource()
                 ? search(() -> either(own, shorter), request, candidate)
                 : either(() -> search(own, request, candidate), shorter);

@@ -4,7 +4,6 @@ import io.grpc.Status;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.transaction.TransactionReply;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
@@ -167,13 +166,6 @@ public final class TransactionProblems {
                 Status.Code.CANCELLED,
                 ErrorReason.ERROR_REASON_UNSPECIFIED,
                 "this attempt was abandoned: the client disconnected");
-    }
-
-    /// Returns the error for a feature above the cluster's feature level, which older nodes could not handle.
-    public static Problem unsupported(String what, Feature feature, int featureLevel) {
-        return ServerProblems.unsupported(
-                "%s need feature level %d, and the cluster works at %d: once all nodes run a version that supports it, raise the level with: weirlog cluster upgrade"
-                        .formatted(what, feature.since(), featureLevel));
     }
 
     /// Names a partition in messages: by its topic's name, unless the topic is gone.

@@ -17,7 +17,6 @@ import io.weirlog.internal.v1.TransactionCoordinatorServiceGrpc;
 import io.weirlog.internal.v1.WriteBegun;
 import io.weirlog.internal.v1.WriteDone;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.record.TransactionMarker.Outcome;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
@@ -245,18 +244,16 @@ public final class TransactionRpcs {
             return wrong("an invalid request id or partition");
         }
         var write = new WriteKey(id.get(), request.getContentHash());
-        boolean idsPerUser = Feature.REQUEST_IDS_PER_USER.isIn(image.featureLevel());
         return new Read.Request<>(
                 request.getFindOnly()
-                        ? new TransactionRequest.FindWrite(write, user(), idsPerUser)
+                        ? new TransactionRequest.FindWrite(write, user())
                         : new TransactionRequest.BeginWrite(
                                 writer(request),
                                 write,
                                 request.getTimeoutMillis(),
                                 partitions.get(),
                                 request.getWaitMillisMax(),
-                                user(),
-                                idsPerUser));
+                                user()));
     }
 
     private static BeginWriteResponse begun(TransactionReply reply) {

@@ -52,7 +52,8 @@ public final class LoneBroker implements AutoCloseable {
     /// The events that the controllers have, and this broker gets when it asks for the newest metadata.
     private final List<MetadataEvent> unheard = new ArrayList<>();
 
-    private MetadataState metadata = MetadataState.EMPTY;
+    private MetadataState metadata =
+            MetadataState.EMPTY.evolve(new MetadataEvent.FeatureLevelFinalized(FeatureRange.SUPPORTED.max()));
 
     public LoneBroker(Path folder) throws Exception {
         this(folder, new FileStorage());
@@ -136,11 +137,6 @@ public final class LoneBroker implements AutoCloseable {
     private static PartitionImage image(int number, BrokerId leader, int epoch) {
         var replicas = leader.equals(SELF) ? List.of(SELF) : List.of(SELF, leader);
         return new PartitionImage(number, replicas, replicas, Optional.of(leader), new LeaderEpoch(epoch), epoch);
-    }
-
-    /// From now on the cluster can do all that this version can.
-    public void raiseFeatureLevel() {
-        apply(List.of(new MetadataEvent.FeatureLevelFinalized(FeatureRange.SUPPORTED.max())));
     }
 
     /// Opens a recovery, and records a fork of the topic's first partition of which this broker does not hear yet.

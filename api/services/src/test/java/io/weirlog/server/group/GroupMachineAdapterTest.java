@@ -34,7 +34,7 @@ class GroupMachineAdapterTest {
 
     private final GroupMachineAdapter machine = new GroupMachineAdapter(
             new GroupMachine(GroupConfig.DEFAULT, GroupConfig.DEFAULT::memoryBytes),
-            () -> new Topics(1, Map.of(), false).withKafkaGroups(true).withStoredMembers(true));
+            () -> new Topics(1, Map.of(), false));
     private long nowMillis;
     private long requests;
     private long uncommitted;

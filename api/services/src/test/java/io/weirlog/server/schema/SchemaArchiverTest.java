@@ -4,11 +4,6 @@ import static io.weirlog.server.SomeBrokers.relayTo;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
-import io.weirlog.coordinator.schemas.Definition;
-import io.weirlog.coordinator.schemas.Metadata;
-import io.weirlog.coordinator.schemas.Policy;
-import io.weirlog.coordinator.schemas.SchemaRecord;
 import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.server.config.NodeConfig;
@@ -17,12 +12,9 @@ import io.weirlog.server.coordinator.LoneBroker;
 import io.weirlog.server.coordinator.TopicCreation;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.RelayedRpc;
-import io.weirlog.server.request.ProblemException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -30,30 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SchemaArchiverTest {
-    private static void check(SchemaRecord record) {
-        SchemaTransfers.refuseMetadata(List.of(SchemaRecordCodec.entry(SchemaRecordCodec.encode(record))));
-    }
-
-    private static SchemaRecord schema(Optional<Metadata> metadata) {
-        var schema = new Definition(Definition.Type.AVRO, "\"int\"", List.of(), metadata);
-        return new SchemaRecord.Id(7, ByteString.copyFrom(new byte[32]), Optional.of(schema));
-    }
-
-    private static SchemaRecord settings(Optional<Boolean> normalize) {
-        return new SchemaRecord.Settings("a", new Policy(Optional.of(Policy.Level.FULL), Optional.empty(), normalize));
-    }
-
-    @Test
-    void aBackupsMetadataAndNormalizeNeedTheirFeatureLevel() {
-        check(schema(Optional.empty()));
-        check(settings(Optional.empty()));
-        var owned = schema(Optional.of(new Metadata(Map.of("owner", "shop"), Map.of())));
-        for (var record : List.of(owned, settings(Optional.of(true)))) {
-            var refusal =
-                    assertThrows(ProblemException.class, () -> check(record)).problem();
-            assertTrue(refusal.getMessage().contains("needs feature level 5"), refusal::getMessage);
-        }
-    }
 
     /// Checkpoints and uploads of records without schemas go on after an IOException, and after no other.
     @Test

@@ -8,16 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.memory.HeapAccount;
-import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.MetadataClient;
-import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.coordinator.CoordinatorCalls;
 import io.weirlog.server.coordinator.LoneBroker;
 import io.weirlog.server.coordinator.TopicCreation;
-import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.ProblemException;
@@ -31,7 +27,6 @@ import io.weirlog.v1.SchemaError;
 import io.weirlog.v1.SchemaMode;
 import io.weirlog.v1.SchemaType;
 import io.weirlog.v1.SchemaVersion;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -44,7 +39,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The texts that the registry stores before and after the feature level rises to 5.
+/// The texts that the registry stores, beside those that version 0.4.0 has stored.
 @Timeout(180)
 class SchemasAsWrittenTest {
     private static final String ORDER = "syntax = 'proto3'; message Order { %s message Paid {} message Refunded {} }";
@@ -62,10 +57,6 @@ class SchemasAsWrittenTest {
     @AutoClose
     private Relay relay;
 
-    /// The metadata as the broker that parses sees them.
-    @AutoClose
-    private final LocalFeed feed = new LocalFeed();
-
     private SchemaCache cache;
     private SchemaRegistry registry;
 
@@ -73,7 +64,6 @@ class SchemasAsWrittenTest {
     void start() throws Exception {
         broker = new LoneBroker(folder);
         relay = relayTo(Optional.empty(), 1);
-        broker.raiseFeatureLevel();
         var executor = broker.executor();
         var topics = broker.topics();
         MetadataClient metadata = _ -> CompletableFuture.completedFuture(new MetadataReply.Done(1));
@@ -84,18 +74,10 @@ class SchemasAsWrittenTest {
         broker.create(InternalTopics.SCHEMAS, 1);
         var creation = new TopicCreation(SchemaKind.TOPIC, topics, metadata, _ -> {}, executor);
         var calls = new SchemaCalls(
-                new TopicLookup(
-                        feed, LoneBroker.SELF, () -> CompletableFuture.failedFuture(new IOException()), executor),
-                new CoordinatorCalls<>(topics, coordinators, creation, relay, RelayedRpc.SCHEMAS, executor));
+                topics, new CoordinatorCalls<>(topics, coordinators, creation, relay, RelayedRpc.SCHEMAS, executor));
         var work = new SchemaWork(true, executor);
         cache = new SchemaCache(HeapAccount.unlimited(), calls, work, 1 << 20);
         registry = new SchemaRegistry(calls, work, cache, () -> true);
-        setLevel(4);
-    }
-
-    private void setLevel(int level) {
-        var event = new MetadataEvent.FeatureLevelFinalized(level);
-        feed.publish(MetadataState.EMPTY.evolve(event), List.of(event));
     }
 
     private static SchemaDefinition proto(String text) {
@@ -115,6 +97,12 @@ class SchemasAsWrittenTest {
 
     private SchemaVersion register(String subject, String text) {
         return register(request(subject, text));
+    }
+
+    /// Stores the schema as version 0.4.0 did.
+    private SchemaVersion registerShorter(String subject, String writtenOut) {
+        var text = writtenOut.replace("repeated LabelsEntry", "map<string, string>");
+        return register(subject, text.replaceFirst(" message LabelsEntry \\{.*?}", ""));
     }
 
     private SchemaVersion lookUp(String subject, String text) {
@@ -145,9 +133,8 @@ class SchemasAsWrittenTest {
 
     @Test
     void writtenOutEntriesGetAnIdOfTheirOwnUnlessTheClientNormalizes() {
-        var old = register("orders", WRITTEN_OUT);
+        var old = registerShorter("orders", WRITTEN_OUT);
         assertEquals(old, register("orders", MAP));
-        setLevel(5);
         var own = register("orders", WRITTEN_OUT);
         assertNotEquals(old.getId(), own.getId());
         assertTrue(own.getSchema().getText().contains("message LabelsEntry"), own::toString);
@@ -163,10 +150,9 @@ class SchemasAsWrittenTest {
 
     @Test
     void clientsThatAnEarlierVersionServedKeepTheirAnswers() {
-        var old = register("orders", WRITTEN_OUT);
+        var old = registerShorter("orders", WRITTEN_OUT);
         setMode("imports", SchemaMode.SCHEMA_MODE_IMPORT);
-        var imported = register(request("imports", WRITTEN_OUT).setId(50).setVersion(1));
-        setLevel(5);
+        var imported = register(request("imports", MAP).setId(50).setVersion(1));
         assertEquals(
                 imported, register(request("imports", WRITTEN_OUT).setId(50).setVersion(1)));
         assertEquals(old, lookUp("orders", WRITTEN_OUT));
@@ -186,9 +172,8 @@ class SchemasAsWrittenTest {
     }
 
     @Test
-    void aKeyKeepsItsIdWhenTheLevelRises() {
-        var old = register("orders-key", WRITTEN_OUT);
-        setLevel(5);
+    void aKeyKeepsTheIdOfItsShorterForm() {
+        var old = registerShorter("orders-key", WRITTEN_OUT);
         assertEquals(old, register("orders-key", WRITTEN_OUT));
         assertEquals(old, lookUp("orders-key", WRITTEN_OUT));
         var fresh = register("fresh-key", WRITTEN_OUT);
@@ -199,8 +184,7 @@ class SchemasAsWrittenTest {
 
     @Test
     void aKeyKeepsItsIdAfterASoftDeletion() {
-        var old = register("orders-key", WRITTEN_OUT);
-        setLevel(5);
+        var old = registerShorter("orders-key", WRITTEN_OUT);
         var fresh = register("fresh-key", WRITTEN_OUT);
         for (var version : List.of(old, fresh)) {
             delete(version);
@@ -212,8 +196,7 @@ class SchemasAsWrittenTest {
     @Test
     void anotherWriterOfAKeyDoesNotMoveTheIdThatALookupFinds() {
         var sent = WRITTEN_OUT.replace("labels = 1;", "labels = 1; bool gift = 2;");
-        var old = register("orders-key", sent);
-        setLevel(5);
+        var old = registerShorter("orders-key", sent);
         assertEquals(old, register("orders-key", WRITTEN_OUT.replace("repeated", "bool gift = 2; repeated")));
         assertEquals(old, lookUp("orders-key", sent));
     }
@@ -222,7 +205,6 @@ class SchemasAsWrittenTest {
     void aKeyDoesNotGetAVersionWithOtherIndexes() {
         var mapLast = "syntax = 'proto3'; message Order { message Paid {} message Refunded {}"
                 + " map<string, string> labels = 1; }";
-        setLevel(5);
         var other = register("orders-key", mapLast);
         assertNotEquals(other.getId(), register("orders-key", WRITTEN_OUT).getId());
     }
@@ -230,8 +212,7 @@ class SchemasAsWrittenTest {
     /// The import stands for version 0.5.0, which added the written-out form to the subjects of keys too.
     @Test
     void aKeyThatHasMovedToTheWrittenOutFormStaysUntilThatIsDeleted() {
-        var old = register("orders-key", WRITTEN_OUT);
-        setLevel(5);
+        var old = registerShorter("orders-key", WRITTEN_OUT);
         setMode("orders-key", SchemaMode.SCHEMA_MODE_IMPORT);
         var moved = register(request("orders-key", WRITTEN_OUT).setId(50).setVersion(2));
         setMode("orders-key", SchemaMode.SCHEMA_MODE_READWRITE);
@@ -252,8 +233,7 @@ class SchemasAsWrittenTest {
     @Test
     void eachRegistrationThatGetsAVersionAtRiskWarns() {
         var risk = List.of("MESSAGE_INDEX_AMBIGUOUS: clients disagree on the index of Order.Paid, Order.Refunded");
-        assertEquals(risk, warnings("orders", WRITTEN_OUT), "below level 5");
-        setLevel(5);
+        registerShorter("orders", WRITTEN_OUT);
         assertEquals(risk, warnings("texts", MAP), "new");
         assertEquals(risk, warnings("texts", MAP), "repeated");
         setMode("orders", SchemaMode.SCHEMA_MODE_READONLY);
@@ -270,8 +250,7 @@ class SchemasAsWrittenTest {
     @Test
     void aVersionWithTheSendersIndexesGoesBeforeTheShorterForm() {
         var sent = WRITTEN_OUT.replace("labels = 1;", "labels = 1; bool gift = 2;");
-        var old = register("orders", sent);
-        setLevel(5);
+        var old = registerShorter("orders", sent);
         assertEquals(old, lookUp("orders", sent));
         var reordered = register("orders", WRITTEN_OUT.replace("repeated", "bool gift = 2; repeated"));
         assertNotEquals(old.getId(), reordered.getId());
@@ -304,28 +283,23 @@ class SchemasAsWrittenTest {
     }
 
     @Test
-    void anAvroProducerGetsAVersionWithReferencesOnlyOnceItsReadersMayFetchThem() {
+    void anAvroProducerGetsAVersionWithReferences() {
         var money = "{'type':'fixed','name':'Money','size':8}";
         var prices = "{'type':'array','items':%s}";
         register(avro("money", money));
-        for (var subject : List.of("before", "after")) {
-            var request = avro(subject, prices.formatted("'Money'"));
-            request.getSchemaBuilder()
-                    .addReferencesBuilder()
-                    .setName("Money")
-                    .setSubject("money")
-                    .setVersion(1);
-            register(request);
-        }
-        assertEquals(2, register(avro("before", prices.formatted(money))).getVersion());
-        setLevel(5);
-        assertEquals(2, register(avro("before", prices.formatted(money))).getVersion());
-        assertEquals(1, register(avro("after", prices.formatted(money))).getVersion());
+        var request = avro("prices", prices.formatted("'Money'"));
+        request.getSchemaBuilder()
+                .addReferencesBuilder()
+                .setName("Money")
+                .setSubject("money")
+                .setVersion(1);
+        register(request);
+        assertEquals(1, register(avro("prices", prices.formatted(money))).getVersion());
     }
 
     /// Registers a schema after its import, as Java's serializer does at each start.
-    private SchemaVersion registerWithImport(String messages) {
-        var imported = register("order.proto", WRITTEN_OUT);
+    private SchemaVersion registerWithImport(String order, String messages) {
+        var imported = register("order.proto", order);
         var request = request("carts", "syntax = 'proto3'; import 'order.proto'; " + messages);
         request.getSchemaBuilder()
                 .addReferencesBuilder()
@@ -339,18 +313,13 @@ class SchemasAsWrittenTest {
     void producersWhoseImportHasEntriesKeepTheirVersions() {
         var first = "message Cart { Order order = 1; }";
         var second = first + " message Later {}";
-        var before = List.of(registerWithImport(first), registerWithImport(second));
-        setLevel(5);
-        assertEquals(before, List.of(registerWithImport(first), registerWithImport(second)));
+        var before = List.of(registerWithImport(MAP, first), registerWithImport(MAP, second));
+        assertEquals(before, List.of(registerWithImport(WRITTEN_OUT, first), registerWithImport(WRITTEN_OUT, second)));
     }
 
     @Test
-    void textsThatAnEarlierVersionCannotParseWaitForTheLevel() {
+    void storesTextsThatProtocWouldRefuse() {
         var texts = List.of("edition = '2023'; message A {}", "package pg-1; message A {}", "option (mine) = 1;");
-        for (var text : texts) {
-            refused(SchemaError.SCHEMA_ERROR_INVALID_SCHEMA, "feature level 5", () -> register(text, text));
-        }
-        setLevel(5);
         texts.forEach(text -> assertEquals(register(text, text), lookUp(text, text)));
     }
 
@@ -358,8 +327,6 @@ class SchemasAsWrittenTest {
     void onlyAnImportStoresATextThatTheParserRefuses() {
         setMode("groups", SchemaMode.SCHEMA_MODE_IMPORT);
         var request = request("groups", GROUP).setId(60);
-        refused(SchemaError.SCHEMA_ERROR_INVALID_SCHEMA, "groups", () -> register(request));
-        setLevel(5);
         refused(SchemaError.SCHEMA_ERROR_INVALID_SCHEMA, "groups", () -> register("other", GROUP));
         refused(SchemaError.SCHEMA_ERROR_INVALID_SCHEMA, "groups", () -> lookUp("other", GROUP));
         refused(
@@ -376,20 +343,12 @@ class SchemasAsWrittenTest {
     }
 
     @Test
-    void metadataAndTheConfigNormalizeWaitForLevelFive() {
+    void storesMetadataAndTheConfigNormalize() {
         var owned = request("owned", MAP);
         owned.getSchemaBuilder().getMetadataBuilder().putProperties("owner", "shop");
         var normalize = AlterSchemaSettingsRequest.newBuilder().setNormalize(true);
-        for (var call : List.<Executable>of(
-                () -> register(owned), () -> SchemaCalls.await(registry.alter(normalize.build())))) {
-            var refusal = assertThrows(ProblemException.class, call).problem();
-            assertTrue(refusal.getMessage().contains("needs feature level 5"), refusal::getMessage);
-        }
-        SchemaCalls.await(registry.alter(normalize.setNormalize(false).build()));
 
-        setLevel(5);
-        var altered =
-                SchemaCalls.await(registry.alter(normalize.setNormalize(true).build()));
+        var altered = SchemaCalls.await(registry.alter(normalize.build()));
         assertFalse(altered.getPrevious().hasNormalize());
         assertEquals(
                 owned.getSchema().getMetadata(), register(owned).getSchema().getMetadata());

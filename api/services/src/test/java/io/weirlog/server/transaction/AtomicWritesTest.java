@@ -75,7 +75,6 @@ class AtomicWritesTest {
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
         broker = new LoneBroker(folder);
-        broker.raiseFeatureLevel();
         broker.create("orders", 3);
         broker.create("bills", 1);
         broker.create(InternalTopics.TRANSACTIONS, 4);

@@ -50,7 +50,6 @@ class CoordinationTest {
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
         broker = new LoneBroker(folder);
-        broker.raiseFeatureLevel();
         topic = broker.create("orders", 4);
         broker.create(InternalTopics.TRANSACTIONS, 2);
         coordinate(leaders);

@@ -54,7 +54,6 @@ class PartitionConfirmationsTest {
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
         broker = new LoneBroker(folder);
-        broker.raiseFeatureLevel();
         topic = broker.create("orders", 3);
         broker.create(InternalTopics.TRANSACTIONS, 1);
         coordinators = broker.coordinate(new TransactionKind(

@@ -32,7 +32,6 @@ class TransactionListingTest {
     void aPartitionWithoutALeaderIsAProblem(@TempDir Path folder) throws Exception {
         try (var relay = relayTo(Optional.empty(), 1);
                 var broker = new LoneBroker(folder)) {
-            broker.raiseFeatureLevel();
             broker.create(InternalTopics.TRANSACTIONS, 2);
             var coordinators = broker.coordinate(new TransactionKind(
                     SomeConfigs.AMPLE,

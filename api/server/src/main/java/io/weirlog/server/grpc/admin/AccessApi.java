@@ -134,7 +134,6 @@ public final class AccessApi {
     }
 
     private CompletableFuture<CreateUserResponse> createUser(CreateUserRequest request) {
-        checkNewName(request.getName());
         var credentials = AccessTranslation.credentials(request.getVerifiersList(), access.clock());
         return proposals.propose(
                 request.getRequestId(),
@@ -163,7 +162,6 @@ public final class AccessApi {
     }
 
     private CompletableFuture<CreateTokenResponse> createToken(CreateTokenRequest request) {
-        checkNewName(request.getUser());
         var token = new AccessToken(
                 request.getUser(),
                 AccessTranslation.secret(request.getSha256()),
@@ -242,12 +240,6 @@ public final class AccessApi {
                 index -> AlterCapacityQuotaResponse.newBuilder()
                         .setMetadataIndex(index)
                         .build());
-    }
-
-    private void checkNewName(String user) {
-        access.newNameProblem(user).ifPresent(problem -> {
-            throw new IllegalArgumentException(problem);
-        });
     }
 
     /// Refuses a request that cannot be translated.

@@ -172,7 +172,7 @@ final class AccessLists {
         var decisions = image.access().decisions();
         var roles = Set.copyOf(claimed);
         var host = AccessTranslation.address(request.getHost());
-        var explained = FixedRights.needsLiteralRule(image, operation, resource.type(), resource.name())
+        var explained = FixedRights.needsLiteralRule(operation, resource.type(), resource.name())
                 ? decisions.explainLiteral(request.getPrincipal(), roles, host, operation, resource)
                 : decisions.explain(request.getPrincipal(), roles, host, operation, resource.type(), resource.name());
         // Without a user, the missing rule is one for the first role.

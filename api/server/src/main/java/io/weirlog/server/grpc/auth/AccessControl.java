@@ -115,11 +115,6 @@ public final class AccessControl implements AutoCloseable {
         return authenticator;
     }
 
-    /// Returns why no password or token may be created for this name; empty if they may.
-    public Optional<String> newNameProblem(String user) {
-        return enforced.flatMap(_ -> fixed.newNameProblem(user));
-    }
-
     /// Returns the rights that do not depend on access rules.
     public FixedRights fixed() {
         return fixed;

@@ -3,7 +3,6 @@ package io.weirlog.server.grpc.schema;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.weirlog.internal.v1.ReferringSubjectsCall;
 import io.weirlog.metadata.access.Operation;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.schema.SchemaCalls;
@@ -36,7 +35,7 @@ final class ReferenceRights {
     /// Must be created on the call's thread.
     ReferenceRights(boolean isOn, SchemaCalls calls) {
         this.calls = calls;
-        this.follows = isOn && calls.knows(Feature.SUBJECT_RIGHTS);
+        this.follows = isOn;
     }
 
     /// Returns the answer of `call` if the caller has the right. Otherwise it returns that of `read`, if a subject of

@@ -4,7 +4,6 @@ import io.grpc.ServerServiceDefinition;
 import io.weirlog.coordinator.queue.message.Receipt;
 import io.weirlog.coordinator.transaction.TransactionReply;
 import io.weirlog.coordinator.transaction.TransactionRequest;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.coordinator.CoordinatorCall;
@@ -18,24 +17,19 @@ import io.weirlog.server.transaction.AtomicWrites;
 import io.weirlog.server.transaction.HeldRequest;
 import io.weirlog.server.transaction.LostMarkers;
 import io.weirlog.server.transaction.TransactionListing;
-import io.weirlog.server.transaction.TransactionProblems;
 import io.weirlog.server.transaction.TransactionRpcs;
 import io.weirlog.server.transaction.WritePlans;
 import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.AbortTransactionResponse;
-import io.weirlog.v1.DeleteTransactionalIdRequest;
-import io.weirlog.v1.DeleteTransactionalIdResponse;
 import io.weirlog.v1.DescribeTransactionRequest;
 import io.weirlog.v1.DescribeTransactionResponse;
 import io.weirlog.v1.InitTransactionsRequest;
 import io.weirlog.v1.InitTransactionsResponse;
 import io.weirlog.v1.ListTransactionsRequest;
 import io.weirlog.v1.ListTransactionsResponse;
-import io.weirlog.v1.Problem;
 import io.weirlog.v1.TransactionServiceGrpc;
 import io.weirlog.v1.WriteRequest;
 import io.weirlog.v1.WriteResponse;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -80,22 +74,15 @@ public final class TransactionApi {
                 .async(TransactionServiceGrpc.getListTransactionsMethod(), this::listTransactions)
                 .async(TransactionServiceGrpc.getDescribeTransactionMethod(), this::describeTransaction)
                 .async(TransactionServiceGrpc.getAbortTransactionMethod(), this::abortTransaction)
-                .async(TransactionServiceGrpc.getDeleteTransactionalIdMethod(), this::deleteTransactionalId)
+                .async(
+                        TransactionServiceGrpc.getDeleteTransactionalIdMethod(),
+                        request -> call(TransactionRpcs.DELETE, request))
                 .build();
-    }
-
-    private Optional<Problem> unsupported() {
-        var level = topics.image().featureLevel();
-        return Feature.TRANSACTIONS.isIn(level)
-                ? Optional.empty()
-                : Optional.of(TransactionProblems.unsupported("transactions", Feature.TRANSACTIONS, level));
     }
 
     private <M, A> CompletableFuture<A> call(
             CoordinatorCall<M, A, TransactionRequest, TransactionReply> call, M request) {
-        return unsupported()
-                .<CompletableFuture<A>>map(ProblemException::failed)
-                .orElseGet(() -> calls.callFromHere(call, request, ServiceBuilder.waitMillis(WAIT_MILLIS_DEFAULT)));
+        return calls.callFromHere(call, request, ServiceBuilder.waitMillis(WAIT_MILLIS_DEFAULT));
     }
 
     /// Adds a request id if there is none, so that a retried request does not fence its own first attempt.
@@ -129,29 +116,12 @@ public final class TransactionApi {
         if (request.getTopic().isEmpty() && !request.hasPartition() && !request.hasProducerId()) {
             return call(TransactionRpcs.ABORT, request);
         }
-        ProblemException.throwIfPresent(unsupported());
         return lostMarkers
                 .abort(request, CallRights.current())
                 .thenApply(_ -> AbortTransactionResponse.getDefaultInstance());
     }
 
-    /// Checks the feature level first, because a coordinator of an older version does not know this call.
-    private CompletableFuture<DeleteTransactionalIdResponse> deleteTransactionalId(
-            DeleteTransactionalIdRequest request) {
-        var level = topics.image().featureLevel();
-        if (!Feature.TRANSACTIONAL_ID_DELETION.isIn(level)) {
-            throw new ProblemException(TransactionProblems.unsupported(
-                    "deletions of transactional ids", Feature.TRANSACTIONAL_ID_DELETION, level));
-        }
-        return call(TransactionRpcs.DELETE, request);
-    }
-
     private CompletableFuture<WriteResponse> write(WriteRequest request) {
-        ProblemException.throwIfPresent(unsupported());
-        var level = topics.image().featureLevel();
-        if (request.hasReceipts() && !Feature.QUEUES.isIn(level)) {
-            throw new ProblemException(TransactionProblems.unsupported("queues", Feature.QUEUES, level));
-        }
         authorizeJobs(request, CallRights.current());
         var held = new HeldRequest(memory, request.getSerializedSize());
         return topics.onceKnown(WritePlans.names(request), () -> write(request, held::release));

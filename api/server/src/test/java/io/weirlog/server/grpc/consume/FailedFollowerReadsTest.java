@@ -63,7 +63,7 @@ class FailedFollowerReadsTest {
     void aReplicaThatIsOutOfService() throws Exception {
         new LedPartition(folder, List.of(SELF)).close();
         // A file of an unknown version keeps the log from being opened.
-        SmallFiles.replace(new FileStorage(), folder.resolve("orders-0/cleaner-offset.deleted"), "9\n0\n");
+        SmallFiles.replace(new FileStorage(), folder.resolve("orders-0/dropped-deletes"), "9\n0\n");
         try (var led = new LedPartition(folder, List.of(SELF))) {
             assertInstanceOf(ReadRefusal.StorageFailed.class, refusal(led));
             follow(led);
