@@ -174,11 +174,6 @@ public final class ServerProblems {
                         + "): try again");
     }
 
-    /// Returns the error for an unclean election that would lose more records than necessary.
-    public static Problem avoidableLoss(String message) {
-        return Problems.problem(Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_WOULD_LOSE_RECORDS, message);
-    }
-
     /// Returns the error for an unclean election that is refused until all unfenced replicas report their log ends.
     ///
     /// @param contacts ends the message with the brokers' addresses and last errors

@@ -75,7 +75,7 @@ record ControllerJoin(NodeConfig config, MetadataQuorum member, NodeConnections 
                     .voter(config.nodeId())
                     .filter(own -> own.endpoint().host().equals("localhost"))
                     .map(own -> ". They know this one as " + own.endpoint()
-                            + ": if they are on other machines, they need version 0.5.0 and its name in"
+                            + ": if they are on other machines, they need its name in"
                             + " controller.quorum")
                     .orElse("");
         } catch (MetadataUnavailableException | IllegalStateException _) {

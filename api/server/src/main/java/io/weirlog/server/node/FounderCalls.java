@@ -81,8 +81,6 @@ final class FounderCalls {
                 : BrokerLinks.describe(failure);
     }
 
-    /// A controller before 0.5.0 cannot compare, and passes, because [VoterCalls#ask] does not fail for it.
-    ///
     /// @throws ExecutionException if the comparison of `cluster.id` got no answer
     private Optional<String> mistake(BrokerId id, Endpoint address, DescribeQuorumResponse answer)
             throws InterruptedException, ExecutionException {

@@ -2,7 +2,6 @@ package io.weirlog.server.grpc.admin;
 
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
-import io.grpc.Context;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.common.TopicId;
@@ -142,7 +141,7 @@ public final class AdminApi {
         var fixed = request.getName().equals(InternalTopics.DELAYED)
                 ? Sets.union(KEEPING_CONFIGS, DelayedTopic.FIXED_CONFIGS.keySet())
                 : KEEPING_CONFIGS;
-        if (isInternal(request.getName()) && fixed.stream().anyMatch(key -> names(request, key))) {
+        if (InternalTopics.isInternal(request.getName()) && fixed.stream().anyMatch(key -> names(request, key))) {
             throw new ProblemException(ServerProblems.internalTopic(request.getName()));
         }
         return request.hasIfMirror()
@@ -163,12 +162,8 @@ public final class AdminApi {
                 || request.getDeleteConfigsList().contains(config);
     }
 
-    private boolean isInternal(String topic) {
-        return InternalTopics.isInternal(topic);
-    }
-
     private CompletableFuture<CreatePartitionsResponse> createPartitions(CreatePartitionsRequest request) {
-        if (isInternal(request.getName())) {
+        if (InternalTopics.isInternal(request.getName())) {
             // The partition count maps groups and transactional ids to partitions, so a change would misplace them.
             throw new ProblemException(ServerProblems.internalTopic(request.getName()));
         }
@@ -197,20 +192,9 @@ public final class AdminApi {
     }
 
     private CompletableFuture<CreateTopicResponse> createTopic(CreateTopicRequest request) {
-        var name = request.getName();
-        if (!InternalTopics.isInternal(name)) {
-            return createClientTopic(request);
+        if (InternalTopics.isInternal(request.getName())) {
+            throw new ProblemException(ServerProblems.internalTopic(request.getName()));
         }
-        // Earlier feature levels allow the name. Refresh the metadata, in case the cluster has been upgraded since.
-        return topics.newest()
-                .thenComposeAsync(
-                        _ -> isInternal(name)
-                                ? ProblemException.failed(ServerProblems.internalTopic(name))
-                                : createClientTopic(request),
-                        Context.current().fixedContextExecutor(Runnable::run));
-    }
-
-    private CompletableFuture<CreateTopicResponse> createClientTopic(CreateTopicRequest request) {
         TopicChanges.checkBrokerIds(request.getReplicasList());
         var configs = new RequestedConfigs(topics.image(), newTopics.get());
         var command = createCommand(MetadataRequests.id(request.getRequestId()), request, configs);
@@ -265,7 +249,7 @@ public final class AdminApi {
     }
 
     private CompletableFuture<DeleteTopicResponse> deleteTopic(DeleteTopicRequest request) {
-        if (isInternal(request.getName())) {
+        if (InternalTopics.isInternal(request.getName())) {
             throw new ProblemException(ServerProblems.internalTopic(request.getName()));
         }
         var requestId = MetadataRequests.id(request.getRequestId());
@@ -281,10 +265,7 @@ public final class AdminApi {
         if (!request.getErase()) {
             return deleteTopic(request, command, deleted -> CompletableFuture.completedFuture(deleted.index()));
         }
-        return erasures.possible()
-                .thenComposeAsync(
-                        _ -> deleteTopic(request, command, deleted -> erasures.ofTopic(deleted.id(), deleted.index())),
-                        Context.current().fixedContextExecutor(Runnable::run));
+        return deleteTopic(request, command, deleted -> erasures.ofTopic(deleted.id(), deleted.index()));
     }
 
     /// @param then completes with the metadata index of the response

@@ -3,8 +3,6 @@ package io.weirlog.server.grpc.admin;
 import com.google.protobuf.ByteString;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.VerifyArchiveResponse;
-import io.weirlog.metadata.core.Feature;
-import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.Uuids;
@@ -46,13 +44,9 @@ record ArchiveRepairs(TopicLookup topics, BrokerObservations brokers) {
         if (!ArchiveReporter.isArchived(topic)) {
             throw ProblemException.invalid("topic '" + topic.name() + "' is not archived");
         }
-        if (request.hasGiveUp()) {
-            FeatureGate.refusal(image.featureLevel(), Feature.ARCHIVE_GAPS)
-                    .ifPresent(refusal -> MetadataRequests.accepted(refusal, ""));
-            if (TopicConfigs.effective(topic.configs()).isCompacted()) {
-                throw ProblemException.invalid(
-                        "the backup of a compacted topic is uploaded anew, so nothing needs to be given up");
-            }
+        if (request.hasGiveUp() && TopicConfigs.effective(topic.configs()).isCompacted()) {
+            throw ProblemException.invalid(
+                    "the backup of a compacted topic is uploaded anew, so nothing needs to be given up");
         }
         var asked = topic.partitions().stream()
                 .filter(one -> !request.hasPartition() || one.partition() == request.getPartition())
@@ -79,8 +73,7 @@ record ArchiveRepairs(TopicLookup topics, BrokerObservations brokers) {
         for (var broker : asked) {
             var one = given.get(broker);
             var problem = one == null
-                    ? "it does not answer, or runs a version before 0.4.0"
-                            + brokers.contacts(topics.image(), List.of(broker))
+                    ? "it does not answer" + brokers.contacts(topics.image(), List.of(broker))
                     : one.getProblem();
             if (!problem.isEmpty()) {
                 answer.addProblems("broker " + broker + ": " + problem);

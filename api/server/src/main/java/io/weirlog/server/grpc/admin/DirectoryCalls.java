@@ -8,8 +8,6 @@ import io.weirlog.internal.v1.ReplicaDirectory;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.CordonAction;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.core.Feature;
-import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.server.ServerProblems;
@@ -51,7 +49,7 @@ final class DirectoryCalls {
 
     CompletableFuture<AlterCordonResponse> alterCordon(AlterCordonRequest request) {
         var image = topics.image();
-        var broker = require(image, request.getBrokerId());
+        var broker = Brokers.require(image, request.getBrokerId());
         var id = MetadataRequests.id(request.getRequestId());
         var action = switch (request.getAction()) {
             case CORDON_ACTION_CORDON -> CordonAction.CORDON;
@@ -82,7 +80,7 @@ final class DirectoryCalls {
 
     CompletableFuture<AlterReplicaDirectoriesResponse> alterReplicaDirectories(AlterReplicaDirectoriesRequest request) {
         var image = topics.image();
-        var broker = require(image, request.getBrokerId());
+        var broker = Brokers.require(image, request.getBrokerId());
         if (request.getPartitionsCount() > PARTITIONS_MAX) {
             throw ProblemException.invalid(
                     "at most " + PARTITIONS_MAX + " `partitions` at once, not " + request.getPartitionsCount());
@@ -117,12 +115,6 @@ final class DirectoryCalls {
                     }
                     return answer.build();
                 });
-    }
-
-    private static BrokerImage require(MetadataImage image, int broker) {
-        FeatureGate.refusal(image.featureLevel(), Feature.CORDONS)
-                .ifPresent(refusal -> MetadataRequests.accepted(refusal, ""));
-        return Brokers.require(image, broker);
     }
 
     private static Optional<Problem> problem(MetadataImage image, BrokerImage broker, NamedPartition named) {

@@ -5,8 +5,6 @@ import io.weirlog.common.Futures;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.TrashRequest;
-import io.weirlog.metadata.core.Feature;
-import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
@@ -21,12 +19,6 @@ import java.util.concurrent.CompletableFuture;
 
 /// Serves the option `erase` of deletions. The erasure is a second step, and a repeated request repeats both.
 record Erasures(TopicLookup topics, MetadataRequests requests, DeleteRecordsCalls deletions) {
-    /// Fails unless the cluster can erase, so that nothing is deleted that would then stay in some file.
-    CompletableFuture<Void> possible() {
-        return topics.newest()
-                .thenRun(() -> FeatureGate.refusal(topics.image().featureLevel(), Feature.TRASH)
-                        .ifPresent(refusal -> MetadataRequests.accepted(refusal, "")));
-    }
 
     /// Completes with the metadata index of the erasure.
     CompletableFuture<Long> ofTopic(TopicId deleted, long deletionIndex) {
@@ -38,7 +30,7 @@ record Erasures(TopicLookup topics, MetadataRequests requests, DeleteRecordsCall
             return deletions.deleteRecords(request);
         }
         var call = Context.current().fixedContextExecutor(Runnable::run);
-        return possible()
+        return topics.newest()
                 .thenComposeAsync(
                         _ -> {
                             var pinned = pinned(request);

@@ -47,7 +47,7 @@ final class MetadataRequests {
                                 throw new ProblemException(Rejections.failed(failure));
                             }
                             if (!reply.isInstance(accepted(given, topic))) {
-                                // At the first feature level the state machine does not detect a reused request id.
+                                // A reply that was cached at the first feature level does not name its request.
                                 throw ProblemException.invalid(
                                         "another request was made under this `request_id`: use a new one for each request");
                             }

@@ -3,7 +3,6 @@ package io.weirlog.server.grpc.admin;
 import com.google.protobuf.ByteString;
 import io.weirlog.metadata.access.SecretBytes;
 import io.weirlog.metadata.command.AccessRequest;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.security.Authenticator.ScramProof;
 import io.weirlog.server.security.SessionKeys;
@@ -40,9 +39,6 @@ final class SessionKeyProposals {
 
     /// Completes when the brokers know the key, or when it cannot be stored in time. It never fails.
     CompletableFuture<?> provide(ScramProof proof) {
-        if (!Feature.PASSWORD_DETAILS.isIn(metadata.image().featureLevel())) {
-            return CompletableFuture.completedFuture(false);
-        }
         var hash = new ScramKeys(proof.mechanism().keyBytes())
                 .hash(proof.clientKey().toByteArray());
         var password = new Password(proof.user(), SecretBytes.of(hash));

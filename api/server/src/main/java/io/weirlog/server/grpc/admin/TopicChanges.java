@@ -13,7 +13,6 @@ import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.ReplicaMove;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.command.TopicRef;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.config.NodeConfig;
@@ -175,12 +174,6 @@ final class TopicChanges {
         var image = topics.image();
         return reports.ask(image, partitions).thenCompose(answers -> {
             var silent = LeaderlessPartitions.silentReplicas(image, partitions, answers);
-            var loss = Feature.ELECTIONS_NAME_CANDIDATES.isIn(image.featureLevel())
-                    ? Optional.<String>empty()
-                    : LeaderlessPartitions.avoidableLoss(image, partitions, answers);
-            if (loss.isPresent()) {
-                throw new ProblemException(ServerProblems.avoidableLoss(loss.get()));
-            }
             if (!silent.isEmpty()) {
                 throw new ProblemException(ServerProblems.silentReplicas(silent, reports.contacts(image, silent)));
             }
