@@ -108,8 +108,9 @@ final class GroupBench {
 
     /// The same with a log that lacks the classic members, as for a very large group or from an older version.
     void failOverWithoutMembers() {
-        log.removeIf(record ->
-                record instanceof GroupRecord.ClassicMemberChanged || record instanceof GroupRecord.SilenceChanged);
+        log.removeIf(record -> record instanceof GroupRecord.ClassicMemberChanged
+                || record instanceof GroupRecord.ClassicChanged
+                || record instanceof GroupRecord.SilenceChanged);
         failOver();
     }
 
