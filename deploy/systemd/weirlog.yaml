@@ -9,9 +9,6 @@ node.id: 1
 # Made up once for the first start, and the same on all nodes.
 cluster.id: my-cluster
 
-# Recommended for a new cluster: see "Safe defaults" in reference/configuration.md.
-#cluster.defaults: safe
-
 # With this key the node listens on all addresses. off lets everybody who reaches it do everything, and on demands
 # logins: see /opt/weirlog/share/doc/guides/security.md.
 #auth.mode: off

@@ -126,7 +126,7 @@ public final class SomeBrokers {
     /// Has no administrators and no provider of tokens.
     public static NodeConfig.Auth auth(AuthMode mode, List<CertificateRule> certificateRules) {
         return new NodeConfig.Auth(
-                mode, Set.of(), Optional.empty(), certificateRules, Map.of(), List.of(), Optional.empty(), false);
+                mode, Set.of(), Optional.empty(), certificateRules, Map.of(), List.of(), Optional.empty());
     }
 
     /// An append with `acks=all` outside a transaction.

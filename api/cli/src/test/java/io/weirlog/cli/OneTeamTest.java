@@ -37,10 +37,7 @@ class OneTeamTest {
 
     @BeforeAll
     void typeTheRecipe() throws Exception {
-        node = NodeSetup.secured(folder, "on")
-                .withVariable("WEIRLOG_CLUSTER_DEFAULTS", "safe")
-                .withSchemas()
-                .start();
+        node = NodeSetup.secured(folder, "on").withSchemas().start();
         password = Files.writeString(folder.resolve("password"), "Bleistift\n");
         var recipe = RECIPE.matcher(Files.readString(Path.of("../../docs/guides/security.md")));
         assertTrue(recipe.find());

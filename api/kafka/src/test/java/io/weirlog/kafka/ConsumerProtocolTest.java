@@ -9,8 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
 import io.weirlog.client.GroupOptions;
-import io.weirlog.server.config.NodeKeys;
-import io.weirlog.server.fixture.LogLines;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.CreateQueueRequest;
@@ -225,32 +223,11 @@ class ConsumerProtocolTest {
     }
 
     @Test
-    void newGroupMayHaveTheNameOfAShareGroup() throws Exception {
-        try (var log = LogLines.collect()) {
-            for (var protocol : List.of("consumer", "classic")) {
-                var group = topic("workers-" + protocol);
-                createShareGroup(group);
-                try (var members = new Members(node, group, Map.of("group.protocol", protocol))) {
-                    members.add(group, Map.of());
-                    members.untilShared(1);
-                }
-            }
-            var group = topic("committed");
-            createShareGroup(group);
-            commit(group);
-            await(() -> !log.containing(group).isEmpty());
-            log.onlyWithAll(group, "kafka.group.names.strict");
-        }
-    }
-
-    @Test
     @Tag("slow")
-    void shareGroupKeepsItsNameIfNamesAreStrict(@TempDir Path folder) throws Exception {
+    void shareGroupKeepsItsName(@TempDir Path folder) throws Exception {
         var group = "workers";
         var partition = new TopicPartition(group, 0);
-        try (var strict = KafkaSetup.in(folder)
-                        .with(NodeKeys.KAFKA_GROUP_NAMES_STRICT, "true")
-                        .start();
+        try (var strict = KafkaSetup.in(folder).start();
                 var own = Admins.of(strict)) {
             strict.create(group, 1);
             own.alterShareGroupOffsets(group, Map.of(partition, 0L)).all().get();

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.kafka.network.HandlerRegistry;
 import io.weirlog.server.config.ControllerKeys;
-import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
@@ -56,7 +55,7 @@ class DifferentialTest {
 
     @Test
     void answersAsKafkaDoes(@TempDir Path folder) throws Exception {
-        var setup = KafkaSetup.in(folder.resolve("weirlog")).with(NodeKeys.KAFKA_GROUP_NAMES_STRICT, "true");
+        var setup = KafkaSetup.in(folder.resolve("weirlog"));
         var node = new AtomicReference<TestNode>(setup.start());
         var served = KafkaSide.of(node.get()).apis();
         var scripts = Script.load(served);

@@ -84,12 +84,10 @@ class GroupTimersTest {
                 var admin = Admins.of(node);
                 var wire = Wire.to(node)) {
             node.create(TOPIC, 2);
-            assertEquals(5_000, join(wire, "plain", "holder").heartbeatIntervalMs());
+            assertEquals(1_000, join(wire, "plain", "holder").heartbeatIntervalMs());
             assertEquals(100, join(wire, "plain", "newcomer").heartbeatIntervalMs());
 
-            node.client().settings().set(Map.of("cluster.defaults", "safe"));
             ConsumerProtocolTest.configure(admin, "set", Map.of("consumer.heartbeat.interval.ms", "5000"));
-            assertEquals(1_000, join(wire, "safe", "holder").heartbeatIntervalMs());
             // A heartbeat does not wait long for the configs.
             await(() -> join(wire, "set", "holder").heartbeatIntervalMs() == 5_000);
             await(() -> join(wire, "set", "newcomer").heartbeatIntervalMs() == 5_000);

@@ -2,7 +2,6 @@ package io.weirlog.kafka;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,7 +10,6 @@ import io.weirlog.client.GroupOptions;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.TopicConfig;
-import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,15 +25,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class SafeClusterTest {
     @Test
-    void theKeyOfOneBrokerProtectsTheWholeCluster(@TempDir Path folder) {
-        try (var cluster = KafkaSetup.cluster(folder, 3)
-                .with(2, TopicKeys.CLUSTER_DEFAULTS, "safe")
-                .startAll()) {
+    void aClusterWithoutSettingsProtectsItsTopics(@TempDir Path folder) {
+        try (var cluster = KafkaSetup.cluster(folder, 3).startAll()) {
             var node = cluster.node(1);
-            var admin = node.client().admin();
             node.createTopic("t", 1, Map.of());
-            await(() -> hasConfig(node, "min.insync.replicas", "2"));
-            assertFalse(admin.health().notices().toString().contains("cluster.defaults"));
+            assertTrue(hasConfig(node, "min.insync.replicas", "2"));
 
             var notices = new ArrayList<String>();
             var settings = node.client().settings().withNotices(notices::add);
@@ -55,10 +49,6 @@ class SafeClusterTest {
             await(() -> assertThrows(StatusRuntimeException.class, () -> node.appendToLeader("t", 0, "alone"))
                     .toString()
                     .contains("min.insync.replicas is 2"));
-
-            settings.set(Map.of("cluster.defaults", "compatible"));
-            cluster.start(2);
-            assertTrue(hasConfig(node, "min.insync.replicas", "1"), "a stored value overrides the node's key");
         }
     }
 

@@ -31,7 +31,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -145,7 +144,7 @@ class BrokenLinkTest {
         assertCutOff(writer.failureBefore(ProduceResponse::hasResult));
         assertCutOff(reader.failure());
         verdicts.next(WatchBrokersResponse::getCutOff);
-        assertEquals("ready", readiness(node), "it may be the last broker of a load balancer");
+        assertTrue(readiness(node).contains("the broker is cut off"));
         assertEquals(1, node.consumer().fetch(longPoll(0)).getPartitions(0).getNextOffset());
         assertCutOff(Problems.fromThrowable(
                 assertThrows(StatusRuntimeException.class, () -> node.consumer().fetch(longPoll(1)))));
@@ -159,21 +158,6 @@ class BrokenLinkTest {
         links.heal();
 
         verdicts.next(verdict -> !verdict.getCutOff());
-        await(() -> readiness(node).equals("ready"));
-    }
-
-    @Test
-    void withTheSafeDefaultsABrokerThatHearsNoOtherNodeIsNotReady() throws Exception {
-        var node = cluster.node(1);
-        node.client().settings().set(Map.of("cluster.defaults", "safe"));
-        await(() -> readiness(node).equals("ready"));
-
-        links.cutAll();
-
-        await(() -> readiness(node).contains("the broker is cut off"));
-
-        links.heal();
-
         await(() -> readiness(node).equals("ready"));
     }
 

@@ -52,7 +52,7 @@ class InternalTopicsTest {
         var access = AccessImage.EMPTY.evolve(new AccessEvent.RulesChanged(List.of(), List.of(rules)));
         var refusals = new DenialRecorder(new SimpleMeterRegistry(), new AuditLog(Clock.systemUTC()));
         var ann = ClientIdentity.at("client", Optional.empty()).provedToBe("ann");
-        return new AclAuthorizer(AuthMode.ON, false, fixed, () -> access, refusals)
+        return new AclAuthorizer(AuthMode.ON, fixed, () -> access, refusals)
                 .permits(ann, Operation.READ, ResourceType.TOPIC, topic);
     }
 }

@@ -125,11 +125,7 @@ class TlsTransitionTest {
 
     private String notice(TestCluster cluster, int broker) {
         try (var client = connect(cluster, broker)) {
-            return String.join(
-                    "\n",
-                    client.admin().health().notices().stream()
-                            .filter(notice -> !notice.contains("cluster.defaults"))
-                            .toList());
+            return String.join("\n", client.admin().health().notices());
         }
     }
 

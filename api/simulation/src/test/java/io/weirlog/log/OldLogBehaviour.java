@@ -41,9 +41,4 @@ public final class OldLogBehaviour {
     public static OptionalLong noneOpen(Object entry) {
         return OptionalLong.empty();
     }
-
-    /// The trash ignores when a segment was written.
-    public static long noGrace(LogTrash.Ordinary ordinary) {
-        return 0;
-    }
 }

@@ -11,7 +11,6 @@ import io.weirlog.log.archive.ArchivedObject;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.DeletedArchive;
 import io.weirlog.metadata.image.TopicImage;
@@ -238,12 +237,11 @@ final class ArchiveOracle {
                 : Optional.empty();
     }
 
-    /// Markers have the time of the wall clock, and never expire within a run. Nor does the grace end.
+    /// Markers have the time of the wall clock, and need not expire within a run.
     private boolean hasExpired(List<ArchivedObject> objects) {
         return objects.stream().skip(1).mapToLong(ArchivedObject::sizeBytes).sum()
                         >= plan.retentionBytes().orElse(Integer.MAX_VALUE)
                 || (plan.retentionMillis().isPresent()
-                        && !SafeDefaults.isOn(cluster.metadata.latest())
                         && !objects.isEmpty()
                         && objects.getFirst().latestTimestampMillis() < SimNode.FIRST_WALL_MILLIS);
     }

@@ -15,7 +15,7 @@ import java.util.Set;
 /// The archive of a run: the topic's retention, and the sizes of uploads and of the cache.
 ///
 /// @param localBytes `local.retention.bytes`; empty: segments expire by their age, as soon as they are archived
-/// @param retentionMillis how long after the start of the run the first record expires
+/// @param retentionMillis how long after its upload an object expires
 /// @param switches whether `remote.storage.enable` is switched on and off
 /// @param sequel matters only with [Operation#CLUSTER_RESTORE]
 record ArchivePlan(
@@ -76,9 +76,8 @@ record ArchivePlan(
                 bytes -> configs.put(TopicConfigs.LOCAL_RETENTION_BYTES, Integer.toString(bytes)),
                 () -> configs.put(TopicConfigs.LOCAL_RETENTION_MS, "1"));
         retentionBytes.ifPresent(bytes -> configs.put(TopicConfigs.RETENTION_BYTES, Integer.toString(bytes)));
-        // The times of records are their numbers.
-        retentionMillis.ifPresent(
-                millis -> configs.put(TopicConfigs.RETENTION_MS, Long.toString(SimNode.FIRST_WALL_MILLIS + millis)));
+        // The times of records are their numbers, so the grace decides when an object expires.
+        retentionMillis.ifPresent(millis -> configs.put(TopicConfigs.RETENTION_MS, Integer.toString(millis)));
         return configs;
     }
 }

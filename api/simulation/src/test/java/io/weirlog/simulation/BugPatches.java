@@ -122,10 +122,8 @@ final class BugPatches {
             case DELAYED_JOBS_LEFT_IN_BACKUP ->
                 List.of(new Patch.Returns("io.weirlog.server.restore.DelayRestore", "isNeeded", false));
             case GRACE_IGNORED -> List.of(new Patch.Returns("io.weirlog.log.RetentionPolicy", "isInGrace", false));
-            case TRASH_BELIEVES_TIMESTAMPS ->
-                List.of(formerLog("io.weirlog.log.TrashRule", "expiredEnd", "graceMillis", "noGrace"));
             case SAFE_MINIMUM_IGNORED ->
-                List.of(former("io.weirlog.metadata.core.EffectiveConfigs", "minInSync", "containsKey", "hasNoKey"));
+                List.of(new Patch.Returns("io.weirlog.metadata.core.SafeDefaults", "covers", false));
             case COMMON_RECORDS_KEPT_ASIDE ->
                 List.of(former("io.weirlog.replication.partition.RiskyCut", "of", "commonEnd", "nothingInCommon"));
             case COMPACTED_JOBS_UNCOUNTED -> List.of(former(JOB_COUNTS, "skip", "ofDeadTopic", "isAlways"));

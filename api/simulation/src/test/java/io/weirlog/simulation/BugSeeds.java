@@ -161,14 +161,16 @@ final class BugSeeds {
                 plan.has(Workload.QUEUES) && QueuePlan.isArchived(plan);
             case DELAYED_JOBS_LEFT_IN_BACKUP ->
                 plan.has(Workload.QUEUES) && QueuePlan.isArchived(plan) && !plan.has(Operation.RISING_LEVEL);
-            case GRACE_IGNORED -> plan.has(Variation.SAFE_DEFAULTS) && plan.has(Variation.WRONG_TIMES);
-            case TRASH_BELIEVES_TIMESTAMPS -> undoes(plan, Route.TIMES_IN_SECONDS);
+            case GRACE_IGNORED -> plan.has(Variation.WRONG_TIMES);
             case LATE_COMMIT_NOT_RESTORED -> undoes(plan, Route.DELETED_TOPIC, Trait.TRANSACTIONS);
             case RESTORE_ENDS_COMPACTION -> undoes(plan, Route.DELETED_TOPIC, Trait.COMPACTED, Trait.SWITCHED);
             case RESTORE_REPEATS_FINISHED_JOBS -> undoes(plan, Route.PURGE_AND_DELETION, Trait.QUEUE);
             case COPY_EVICTS -> undoes(plan, Route.DELETED_TOPIC, Trait.SMALL_DISKS);
             case SAFE_MINIMUM_IGNORED ->
-                plan.has(Variation.SAFE_DEFAULTS) && plan.replicas() > 2 && plan.has(Fault.SUCCESSION);
+                plan.has(Variation.BUILT_IN_DEFAULTS)
+                        && !plan.has(Operation.RISING_LEVEL)
+                        && plan.replicas() > 2
+                        && plan.has(Fault.SUCCESSION);
             case COMMON_RECORDS_KEPT_ASIDE -> commitsInAbsence(plan) && plan.compacted() && plan.has(Fault.KILL);
             case COMPACTED_JOBS_UNCOUNTED -> plan.has(Workload.QUEUES) && plan.compacted();
             case SOUGHT_JOBS_UNCOUNTED, PAUSE_IGNORED -> plan.has(Workload.QUEUES);

@@ -15,34 +15,32 @@ class DeletingRoutesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            DELETED_TOPIC      | TRANSACTIONS RETAINING COMPACTED SWITCHED     | true  | undone
-            DELETED_TOPIC      | QUEUE ARCHIVED RENAMED ABSENCE                | false | undone
-            DELETED_RECORDS    | TRANSACTIONS RETAINING COMPACTED SWITCHED     | true  | undone
-            PURGE_AND_DELETION | TRANSACTIONS QUEUE COMPACTED                  | true  | undone
-            LOWERED_TIME       | TRANSACTIONS QUEUE ARCHIVED                   | true  | undone
-            LOWERED_TIME       | COMPACTED SWITCHED                            | false | undone
-            LOWERED_TIME       | RETAINING                                     | false | harmless
-            LOWERED_SIZE       | TRANSACTIONS QUEUE COMPACTED ARCHIVED         | true  | undone
-            SHORT_FROM_START   | TRANSACTIONS QUEUE COMPACTED                  | true  | undone
-            SHORT_FROM_START   | ARCHIVED                                      | false | undone
-            LIFTED_PROTECTION  | TRANSACTIONS COMPACTED                        | true  | undone
-            LIFTED_PROTECTION  | RETAINING ARCHIVED                            | false | undone
-            TIMES_IN_SECONDS   | QUEUE COMPACTED                               | false | undone
-            TIMES_IN_SECONDS   | ARCHIVED                                      | false | undone
-            TIMES_IN_SECONDS   | TRANSACTIONS                                  | false | undone
-            TIMES_IN_SECONDS   | ARCHIVED                                      | true  | harmless
-            SEEK               | TRANSACTIONS RETAINING COMPACTED              | true  | undone
-            SEEK               | RETAINING ARCHIVED                            | false | undone
-            FINISHED_JOBS      | TRANSACTIONS RETAINING COMPACTED              | true  | undone
-            FINISHED_JOBS      | RETAINING ARCHIVED                            | false | undone
-            DELETED_TOPIC      | TRANSACTIONS QUEUE COMPACTED SHORTAGE ARCHIVED | true  | undone
-            DELETED_RECORDS    | TRANSACTIONS QUEUE COMPACTED SMALL_DISKS      | true  | undone
-            DELETED_TOPIC      | TRANSACTIONS QUEUE COMPACTED SWITCHED ERASURE | true  | undone
-            LOWERED_TIME       | ARCHIVED ERASURE                              | false | undone
+            DELETED_TOPIC      | TRANSACTIONS RETAINING COMPACTED SWITCHED     | undone
+            DELETED_TOPIC      | QUEUE ARCHIVED RENAMED ABSENCE                | undone
+            DELETED_RECORDS    | TRANSACTIONS RETAINING COMPACTED SWITCHED     | undone
+            PURGE_AND_DELETION | TRANSACTIONS QUEUE COMPACTED                  | undone
+            LOWERED_TIME       | TRANSACTIONS QUEUE ARCHIVED                   | undone
+            LOWERED_TIME       | COMPACTED SWITCHED                            | undone
+            LOWERED_TIME       | RETAINING                                     | harmless
+            LOWERED_SIZE       | TRANSACTIONS QUEUE COMPACTED ARCHIVED         | undone
+            SHORT_FROM_START   | TRANSACTIONS QUEUE COMPACTED                  | undone
+            SHORT_FROM_START   | ARCHIVED                                      | undone
+            LIFTED_PROTECTION  | TRANSACTIONS COMPACTED                        | undone
+            LIFTED_PROTECTION  | RETAINING ARCHIVED                            | undone
+            TIMES_IN_SECONDS   | TRANSACTIONS                                  | harmless
+            TIMES_IN_SECONDS   | ARCHIVED                                      | harmless
+            SEEK               | TRANSACTIONS RETAINING COMPACTED              | undone
+            SEEK               | RETAINING ARCHIVED                            | undone
+            FINISHED_JOBS      | TRANSACTIONS RETAINING COMPACTED              | undone
+            FINISHED_JOBS      | RETAINING ARCHIVED                            | undone
+            DELETED_TOPIC      | TRANSACTIONS QUEUE COMPACTED SHORTAGE ARCHIVED | undone
+            DELETED_RECORDS    | TRANSACTIONS QUEUE COMPACTED SMALL_DISKS      | undone
+            DELETED_TOPIC      | TRANSACTIONS QUEUE COMPACTED SWITCHED ERASURE | undone
+            LOWERED_TIME       | ARCHIVED ERASURE                              | undone
             """)
-    void nothingIsLostForGood(MistakePlan.Route route, String traits, boolean hasSafeDefaults, String outcome) {
+    void nothingIsLostForGood(MistakePlan.Route route, String traits, String outcome) {
         var story = Optional.of(System.out).filter(_ -> Boolean.getBoolean("weirlog.routes.story"));
-        var run = SimRun.mistake(route + " " + traits, hasSafeDefaults, SEED, story);
+        var run = SimRun.mistake(route + " " + traits, SEED, story);
         run.failure().ifPresent(cause -> {
             throw new AssertionError(cause.getMessage(), cause);
         });

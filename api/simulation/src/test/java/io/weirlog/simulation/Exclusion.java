@@ -34,20 +34,10 @@ record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ing
                     Set.of(Operation.RECORD_DELETIONS),
                     "brokers refuse to delete records of a compacted topic"),
             new Exclusion(
-                    "one kind of defaults",
-                    Variation.DEFAULTS,
-                    Variation.DEFAULTS,
-                    "a cluster has the built-in defaults or the safe ones"),
-            new Exclusion(
-                    "safe founding",
-                    Set.of(Variation.SAFE_DEFAULTS),
-                    Set.of(Operation.RISING_LEVEL),
-                    "the safe defaults are set when the cluster is founded"),
-            new Exclusion(
                     "founded trash",
                     Set.of(Workload.MISTAKES),
                     Set.of(Operation.RISING_LEVEL),
-                    "the trash is off in an upgraded cluster"),
+                    "the trash may be off until the level is raised"),
             new Exclusion(
                     "trash is no backup",
                     Set.of(Workload.MISTAKES),

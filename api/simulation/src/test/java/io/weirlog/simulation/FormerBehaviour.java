@@ -76,11 +76,6 @@ public final class FormerBehaviour {
         return ((PartitionView.Leading) view).highWatermark();
     }
 
-    /// [io.weirlog.replication.core.Bug#SAFE_MINIMUM_IGNORED]
-    public static boolean hasNoKey(Object configs, Object key) {
-        return false;
-    }
-
     /// [io.weirlog.replication.core.Bug#COMMON_RECORDS_KEPT_ASIDE]
     public static Offset nothingInCommon(Object evidence) {
         return Offset.ZERO;

@@ -177,9 +177,8 @@ record HeadCheck(ClusterSim cluster, SimStore store, TopicPartition id, ArchiveT
                 .orElse(0);
         check(
                 keptBytesMax >= plan.retentionBytes().orElse(Integer.MAX_VALUE)
-                        || (!cluster.defaults.protects(0)
-                                && cluster.world.nowMillis() - latestMillis
-                                        > plan.retentionMillis().orElse(Integer.MAX_VALUE)),
+                        || cluster.world.nowMillis() - latestMillis
+                                > plan.retentionMillis().orElse(Integer.MAX_VALUE),
                 "lost: the archive of %s gives up the records from %s to %s",
                 id,
                 truth.start(),

@@ -1,6 +1,5 @@
 package io.weirlog.simulation;
 
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
@@ -98,7 +97,7 @@ record MistakePlan(Route route, Set<Trait> traits) {
                 traits.remove(Trait.SMALL_DISKS);
             }
             var plan = new MistakePlan(route, traits);
-            if (!plan.isHarmless(ingredients) && !plan.mayLeaveTrashEmpty()) {
+            if (!plan.isHarmless() && !plan.mayLeaveTrashEmpty()) {
                 return plan;
             }
         }
@@ -112,18 +111,15 @@ record MistakePlan(Route route, Set<Trait> traits) {
     }
 
     /// Whether something keeps the mistake from deleting records.
-    boolean isHarmless(Set<Ingredient> ingredients) {
-        var mayBeSafe = !Collections.disjoint(ingredients, Set.of(Variation.SAFE_DEFAULTS, Variation.SAFE_SWITCH));
+    boolean isHarmless() {
         return (route.needsRetentionLimit() && has(Trait.RETAINING))
-                || (route == Route.TIMES_IN_SECONDS && mayBeSafe)
+                || route == Route.TIMES_IN_SECONDS
                 || (route == Route.LIFTED_PROTECTION && !has(Trait.RETAINING) && !has(Trait.COMPACTED));
     }
 
-    /// A checkpoint precedes each deletion of archived records, so the trash does not keep them. A transaction's marker
-    /// has the right time, and keeps its segment from expiring.
+    /// A checkpoint precedes each deletion of archived records, so the trash does not keep them.
     private boolean mayLeaveTrashEmpty() {
-        return (has(Trait.ARCHIVED) && (route == Route.DELETED_RECORDS || route == Route.PURGE_AND_DELETION))
-                || (has(Trait.TRANSACTIONS) && route == Route.TIMES_IN_SECONDS);
+        return has(Trait.ARCHIVED) && (route == Route.DELETED_RECORDS || route == Route.PURGE_AND_DELETION);
     }
 
     boolean has(Trait trait) {

@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /// The start of every run. It takes and returns only types of the JDK, so it can be called across class loaders.
 public final class SimEntry {
@@ -29,10 +28,8 @@ public final class SimEntry {
     /// Makes and undoes one mistake, without faults.
     ///
     /// @param mistake see [MistakePlan#parse]
-    public static Map<String, Long> mistake(
-            String mistake, boolean hasSafeDefaults, long seed, Optional<PrintStream> story) {
-        var defaults = Set.of(hasSafeDefaults ? Variation.SAFE_DEFAULTS : Variation.BUILT_IN_DEFAULTS);
-        return run(seed, SimPlan.of(seed, MistakePlan.parse(mistake), defaults), Optional.empty(), story);
+    public static Map<String, Long> mistake(String mistake, long seed, Optional<PrintStream> story) {
+        return run(seed, SimPlan.of(seed, MistakePlan.parse(mistake)), Optional.empty(), story);
     }
 
     private static Map<String, Long> run(long seed, SimPlan plan, Optional<Bug> known, Optional<PrintStream> story) {

@@ -37,10 +37,8 @@ final class SimForkedQueue extends SimForkedTopic {
         caller.pause(200_000);
         if (!exists) {
             var create = CreateQueueRequest.newBuilder().setQueue(topic.name());
-            if (cluster.plan.becomesSafe()) {
-                // No job dies, so the queue declines the dead topic of the safe defaults.
-                create.getSettingsBuilder().setDeadTopic("");
-            }
+            // No job dies, so the queue declines a dead topic.
+            create.getSettingsBuilder().setDeadTopic("");
             create.getSettingsBuilder()
                     .setLease(Durations.fromMillis(SimQueues.LEASE_MILLIS))
                     .setBackoff(Durations.fromMillis(50))

@@ -3,7 +3,7 @@ package io.weirlog.simulation;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.SafeDefaults;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.group.CoordinatorPort;
 import java.util.ArrayList;
@@ -46,10 +46,10 @@ final class SimGroups implements Activity {
         groups.forEach(group -> world.after(random.nextInt(100_000), group::next));
     }
 
-    /// With the safe defaults, a group that has committed an offset reads an added partition from its start.
+    /// From level 7 on, a group that has committed an offset reads an added partition from its start.
     @Override
     public void startOn(TopicPartition id) {
-        if (SafeDefaults.isOn(cluster.metadata.latest()) && !cluster.plan.rollsBack()) {
+        if (cluster.metadata.latest().has(Feature.ONE_SET_OF_DEFAULTS) && !cluster.plan.rollsBack()) {
             groups.stream().filter(group -> group.acknowledged > 0).forEach(group -> group.added.add(id));
         }
     }

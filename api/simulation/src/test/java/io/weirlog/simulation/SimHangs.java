@@ -2,7 +2,7 @@ package io.weirlog.simulation;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.core.StopCheck;
 import io.weirlog.metadata.image.PartitionImage;
 import java.util.List;
 import java.util.Optional;
@@ -136,8 +136,7 @@ final class SimHangs implements Activity {
     /// A replica that `min.insync.replicas` needs may join again, as a follower.
     private boolean isNeeded(BrokerId replica, PartitionImage partition) {
         var topic = cluster.metadata.latest().topics().byId(ClusterSim.TOPIC).orElseThrow();
-        int minimum = TopicConfigs.effective(topic.configs())
-                .minInSync(partition.settledReplicas().size());
+        int minimum = StopCheck.minInSync(cluster.metadata.latest(), topic, partition);
         long others = partition.inSyncReplicas().stream()
                 .filter(other -> !other.equals(replica))
                 .count();

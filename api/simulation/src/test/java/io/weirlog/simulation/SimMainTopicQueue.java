@@ -44,10 +44,8 @@ final class SimMainTopicQueue {
                 .setLease(Durations.fromMillis(SimQueues.LEASE_MILLIS))
                 .setBackoff(Durations.fromMillis(300))
                 .setMaxAttempts(1_000);
-        if (cluster.plan.becomesSafe()) {
-            // No job dies, and no activity would wait for the replicas of a dead topic.
-            create.getSettingsBuilder().setDeadTopic("");
-        }
+        // No job dies, and no activity would wait for the replicas of a dead topic.
+        create.getSettingsBuilder().setDeadTopic("");
         while (goesOn.getAsBoolean() && !isCreated) {
             isCreated = calls.create(create.build());
         }

@@ -123,7 +123,7 @@ final class SimMistakes implements Activity {
         }
         caller.pause(40_000);
         makeMistake();
-        if (plan.isHarmless(cluster.plan.ingredients())) {
+        if (plan.isHarmless()) {
             cluster.clients.sleep(UPKEEP_MICROS);
             ClusterOracle.check(!oracle.lacksRecords(), "U1: lost: %s deletes records", plan);
             cluster.world.count("mistake harmless: " + plan.route());

@@ -96,9 +96,12 @@ final class SimNode {
         }
     }
 
-    /// Only the grace and real timestamps need the times of files. Other runs cover a disk that has none.
+    /// Only runs in which records expire need the times of files. Other runs cover a disk that has none.
     private void useClock(FaultyStorage storage) {
-        if (setup.isPresent() || cluster.plan.becomesSafe() || cluster.plan.hasAny(Variation.RETENTION)) {
+        if (setup.isPresent()
+                || cluster.plan.has(Workload.MISTAKES)
+                || cluster.plan.archive().isPresent()
+                || cluster.plan.hasAny(Variation.RETENTION)) {
             storage.useClock(this::wallMillis);
         }
     }

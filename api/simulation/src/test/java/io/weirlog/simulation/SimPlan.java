@@ -60,11 +60,9 @@ record SimPlan(
     }
 
     /// Returns a plan without faults, in which this mistake is made and undone.
-    ///
-    /// @param defaults the variations of the run
-    static SimPlan of(long seed, MistakePlan mistake, Set<Variation> defaults) {
-        var ingredients = new LinkedHashSet<Ingredient>(List.of(Workload.PLAIN_WRITES, Workload.MISTAKES));
-        ingredients.addAll(defaults);
+    static SimPlan of(long seed, MistakePlan mistake) {
+        var ingredients = new LinkedHashSet<Ingredient>(
+                List.of(Workload.PLAIN_WRITES, Workload.MISTAKES, Variation.BUILT_IN_DEFAULTS));
         if (mistake.has(MistakePlan.Trait.ARCHIVED)) {
             ingredients.add(Workload.ARCHIVE);
         }
@@ -88,14 +86,14 @@ record SimPlan(
         var partitions = random.nextInt(5) == 0 ? 2 : 1;
         var replicas = 2 + random.nextInt(nodes == 3 ? 2 : 3);
         var inSyncMin = 1 + random.nextInt(2);
-        var defaultMin = ingredients.contains(Variation.SAFE_DEFAULTS) && replicas >= 3 ? 2 : 1;
-        var syncs = random.nextInt(5) < 3 || rollsBack || undoes || ingredients.contains(Variation.BUILT_IN_DEFAULTS);
+        var defaultMin = !ingredients.contains(Operation.RISING_LEVEL) && replicas >= 3 ? 2 : 1;
+        var syncs = random.nextInt(5) < 3 || rollsBack || undoes;
         return new SimPlan(
                 ingredients,
                 ingredients.contains(Variation.RACKS) ? SimRackFaults.NODES : nodes,
                 partitions,
                 replicas,
-                Collections.disjoint(ingredients, Variation.DEFAULTS) ? inSyncMin : defaultMin,
+                ingredients.contains(Variation.BUILT_IN_DEFAULTS) ? defaultMin : inSyncMin,
                 syncs ? Durability.FSYNC : Durability.PAGE_CACHE,
                 isLong,
                 100_000L + random.nextInt(pace * 500_000),
@@ -124,7 +122,7 @@ record SimPlan(
         faults.removeIf(each -> each != Workload.SCHEMAS
                 && !Fault.HARMLESS.contains(each)
                 && !Fault.OF_STORE.contains(each)
-                && !Variation.DEFAULTS.contains(each));
+                && each != Variation.BUILT_IN_DEFAULTS);
         return new SimPlan(
                 faults,
                 brokers,
@@ -164,21 +162,14 @@ record SimPlan(
         return some.stream().anyMatch(this::has);
     }
 
-    /// Whether the cluster has the safe defaults at some time.
-    boolean becomesSafe() {
-        return has(Variation.SAFE_DEFAULTS) || has(Variation.SAFE_SWITCH);
-    }
-
-    /// Returns the configs that say how a user's topic stores its records, unless the run leaves them to the defaults.
+    /// Returns the configs that say how a user's topic stores its records.
     ///
     /// @param minimum the `min.insync.replicas` of a run without defaults
     Map<String, String> storageConfigs(int minimum) {
         var configs = new HashMap<String, String>();
-        if (!hasAny(Variation.DEFAULTS)) {
-            configs.put(TopicConfigs.MIN_INSYNC_REPLICAS, Integer.toString(minimum));
-        }
+        configs.put(TopicConfigs.DURABILITY, durability.configValue());
         if (!has(Variation.BUILT_IN_DEFAULTS)) {
-            configs.put(TopicConfigs.DURABILITY, durability.configValue());
+            configs.put(TopicConfigs.MIN_INSYNC_REPLICAS, Integer.toString(minimum));
         }
         return configs;
     }

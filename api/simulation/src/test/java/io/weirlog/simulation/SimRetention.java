@@ -122,8 +122,7 @@ final class SimRetention implements Activity {
     /// The grace of a day outlasts every run, but is never longer than `retention.ms`.
     private boolean isOld(SimLedger.Sent sent) {
         return cluster.clients.wallMillis() - sent.timeMillis() > retentionMillis
-                && (!cluster.defaults.protects(sent.sentMillis())
-                        || world.nowMillis() - sent.sentMillis() >= retentionMillis);
+                && world.nowMillis() - sent.sentMillis() >= retentionMillis;
     }
 
     /// A clock that steps ahead deletes records early, and one that steps back keeps them.

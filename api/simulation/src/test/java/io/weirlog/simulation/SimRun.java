@@ -56,8 +56,8 @@ record SimRun(Map<String, Long> counts, Optional<Throwable> failure) {
     }
 
     /// @param mistake the names of a route and of traits
-    static SimRun mistake(String mistake, boolean hasSafeDefaults, long seed, Optional<PrintStream> story) {
-        return enter(SOUND, "mistake", mistake, hasSafeDefaults, seed, story);
+    static SimRun mistake(String mistake, long seed, Optional<PrintStream> story) {
+        return enter(SOUND, "mistake", mistake, seed, story);
     }
 
     private static SimRun run(

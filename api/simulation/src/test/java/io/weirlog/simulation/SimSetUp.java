@@ -34,7 +34,6 @@ final class SimSetUp {
             metadata.setUp(new MetadataCommand.AlterArchive(
                     metadata.newRequest(), new ArchiveRequest.Claim(SimArchive.PREFIX)));
         }
-        cluster.defaults.found();
         createTopics();
     }
 

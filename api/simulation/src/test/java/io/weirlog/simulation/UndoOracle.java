@@ -76,11 +76,9 @@ final class UndoOracle {
                 .toList();
     }
 
-    /// The safe defaults postpone a compaction that is switched on.
+    /// A compaction that is switched on is postponed.
     private boolean mayBeCompacted(Sent sent) {
-        return plan.has(COMPACTED)
-                && sent.sharesKey()
-                && !(plan.has(SWITCHED) && scene.cluster().plan.has(Variation.SAFE_DEFAULTS));
+        return plan.has(COMPACTED) && sent.sharesKey() && !plan.has(SWITCHED);
     }
 
     private boolean mayExpireAsFinished(Sent sent) {

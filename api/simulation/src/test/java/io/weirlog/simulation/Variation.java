@@ -10,12 +10,8 @@ import java.util.SplittableRandom;
 /// A seed draws them last, from a random stream of their own. So a new variation changes no other choice of a seed,
 /// and the search for a known bug can leave them out.
 enum Variation implements Ingredient {
-    /// Topics set neither `min.insync.replicas` nor `durability`: see [SimDefaults].
-    BUILT_IN_DEFAULTS(20),
-    /// The cluster is founded with `cluster.defaults=safe`.
-    SAFE_DEFAULTS(25),
-    /// An operator sets `cluster.defaults=safe` during the run.
-    SAFE_SWITCH(25),
+    /// Topics do not set `min.insync.replicas`: see [SimDefaults].
+    BUILT_IN_DEFAULTS(50),
     /// Writers choose a codec for each batch.
     COMPRESSION(30),
     /// See [SimRetention].
@@ -32,7 +28,6 @@ enum Variation implements Ingredient {
     /// See [SimStuckConnections].
     STUCK_CONNECTIONS(4);
 
-    static final Set<Variation> DEFAULTS = EnumSet.range(BUILT_IN_DEFAULTS, SAFE_SWITCH);
     static final Set<Variation> LINKS = EnumSet.of(BROKEN_LINKS, RACKS, STUCK_CONNECTIONS);
     static final Set<Variation> RETENTION = EnumSet.range(TIME_RETENTION, WRONG_TIMES);
 

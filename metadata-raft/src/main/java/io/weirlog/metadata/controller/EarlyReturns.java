@@ -2,7 +2,6 @@ package io.weirlog.metadata.controller;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.SafeDefaults;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,11 +28,7 @@ final class EarlyReturns {
         }
         nextLookMillis = nowMillis + LOOK_MILLIS;
         lookedIndex = image.index();
-        boolean isOn = SafeDefaults.isOn(image.state());
-        if (!isOn) {
-            readySinceMillis.clear();
-        }
-        return isOn;
+        return true;
     }
 
     /// @param ready the brokers that lead too little, and could lead every partition that prefers them

@@ -22,7 +22,7 @@ import java.util.OptionalLong;
 /// them. If such a broker is in service, elections are proposed for all those partitions in which it is in sync. They
 /// go in bounded batches, one in flight at a time. The state machine validates each election again.
 ///
-/// With `cluster.defaults=safe` a broker need not wait for the next check: see [EarlyReturns].
+/// A returning broker need not wait for the next check: see [EarlyReturns].
 public final class LeaderBalancer {
     /// @param percentMax the tolerated percentage of a broker's preferred partitions that it does not lead
     /// @param intervalIsSet whether a user has chosen the interval, which then rules out earlier checks

@@ -80,11 +80,8 @@ public final class EffectiveConfigs {
     }
 
     /// Returns `min.insync.replicas` for a partition with that many replicas. A value that was set may be above them.
-    public int minInSync(int replicas) {
-        return minInSync(replicas, explicit.containsKey(SafeDefaults.MARK));
-    }
-
-    /// @param isSafe whether the topic has [SafeDefaults], or will get them
+    ///
+    /// @param isSafe whether the topic has the rules of [SafeDefaults]
     int minInSync(int replicas, boolean isSafe) {
         var name = TopicConfigs.MIN_INSYNC_REPLICAS;
         boolean isSet = explicit.containsKey(name) || explicit.containsKey(TopicConfigs.inherited(name));

@@ -38,7 +38,7 @@ import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.TrashRequest;
 import io.weirlog.metadata.image.FeatureRange;
-import java.util.List;
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -213,6 +213,9 @@ public final class FeatureGate {
         state.controllers()
                 .values()
                 .forEach(controller -> check("controller " + controller.id(), controller.features(), level, problems));
+        if (problems.isEmpty() && brings(Feature.ONE_SET_OF_DEFAULTS, state, level)) {
+            checkInSync(state.evolve(new MetadataEvent.FeatureLevelFinalized(level)), problems);
+        }
         return problems.rejection().map(Decision::reject).orElseGet(() -> finalized(state, command));
     }
 
@@ -227,17 +230,44 @@ public final class FeatureGate {
         }
     }
 
+    /// Keeps the raise itself from refusing a write.
+    private static void checkInSync(MetadataState raised, CommandProblems problems) {
+        for (var topic : raised.topics().byNames()) {
+            var rules = ReplicationRules.of(raised, topic);
+            for (var partition : topic.partitions()) {
+                int inSync = partition.inSyncReplicas().size();
+                if (inSync < rules.minInSync(partition)) {
+                    problems.add(
+                            RejectReason.UNSUPPORTED_FEATURE_LEVEL,
+                            "partition %s-%s has %s of the %s in-sync replicas that it needs at level %s: start its"
+                                    + " brokers, and wait until they have caught up",
+                            topic.name(),
+                            partition.partition(),
+                            inSync,
+                            rules.minInSync(partition),
+                            raised.featureLevel());
+                }
+            }
+        }
+    }
+
+    private static boolean brings(Feature feature, MetadataState state, int level) {
+        return feature.isIn(level) && !state.has(feature);
+    }
+
     private static Decision finalized(MetadataState state, FinalizeFeatureLevel command) {
         int level = command.level();
-        var reply = new MetadataReply.Done(state.index());
-        if (Feature.HISTORY.isIn(level) && !state.has(Feature.HISTORY)) {
-            var history = state.history().with(HistoryRules.era(command.requestId(), state.index() - 1), 0);
-            return new Decision(
-                    List.of(new MetadataEvent.FeatureLevelFinalized(level), new MetadataEvent.HistoryChanged(history)),
-                    reply);
+        var events = new ArrayList<MetadataEvent>();
+        if (level != state.featureLevel()) {
+            events.add(new MetadataEvent.FeatureLevelFinalized(level));
         }
-        return level == state.featureLevel()
-                ? new Decision(List.of(), reply)
-                : new Decision(List.of(new MetadataEvent.FeatureLevelFinalized(level)), reply);
+        if (brings(Feature.HISTORY, state, level)) {
+            var history = state.history().with(HistoryRules.era(command.requestId(), state.index() - 1), 0);
+            events.add(new MetadataEvent.HistoryChanged(history));
+        }
+        if (brings(Feature.ONE_SET_OF_DEFAULTS, state, level)) {
+            events.addAll(SafeDefaults.retirement(state));
+        }
+        return new Decision(events, new MetadataReply.Done(state.index()));
     }
 }

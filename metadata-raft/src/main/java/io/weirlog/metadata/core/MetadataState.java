@@ -158,11 +158,6 @@ public final class MetadataState {
         return feature.isIn(featureLevel());
     }
 
-    /// Returns whether the cluster began at feature level 5 or later. Only the trash's table records that.
-    public boolean isFoundedSinceLevelFive() {
-        return trash().isOnByDefault();
-    }
-
     public TopicTable topics() {
         return topics;
     }

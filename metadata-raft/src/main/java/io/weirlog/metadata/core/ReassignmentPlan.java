@@ -147,7 +147,7 @@ public sealed interface ReassignmentPlan {
                         .isEmpty())
                 .toList();
         var problems = new CommandProblems();
-        checkFactor(topic, replicas, problems);
+        checkFactor(state, topic, replicas, problems);
         for (int i = 0; i < partitions.size() && problems.isEmpty(); i++) {
             var partition = partitions.get(i);
             checkSettled(topic, partition, problems);
@@ -188,9 +188,9 @@ public sealed interface ReassignmentPlan {
         return new Planned(moves);
     }
 
-    private static void checkFactor(TopicImage topic, int replicas, CommandProblems problems) {
+    private static void checkFactor(MetadataState state, TopicImage topic, int replicas, CommandProblems problems) {
         int max = MetadataLimits.REPLICAS_PER_PARTITION_MAX;
-        int minInSync = TopicConfigs.effective(topic.configs()).minInSync(replicas);
+        int minInSync = SafeDefaults.minInSync(state, topic, replicas);
         if (replicas < 1 || replicas > max) {
             problems.add(
                     RejectReason.INVALID_REPLICATION_FACTOR, "a replication factor is 1 to %s, not %s", max, replicas);

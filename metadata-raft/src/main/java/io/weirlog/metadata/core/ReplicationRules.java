@@ -9,14 +9,17 @@ import java.util.List;
 
 /// The topic configs that govern in-sync sets and elections.
 ///
+/// @param isSafe whether the topic has the rules of [SafeDefaults]
 /// @param unclean whether a replica that may lack acknowledged records may lead when no other can (R12)
 /// @param survivesCrash whether a replica that is stopped uncleanly still has all that it acknowledged
 /// @param synced whether the cluster has [Feature#SYNCED_REPLICAS_SURVIVE_CRASHES]
-record ReplicationRules(EffectiveConfigs configs, boolean unclean, boolean survivesCrash, boolean synced) {
+record ReplicationRules(
+        EffectiveConfigs configs, boolean isSafe, boolean unclean, boolean survivesCrash, boolean synced) {
     static ReplicationRules of(MetadataState state, TopicImage topic) {
         var configs = TopicConfigs.effective(topic.configs());
         return new ReplicationRules(
                 configs,
+                SafeDefaults.covers(state, topic),
                 configs.booleanValue(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE),
                 configs.durability() == Durability.FSYNC,
                 state.has(Feature.SYNCED_REPLICAS_SURVIVE_CRASHES));
@@ -30,7 +33,7 @@ record ReplicationRules(EffectiveConfigs configs, boolean unclean, boolean survi
 
     /// A partition with fewer replicas than the config demands needs all of them.
     int minInSync(int replicationFactor) {
-        return Math.min(configs.minInSync(replicationFactor), replicationFactor);
+        return Math.min(configs.minInSync(replicationFactor, isSafe), replicationFactor);
     }
 
     /// The replicas among `known` that are certain to hold all that was acknowledged.

@@ -14,18 +14,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Applies the setting `cluster.defaults=safe` to topics (ADR 62).
+/// Decides which topics have the safe rules: two copies, recorded growths, and defaults that reach existing topics.
 ///
-/// The command that changes the setting also changes the topics' configs. So every reader of a topic decides by that
-/// topic alone, and learns of a change by the usual event. Internal topics have their own rules, and get no marks.
+/// With [Feature#ONE_SET_OF_DEFAULTS] all topics of clients have them (ADR 124). At the levels 5 and 6 only marked
+/// topics do, and the machine marks them while `cluster.defaults=safe` is stored. Internal topics have their own rules.
 public final class SafeDefaults {
     public static final String KEY = "cluster.defaults";
-    public static final String SAFE = "safe";
 
-    /// Marks each topic while the setting is on.
-    static final String MARK = "safe.defaults";
+    private static final String SAFE = "safe";
+    private static final String MARK = "safe.defaults";
 
-    /// Lists the growths of a marked topic as `INDEX:PARTITION,…`, where the partition is the first one added.
+    /// Lists the growths of a topic as `INDEX:PARTITION,…`, where the partition is the first one added.
     private static final String GROWTHS = "safe.growths";
 
     private static final int GROWTHS_MAX = 16;
@@ -50,12 +49,8 @@ public final class SafeDefaults {
     private SafeDefaults() {}
 
     public static boolean isOn(MetadataState state) {
-        return state.has(Feature.SAFE_DEFAULTS) && stored(state).equals(Optional.of(SAFE));
-    }
-
-    /// Returns whether the cluster could have the setting, and has no value for it.
-    public static boolean isUndecided(MetadataState state) {
-        return state.has(Feature.SAFE_DEFAULTS) && stored(state).isEmpty();
+        return state.has(Feature.ONE_SET_OF_DEFAULTS)
+                || (state.has(Feature.SAFE_DEFAULTS) && stored(state).equals(Optional.of(SAFE)));
     }
 
     private static Optional<String> stored(MetadataState state) {
@@ -70,7 +65,10 @@ public final class SafeDefaults {
     }
 
     /// Returns the configs with the marks that a topic of this name has in `state`.
-    public static SortedMap<String, String> marked(MetadataState state, String topic, Map<String, String> configs) {
+    static SortedMap<String, String> marked(MetadataState state, String topic, Map<String, String> configs) {
+        if (state.has(Feature.ONE_SET_OF_DEFAULTS)) {
+            return new TreeMap<>(configs);
+        }
         if (!isOn(state) || ReservedTopics.contains(topic)) {
             return unmarked(configs);
         }
@@ -87,14 +85,22 @@ public final class SafeDefaults {
         return unmarked;
     }
 
-    public static boolean covers(TopicImage topic) {
-        return topic.configs().containsKey(MARK);
+    public static boolean covers(MetadataState state, TopicImage topic) {
+        return state.has(Feature.ONE_SET_OF_DEFAULTS)
+                ? !ReservedTopics.contains(topic.name())
+                : topic.configs().containsKey(MARK);
+    }
+
+    /// Returns `min.insync.replicas` for a partition with that many replicas. A value that was set may be above them.
+    static int minInSync(MetadataState state, TopicImage topic, int replicas) {
+        return TopicConfigs.effective(topic.configs()).minInSync(replicas, covers(state, topic));
     }
 
     /// Returns the configs to show to clients: the stored ones, and `min.insync.replicas` if the replicas decide it.
-    public static Map<String, String> shown(Map<String, String> configs, int replicas) {
+    public static Map<String, String> shown(
+            MetadataState state, String topic, Map<String, String> configs, int replicas) {
         var effective = TopicConfigs.effective(configs);
-        int minimum = effective.minInSync(replicas);
+        int minimum = effective.minInSync(replicas, isOn(state) && !ReservedTopics.contains(topic));
         if (minimum == effective.intValue(TopicConfigs.MIN_INSYNC_REPLICAS)) {
             return configs;
         }
@@ -118,7 +124,7 @@ public final class SafeDefaults {
 
     /// Records that the current command adds partitions to the topic.
     static Optional<MetadataEvent> growing(MetadataState state, TopicImage topic) {
-        if (!covers(topic)) {
+        if (!covers(state, topic)) {
             return Optional.empty();
         }
         var growths = growths(topic);
@@ -135,6 +141,24 @@ public final class SafeDefaults {
                         .map(growth -> growth.getKey() + ":" + growth.getValue())
                         .collect(Collectors.joining(",")));
         return Optional.of(new MetadataEvent.TopicConfigsChanged(topic.id(), topic.name(), configs));
+    }
+
+    /// Returns the events that remove the setting and the marks, as the cluster gets [Feature#ONE_SET_OF_DEFAULTS].
+    /// No topic adopts a stored default, because that could refuse a write which has worked.
+    static List<MetadataEvent> retirement(MetadataState state) {
+        var events = new ArrayList<MetadataEvent>();
+        var settings =
+                state.settings().stream().filter(one -> one.key().equals(KEY)).toList();
+        if (!settings.isEmpty()) {
+            events.add(new MetadataEvent.SettingsChanged(settings, List.of()));
+        }
+        for (var topic : state.topics().byNames()) {
+            var configs = new TreeMap<>(topic.configs());
+            if (configs.remove(MARK) != null) {
+                events.add(new MetadataEvent.TopicConfigsChanged(topic.id(), topic.name(), configs));
+            }
+        }
+        return events;
     }
 
     /// Returns the changes of topics that a change of settings causes. Topics follow the defaults that the command

@@ -99,18 +99,18 @@ public final class TrashRules {
         return changed;
     }
 
-    /// Returns whether the safe defaults keep the cleaner from a topic, because it was not compacted until lately. The
-    /// present configs do not count, so a log that has not yet learnt of a correction is not cleaned either.
-    public static boolean defersCompaction(TrashTable trash, TopicImage topic) {
-        return SafeDefaults.covers(topic)
-                && formers(trash, topic).stream()
+    /// Returns whether the cleaner must leave a topic alone, because it was not compacted until lately. The present
+    /// configs do not count, so a log that has not yet learnt of a correction is not cleaned either.
+    public static boolean defersCompaction(MetadataState state, TopicImage topic) {
+        return SafeDefaults.covers(state, topic)
+                && formers(state.trash(), topic).stream()
                         .anyMatch(former ->
                                 !TopicConfigs.effective(former.configs()).isCompacted());
     }
 
     /// Returns whether a topic is to be compacted, and [waits][#defersCompaction] for that.
-    public static boolean awaitsCompaction(TrashTable trash, TopicImage topic) {
-        return defersCompaction(trash, topic)
+    public static boolean awaitsCompaction(MetadataState state, TopicImage topic) {
+        return defersCompaction(state, topic)
                 && TopicConfigs.effective(topic.configs()).isCompacted();
     }
 
@@ -387,6 +387,7 @@ public final class TrashRules {
             return trash;
         }
         boolean isOnByDefault = trash.isOnByDefault()
+                || after.has(Feature.ONE_SET_OF_DEFAULTS)
                 || (before.featureLevel() == FeatureRange.FIRST_LEVEL
                         && before.topics().partitionCount() == 0);
         long keepMillis = stored(after)

@@ -15,7 +15,7 @@ import org.pcollections.TreePMap;
 /// The metadata of the trash (ADR 67): at most one [TrashEntry] for each topic id. The instance is replaced only when
 /// something in it changes.
 ///
-/// @param isOnByDefault whether the cluster was founded with the trash
+/// @param isOnByDefault whether the trash is on while no time is stored for it
 /// @param keepMillis the value of `trash.keep.ms` in effect; 0 if the trash is off
 /// @param deletedPartitions the number of partitions in `deleted`
 /// @param sources by the target of each unfinished restore, its source

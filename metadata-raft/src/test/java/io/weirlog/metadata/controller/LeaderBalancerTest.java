@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
-import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -201,10 +200,7 @@ class LeaderBalancerTest {
     }
 
     /// Broker 0 has just come back, and is in sync.
-    private LeaderBalancer afterRestart(String defaults, Rules rules) {
-        apply(new MetadataCommand.FinalizeFeatureLevel(request(), 5));
-        apply(new MetadataCommand.AlterSettings(
-                request(), Optional.empty(), Map.of("cluster.defaults", defaults), Set.of(), OptionalLong.empty(), 0));
+    private LeaderBalancer afterRestart(Rules rules) {
         for (int broker = 0; broker < BROKERS; broker++) {
             apply(registration(broker, new UUID(2, broker)).requestId(request()).build());
         }
@@ -230,8 +226,8 @@ class LeaderBalancerTest {
     }
 
     @Test
-    void withSafeDefaultsLeadershipsReturnAfterThirtySecondsButNotAgainSoon() {
-        var balancer = afterRestart("safe", new Rules(true, 300_000, 10, false));
+    void leadershipsReturnAfterThirtySecondsButNotAgainSoon() {
+        var balancer = afterRestart(new Rules(true, 300_000, 10, false));
         assertEquals(OptionalLong.of(30_000), electsAt(balancer, 0, 40_000));
         restart(new BrokerId(0));
         assertEquals(OptionalLong.of(300_000), electsAt(balancer, 40_000, 400_000));
@@ -242,7 +238,7 @@ class LeaderBalancerTest {
 
     @Test
     void aFlappingBrokerGetsNothingEarly() {
-        var balancer = afterRestart("safe", new Rules(true, 300_000, 10, false));
+        var balancer = afterRestart(new Rules(true, 300_000, 10, false));
         var broker = new BrokerId(0);
         for (long now = 0; now < 270_000; now += 30_000) {
             assertEquals(OptionalLong.empty(), electsAt(balancer, now, now + 28_000));
@@ -253,9 +249,9 @@ class LeaderBalancerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"compatible, true, false", "safe, true, true", "safe, false, false"})
-    void otherwiseOnlyThePeriodicCheckElects(String defaults, boolean enabled, boolean intervalIsSet) {
-        var balancer = afterRestart(defaults, new Rules(enabled, 300_000, 10, intervalIsSet));
+    @CsvSource({"true, true", "false, false"})
+    void otherwiseOnlyThePeriodicCheckElects(boolean enabled, boolean intervalIsSet) {
+        var balancer = afterRestart(new Rules(enabled, 300_000, 10, intervalIsSet));
         assertEquals(enabled ? OptionalLong.of(300_000) : OptionalLong.empty(), electsAt(balancer, 0, 400_000));
     }
 

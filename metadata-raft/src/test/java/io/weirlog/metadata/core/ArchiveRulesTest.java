@@ -129,7 +129,7 @@ class ArchiveRulesTest {
         cluster.accepted(new MetadataCommand.AlterSettings(
                 Commands.request(), Optional.empty(), settings, Set.of(), OptionalLong.empty(), 0));
 
-        assertTrue(SafeDefaults.covers(cluster.topic()));
+        assertTrue(SafeDefaults.covers(cluster.state(), cluster.topic()));
         assertEquals(
                 OptionalLong.empty(),
                 TopicConfigs.effective(cluster.topic().configs()).localRetentionBytes());

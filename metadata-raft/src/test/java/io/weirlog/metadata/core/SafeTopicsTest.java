@@ -10,13 +10,17 @@ import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.ReplicaMove;
 import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.image.SettingImage;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SafeTopicsTest {
     private static final Map<String, String> ON = Map.of("cluster.defaults", "safe");
@@ -99,8 +103,9 @@ class SafeTopicsTest {
         set(ON);
         var added = cluster.create("new", 3, Map.of());
         var internal = cluster.create("__offsets", 3, Map.of());
-        assertTrue(SafeDefaults.covers(cluster.state().topics().existing(added)));
-        assertFalse(SafeDefaults.covers(cluster.state().topics().existing(internal)));
+        assertTrue(SafeDefaults.covers(cluster.state(), cluster.state().topics().existing(added)));
+        assertFalse(
+                SafeDefaults.covers(cluster.state(), cluster.state().topics().existing(internal)));
         cluster.fence(2);
         cluster.fence(3);
         cluster.rejection(Commands.create("unwritable", 1, 3));
@@ -166,6 +171,84 @@ class SafeTopicsTest {
         assertEquals(16, growths.size());
         assertEquals(2, growths.firstEntry().getValue());
         assertEquals(Map.entry(cluster.state().index(), 39), growths.lastEntry());
+    }
+
+    private static MetadataCommand raise() {
+        return new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 7);
+    }
+
+    @Test
+    void theRaiseAdoptsNoStoredDefaultAndOverrulesCompatible() {
+        begin(6, 3, Map.of());
+        set(Map.of("cluster.defaults", "compatible", "topic.defaults.max.message.bytes", "1KiB"));
+        assertEquals(1, minInSync());
+
+        cluster.accepted(raise());
+
+        assertEquals(2, minInSync());
+        assertEquals(Map.of(), cluster.topic().configs());
+        assertEquals(
+                List.of("topic.defaults.max.message.bytes"),
+                cluster.state().settings().stream().map(SettingImage::key).toList());
+        set(Map.of("cluster.defaults", "compatible", "topic.defaults.retention.ms", "30d"));
+        assertEquals(2, minInSync());
+        assertEquals(
+                Map.of("topic.defaults.retention.ms", "" + 30 * DAY),
+                cluster.topic().configs());
+    }
+
+    @Test
+    void theRaiseRemovesTheMarksAndKeepsTheGrowths() {
+        begin(6, 3, Map.of());
+        set(ON);
+        growTo(2);
+
+        cluster.accepted(raise());
+
+        assertEquals(Set.of("safe.growths"), cluster.topic().configs().keySet());
+        growTo(3);
+        assertEquals(
+                List.of(1, 2), List.copyOf(SafeDefaults.growths(cluster.topic()).values()));
+        assertEquals(2, minInSync());
+    }
+
+    @Test
+    void theRaiseWaitsForAPartitionThatItWouldLeaveWithoutWrites() {
+        begin(6, 3, Map.of());
+        cluster.create("own", 3, Map.of("min.insync.replicas", "1"));
+        cluster.create("inherited", 3, Map.of("topic.defaults.min.insync.replicas", "1"));
+        cluster.fence(3);
+        cluster.fence(2);
+
+        assertEquals(
+                "partition t-0 has 1 of the 2 in-sync replicas that it needs at level 7: start its brokers, and wait"
+                        + " until they have caught up",
+                cluster.rejection(raise()).message());
+        assertEquals(6, cluster.state().featureLevel());
+
+        cluster.unfence(2);
+        cluster.alterIsr(1, 1, 2);
+        cluster.accepted(raise());
+        for (var name : List.of("own", "inherited")) {
+            var topic = cluster.state().topics().byName(name).orElseThrow();
+            assertEquals(
+                    1,
+                    StopCheck.minInSync(
+                            cluster.state(), topic, topic.partitions().getFirst()));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({", 86400000", "0, 0", "1h, 3600000"})
+    void fromTheRaiseOnTheTrashKeepsADayUnlessAValueIsStored(@Nullable String stored, long keepMillis) {
+        begin(4, 3, Map.of());
+        cluster.raiseLevel(6);
+        assertFalse(cluster.state().trash().isOn());
+        if (stored != null) {
+            set(Map.of("trash.keep.ms", stored));
+        }
+        cluster.accepted(raise());
+        assertEquals(keepMillis, cluster.state().trash().keepMillis());
     }
 
     private void growTo(int partitions) {

@@ -286,29 +286,23 @@ class TrashRulesTest {
     }
 
     @Test
-    void theSafeDefaultsDeferCompactionUntilTheFormerPolicyExpires() {
+    void levelSevenDefersCompactionUntilTheFormerPolicyExpires() {
         found();
         var id = create("t", Map.of());
         var compacted = create("compacted", Map.of("cleanup.policy", "compact"));
         alter(id, "cleanup.policy", "compact");
         alter(compacted, "cleanup.policy", "compact,delete");
-        assertFalse(TrashRules.defersCompaction(trash(), topic(id)));
+        assertFalse(TrashRules.defersCompaction(cluster.state(), topic(id)));
 
-        cluster.accepted(new MetadataCommand.AlterSettings(
-                request(),
-                Optional.empty(),
-                Map.of(SafeDefaults.KEY, SafeDefaults.SAFE),
-                Set.of(),
-                OptionalLong.empty(),
-                0));
+        cluster.raiseLevel(7);
         var expiry = new TrashExpiry();
         sweeps(expiry, NOW, 0);
         sweeps(expiry, NOW + DAY - 1, DAY - 1);
-        assertTrue(TrashRules.defersCompaction(trash(), topic(id)));
-        assertFalse(TrashRules.defersCompaction(trash(), topic(compacted)));
+        assertTrue(TrashRules.defersCompaction(cluster.state(), topic(id)));
+        assertFalse(TrashRules.defersCompaction(cluster.state(), topic(compacted)));
 
         sweeps(expiry, NOW + DAY, DAY);
-        assertFalse(TrashRules.defersCompaction(trash(), topic(id)));
+        assertFalse(TrashRules.defersCompaction(cluster.state(), topic(id)));
     }
 
     private boolean sweeps(TrashExpiry expiry, long wallMillis, long monotonicMillis) {

@@ -225,11 +225,9 @@ public enum Bug {
     SOUGHT_JOBS_UNCOUNTED,
     /// A10: a restore into a new cluster drops the delayed jobs.
     DELAYED_JOBS_LEFT_IN_BACKUP,
-    /// Records with old timestamps expire at once, although the cluster has the safe defaults.
+    /// Records with old timestamps expire at once.
     GRACE_IGNORED,
-    /// The trash judges a segment's age by its timestamps alone, so it does not keep records with wrong ones.
-    TRASH_BELIEVES_TIMESTAMPS,
-    /// One of three replicas acknowledges alone, although the cluster has the safe defaults.
+    /// One of three replicas acknowledges alone, although the topic does not set `min.insync.replicas`.
     SAFE_MINIMUM_IGNORED,
     /// R13: a compacted log that starts over keeps a copy of records that its leader has.
     COMMON_RECORDS_KEPT_ASIDE,

@@ -19,7 +19,6 @@ final class AuthSettings {
                 value(settings, SecurityKeys.AUTH_CERTIFICATE_RULES),
                 ListenerSettings.certificateRules(settings),
                 OidcSettings.of(settings),
-                optional(settings, SecurityKeys.AUTH_TRAIL_FILE),
-                value(settings, SecurityKeys.AUTH_TOPIC_CONFIGS_STRICT));
+                optional(settings, SecurityKeys.AUTH_TRAIL_FILE));
     }
 }

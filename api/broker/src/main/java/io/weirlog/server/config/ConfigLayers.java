@@ -32,7 +32,7 @@ public final class ConfigLayers {
                                 .map(text -> new Setting(key.name(), text, new ConfigOrigin.Default()))
                                 .stream()
                                 .toList()));
-        own.forEach(this::override);
+        own.stream().filter(one -> !RetiredKeys.contains(one.key())).forEach(this::override);
         for (var one : stored) {
             KeyRules.runTimeProblem(one)
                     .ifPresentOrElse(

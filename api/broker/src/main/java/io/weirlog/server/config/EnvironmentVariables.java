@@ -56,14 +56,15 @@ final class EnvironmentVariables {
             }
             var origin = new ConfigOrigin.Environment(variable);
             var key = KEYS.get(variable);
+            var spelled = keyName(variable);
             if (key != null) {
                 settings.add(new Setting(key, value, origin));
-            } else if (variable.startsWith(TOPIC_DEFAULTS_PREFIX)
+            } else if (RetiredKeys.contains(spelled)
+                    || variable.startsWith(TOPIC_DEFAULTS_PREFIX)
                     || variable.startsWith(OIDC_PROVIDERS_PREFIX)
                     || variable.startsWith(LISTENERS_PREFIX)
                     || variable.startsWith(LOGGER_PREFIX)) {
-                var name = variable.substring(ConfigKey.ENVIRONMENT_PREFIX.length());
-                settings.add(new Setting(name.toLowerCase(Locale.ROOT).replace('_', '.'), value, origin));
+                settings.add(new Setting(spelled, value, origin));
             } else {
                 problems.add(new ConfigProblem(variable, origin, unknown(variable)));
             }
@@ -79,9 +80,13 @@ final class EnvironmentVariables {
                 && !SERVICE_LINK_VALUE.matcher(value).matches();
     }
 
-    private static String unknown(String variable) {
+    private static String keyName(String variable) {
         var name = variable.substring(ConfigKey.ENVIRONMENT_PREFIX.length());
-        var advice = KafkaKeys.advice(name.toLowerCase(Locale.ROOT).replace('_', '.'));
+        return name.toLowerCase(Locale.ROOT).replace('_', '.');
+    }
+
+    private static String unknown(String variable) {
+        var advice = KafkaKeys.advice(keyName(variable));
         if (advice.isPresent()) {
             return "there is no such variable, only a key of Kafka's; " + advice.get();
         }

@@ -64,7 +64,6 @@ public final class KafkaConversion {
             return;
         }
         settings.put(SecurityKeys.AUTH_MODE.name(), "on");
-        settings.putIfAbsent(SecurityKeys.AUTH_TOPIC_CONFIGS_STRICT.name(), "true");
         if (AUTHORIZERS_BY_ACLS.contains(authorizer.get())) {
             source.use(AUTHORIZER);
         }

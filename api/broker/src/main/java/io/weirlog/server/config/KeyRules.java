@@ -1,14 +1,12 @@
 package io.weirlog.server.config;
 
 import io.weirlog.common.Spelling;
-import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.core.TopicConfigKey;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.core.TrashRules;
 import io.weirlog.metadata.image.SettingImage;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -68,6 +66,9 @@ public final class KeyRules {
 
     /// Validates a value of a node's own configuration.
     static Optional<String> problem(String name, String value) {
+        if (RetiredKeys.contains(name)) {
+            return Optional.empty();
+        }
         if (name.startsWith(ConfigKeys.TOPIC_DEFAULTS_PREFIX)) {
             var config = topicConfig(name);
             if (TopicConfigs.belongsToTool(config)) {
@@ -88,6 +89,9 @@ public final class KeyRules {
 
     /// Returns the message for a name that no key has.
     public static String unknown(String name) {
+        if (RetiredKeys.contains(name)) {
+            return RetiredKeys.REASON;
+        }
         if (name.startsWith(ConfigKeys.OIDC_PROVIDERS_PREFIX)) {
             return OidcSettings.unknown(name);
         }
@@ -122,8 +126,8 @@ public final class KeyRules {
     public static Optional<String> runTimeProblem(SettingImage setting) {
         return scopeProblem(setting.key(), setting.node().isPresent())
                 .or(() -> problem(setting.key(), setting.value()))
-                // The metadata machine applies these keys, and has no clock.
-                .or(() -> Set.of(SafeDefaults.KEY, TrashRules.KEEP_KEY).contains(setting.key()) && setting.isTemporary()
+                // The metadata machine applies this key, and has no clock.
+                .or(() -> setting.key().equals(TrashRules.KEEP_KEY) && setting.isTemporary()
                         ? Optional.of("cannot be set for a limited time")
                         : Optional.empty())
                 .or(() -> Loggers.logger(setting.key())

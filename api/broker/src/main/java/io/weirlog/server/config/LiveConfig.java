@@ -74,8 +74,11 @@ public final class LiveConfig {
         watcher.accept(current());
     }
 
-    /// Applies the settings in the metadata until the subscription is closed.
+    /// Applies the settings in the metadata until the subscription is closed. Logs the retired keys of the node.
     public MetadataFeed.Subscription follow(MetadataFeed metadata) {
+        started.settings().stream()
+                .filter(one -> RetiredKeys.contains(one.key()))
+                .forEach(one -> LOG.warn("{} ({})", RetiredKeys.notice(one.key()), one.origin()));
         readFrom(Optional.of(metadata));
         var subscription = metadata.subscribe(_ -> refresh());
         return () -> {

@@ -5,8 +5,6 @@ import io.weirlog.common.Durability;
 import io.weirlog.log.CleanerConfig;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.controller.LeaderBalancer;
-import io.weirlog.metadata.core.Feature;
-import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.replication.scrub.ScrubConfig;
 import io.weirlog.replication.sync.SyncConfig;
@@ -70,46 +68,19 @@ public record NodeConfig(
         /// Returns the configured replication factor, or else the number of brokers, from 1 to 3. A fenced broker
         /// counts if it can get replicas, so that a restart does not lower the factor.
         public int replicationFactor(MetadataImage image) {
-            boolean countsAbsent = Feature.REPLICAS_ON_ABSENT_BROKERS.isIn(image.featureLevel());
-            long brokers = image.brokers().stream()
-                    .filter(broker -> !broker.fenced() || (countsAbsent && !broker.isCordoned()))
-                    .count();
-            return replicationFactor(brokers);
+            return replicationFactor(image.brokers().stream()
+                    .filter(broker -> !broker.fenced() || !broker.isCordoned())
+                    .count());
         }
 
         int replicationFactor(long brokers) {
             return replicationFactor.orElse(Math.clamp(brokers, 1, REPLICATION_FACTOR_MAX));
         }
 
-        /// Returns the default configs for a topic with that many replicas. `min.insync.replicas` is capped at the
-        /// replica count, because a higher default would prevent the topic's creation.
-        /// With [SafeDefaults] it is not capped, so that it applies in full once the topic has more replicas.
-        public Map<String, String> configs(int replicas, MetadataImage image) {
-            if (SafeDefaults.isOn(image.state())) {
-                return configs;
-            }
-            var reachable = new TreeMap<>(configs);
-            reachable.computeIfPresent(
-                    TopicConfigs.MIN_INSYNC_REPLICAS,
-                    (_, value) -> Integer.parseInt(value) > replicas ? Integer.toString(Math.max(1, replicas)) : value);
-            return reachable;
-        }
-
-        /// The configs that the metadata store for a new topic: its own, and these defaults. A default that demands
-        /// schemas waits for their feature level, because the feature gate would refuse every topic.
-        public Map<String, String> stored(Map<String, String> own, int replicas, MetadataImage image) {
-            return stored(own, configs(replicas, image), image.featureLevel());
-        }
-
-        static Map<String, String> stored(Map<String, String> own, Map<String, String> reachable, int featureLevel) {
-            var apart = Feature.LENIENT_CONFIGS.isIn(featureLevel);
+        /// Returns the configs that the metadata store for a new topic: its own, and these defaults.
+        public Map<String, String> stored(Map<String, String> own) {
             var stored = new TreeMap<String, String>();
-            var defaults = new TreeMap<>(reachable);
-            if (!Feature.SCHEMAS.isIn(featureLevel)) {
-                defaults.remove(TopicConfigs.KEY_SCHEMA_REQUIRED);
-                defaults.remove(TopicConfigs.VALUE_SCHEMA_REQUIRED);
-            }
-            defaults.forEach((name, value) -> stored.put(apart ? TopicConfigs.inherited(name) : name, value));
+            configs.forEach((name, value) -> stored.put(TopicConfigs.inherited(name), value));
             stored.putAll(own);
             return stored;
         }
@@ -146,8 +117,7 @@ public record NodeConfig(
     /// @param port that of the default listener; 0: any free one
     /// @param createsTopics whether missing topics are created when clients look them up
     /// @param initialRebalanceMillis how long an empty group of Kafka clients waits for further members
-    /// @param strictGroupNames whether a new consumer group is refused if a share group has its name
-    public record KafkaPort(int port, boolean createsTopics, int initialRebalanceMillis, boolean strictGroupNames) {}
+    public record KafkaPort(int port, boolean createsTopics, int initialRebalanceMillis) {}
 
     /// How connections are secured.
     ///
@@ -181,7 +151,6 @@ public record NodeConfig(
     /// @param listenerRules replace `certificateRules` at some Kafka listeners, by endpoint
     /// @param oidc the providers whose tokens are accepted besides Weirlog's own
     /// @param auditLogFile where changes and refusals are recorded; absent: the node's log
-    /// @param strictTopicConfigs whether a topic's configs need a rule that allows DESCRIBE_CONFIGS
     public record Auth(
             AuthMode mode,
             Set<String> superUsers,
@@ -189,8 +158,7 @@ public record NodeConfig(
             List<CertificateRule> certificateRules,
             Map<String, List<CertificateRule>> listenerRules,
             List<OidcConfig> oidc,
-            Optional<Path> auditLogFile,
-            boolean strictTopicConfigs) {
+            Optional<Path> auditLogFile) {
 
         public Auth {
             superUsers = Set.copyOf(superUsers);

@@ -341,8 +341,7 @@ public final class NodeConfigLoader {
                 : Optional.of(new NodeConfig.KafkaPort(
                         port.getAsInt(),
                         value(settings, NodeKeys.AUTO_CREATE_TOPICS_ENABLE),
-                        value(settings, NodeKeys.GROUP_INITIAL_REBALANCE_DELAY_MS),
-                        value(settings, NodeKeys.KAFKA_GROUP_NAMES_STRICT)));
+                        value(settings, NodeKeys.GROUP_INITIAL_REBALANCE_DELAY_MS)));
     }
 
     private static NodeConfig.Logs logs(Map<String, Setting> settings) {

@@ -152,13 +152,6 @@ public final class NodeKeys {
             "3000",
             "Brokers: how long an empty group of Kafka clients waits for more members after the first one joins, so"
                     + " that members that start together share one rebalance.");
-    public static final ConfigKey<Boolean> KAFKA_GROUP_NAMES_STRICT = KEYS.key(
-            "kafka.group.names.strict",
-            ConfigTypes.trueOrFalse(),
-            "false",
-            "Brokers: whether a new consumer group of Kafka clients is refused if a share group has its name, as in"
-                    + " Kafka. Otherwise the broker logs a warning.");
-
     public static final ConfigKey<Boolean> GROUP_DISCONNECT_REMOVAL_ENABLE = KEYS.clusterWide(KEYS.key(
             "group.disconnect.removal.enable",
             ConfigTypes.trueOrFalse(),

@@ -51,24 +51,12 @@ public final class RequestKeys {
             "The heap for all schemas and versions; by default an eighth of the heap, up to 512MiB. Only the value"
                     + " on the broker that coordinates the registry applies, even if that broker's schemas.port is"
                     + " off.");
-    public static final ConfigKey<Boolean> SCHEMAS_COMPATIBILITY_STRICT = KEYS.clusterWide(KEYS.optional(
-            "schemas.compatibility.strict",
-            ConfigTypes.trueOrFalse(),
-            "Whether the registry refuses a schema that breaks only its stricter rules. Otherwise it registers the"
-                    + " schema with a warning. The default is false in a new cluster. An upgraded cluster may"
-                    + " default to true."));
     public static final ConfigKey<Durability> QUEUE_DURABILITY = KEYS.key(
             "queue.durability",
             ConfigTypes.durability(),
             "fsync",
             "The durability with which all queues store their state. The broker that creates a cluster's first"
                     + " queue applies its own value, which cannot be changed afterwards.");
-    public static final ConfigKey<Boolean> QUEUE_LONG_RETRIES_ENABLE = KEYS.clusterWide(KEYS.key(
-            "queue.long.retries.enable",
-            ConfigTypes.trueOrFalse(),
-            "true",
-            "Whether a new queue retries a failed job for hours by default. Otherwise its defaults are 5 attempts,"
-                    + " a backoff of up to 5 min, and no crash limit. Existing queues keep their settings."));
     public static final ConfigKey<Integer> GROUP_MAX_SIZE =
             KEYS.key("group.max.size", ConfigTypes.integer(1, 10_000), "1000", "How many members a group may have.");
     public static final ConfigKey<Integer> GROUP_MIN_SESSION_TIMEOUT_MS = KEYS.key(

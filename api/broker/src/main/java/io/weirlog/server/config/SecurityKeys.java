@@ -67,12 +67,6 @@ public final class SecurityKeys {
             ConfigTypes.file(),
             "A file with a token of at least 32 characters. A client that presents it may read /metrics and nothing"
                     + " else. The node reads a changed file again.");
-    public static final ConfigKey<Boolean> AUTH_TOPIC_CONFIGS_STRICT = KEYS.key(
-            "auth.topic.configs.strict",
-            ConfigTypes.trueOrFalse(),
-            "false",
-            "Whether gRPC and HTTP show a topic's configs only to users with DESCRIBE_CONFIGS, as the Kafka port does."
-                    + " Otherwise only a rule that denies this right hides them.");
     public static final ConfigKey<List<CertificateRule>> AUTH_CERTIFICATE_RULES = KEYS.key(
             "auth.certificate.rules",
             ConfigTypes.certificateRules(),

@@ -34,11 +34,8 @@ public final class SharedSettings {
             SecurityKeys.AUTH_MODE,
             SecurityKeys.AUTH_SUPER_USERS,
             SecurityKeys.AUTH_CERTIFICATE_RULES,
-            SecurityKeys.AUTH_TOPIC_CONFIGS_STRICT,
             RequestKeys.MAX_REQUEST_BYTES,
-            RequestKeys.SCHEMAS_COMPATIBILITY_STRICT,
             RequestKeys.QUEUE_DURABILITY,
-            RequestKeys.QUEUE_LONG_RETRIES_ENABLE,
             RequestKeys.GROUP_MAX_SIZE,
             RequestKeys.GROUP_MIN_SESSION_TIMEOUT_MS,
             RequestKeys.GROUP_MAX_SESSION_TIMEOUT_MS,
@@ -51,7 +48,6 @@ public final class SharedSettings {
     private static final List<ConfigKey<?>> OF_KAFKA = List.of(
             NodeKeys.AUTO_CREATE_TOPICS_ENABLE,
             NodeKeys.KAFKA_RECOMPRESSION_ENABLE,
-            NodeKeys.KAFKA_GROUP_NAMES_STRICT,
             NodeKeys.GROUP_DISCONNECT_REMOVAL_ENABLE);
     private static final List<ConfigKey<?>> OF_LISTENERS =
             List.of(ListenerKeys.MECHANISMS, ListenerKeys.USER, ListenerKeys.CERTIFICATE_RULES, ListenerKeys.RULES);

@@ -1,7 +1,6 @@
 package io.weirlog.server.config;
 
 import io.weirlog.metadata.core.MetadataLimits;
-import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.core.TrashRules;
 import java.time.Duration;
 
@@ -31,18 +30,12 @@ public final class TopicKeys {
             ConfigTypes.integer(1, Integer.MAX_VALUE),
             "86400000",
             "How long a partition remembers a producer that appends nothing and has no open transaction.");
-    public static final ConfigKey<ClusterDefaults> CLUSTER_DEFAULTS = KEYS.clusterWide(KEYS.key(
-            SafeDefaults.KEY,
-            ConfigTypes.oneOf(ClusterDefaults.values(), "compatible or safe"),
-            "compatible",
-            "Whether topics and groups get the safe defaults. If the cluster has no stored value yet, a node that"
-                    + " is configured with 'safe' stores that value for the whole cluster."));
     public static final ConfigKey<Long> TRASH_KEEP_MS = KEYS.clusterWide(KEYS.optional(
             TrashRules.KEEP_KEY,
             ConfigTypes.millisOrDuration(Duration.ofDays(365)),
             "How long deleted topics and records can be restored; 0 empties the trash and switches it off. The"
-                    + " default is a day in a new cluster. An upgraded cluster may default to 0. If the cluster has"
-                    + " no stored value yet, a node stores its own value for the whole cluster."));
+                    + " default is a day. If the cluster has no stored value yet, a node stores its own value for the"
+                    + " whole cluster."));
     public static final ConfigKey<Integer> NUM_PARTITIONS = KEYS.dynamic(KEYS.key(
             "num.partitions",
             ConfigTypes.integer(1, MetadataLimits.PARTITIONS_PER_TOPIC_MAX),

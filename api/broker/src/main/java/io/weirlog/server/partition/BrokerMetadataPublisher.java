@@ -247,7 +247,6 @@ public final class BrokerMetadataPublisher implements MetadataListener {
 
     private PartitionAssignment assignment(MetadataImage image, TopicImage topic, PartitionImage partition) {
         var topicSettings = settings.of(topic);
-        int replicas = partition.settledReplicas().size();
         var standings = new HashMap<BrokerId, PartitionMetadata.Standing>();
         var id = new TopicPartition(topic.id(), partition.partition());
         for (var replica : partition.replicas()) {
@@ -269,7 +268,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                         partition.partitionEpoch(),
                         partition.replicas(),
                         partition.inSyncReplicas(),
-                        Math.min(topicSettings.configs().minInSync(replicas), replicas),
+                        image.minInSync(topic, partition),
                         standings,
                         partition.lineage().skipped()),
                 Set.copyOf(partition.addingReplicas()),

@@ -7,7 +7,6 @@ import io.weirlog.log.LogConfig;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.EffectiveConfigs;
 import io.weirlog.metadata.core.LenientConfigs;
-import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.Recovery;
 import io.weirlog.metadata.image.TopicImage;
@@ -31,14 +30,12 @@ public final class TopicSettings {
 
     /// @param compression the codec for plain records; empty if the producer chooses
     /// @param conversion the codec for the batches of Kafka's producers; empty if they stay as sent
-    /// @param configs the source of `min.insync.replicas`, which can depend on the partition
     /// @param uncleanElection `unclean.leader.election.enable`
     /// @param schemas empty if the topic demands none
     public record Settings(
             LogConfig logConfig,
             Optional<Compression> compression,
             Optional<Codec> conversion,
-            EffectiveConfigs configs,
             boolean uncleanElection,
             Optional<NamedSchemas.Demand> schemas) {}
 
@@ -71,7 +68,6 @@ public final class TopicSettings {
                 logConfig(topic, effective).build(),
                 codec.map(Codec::compression),
                 codec.filter(_ -> topic.configs().containsKey(TopicConfigs.LEADERS_COMPRESS)),
-                effective,
                 effective.booleanValue(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE),
                 NamedSchemas.Demand.of(
                                 topic.name(),
@@ -126,7 +122,7 @@ public final class TopicSettings {
                 .indexIntervalBytes(configs.intValue(TopicConfigs.INDEX_INTERVAL_BYTES))
                 .messageBytesMax(configs.intValue(TopicConfigs.MAX_MESSAGE_BYTES))
                 .retentionMillis(byQueue ? OptionalLong.empty() : configs.limit(TopicConfigs.RETENTION_MS))
-                .graceMillis(SafeDefaults.covers(topic) ? GRACE_MILLIS : 0)
+                .graceMillis(InternalTopics.isInternal(topic.name()) ? 0 : GRACE_MILLIS)
                 .retentionBytes(byQueue ? OptionalLong.empty() : configs.limit(TopicConfigs.RETENTION_BYTES))
                 .localRetention(
                         configs.isTiered()

@@ -112,7 +112,7 @@ final class TrashPolicies {
                 hasChanged
                         ? TrashPolicy.Configs.CHANGED
                         : isBrief || isSmall || hasTinyLimit ? TrashPolicy.Configs.TINY : TrashPolicy.Configs.SETTLED,
-                TrashRules.defersCompaction(image.trash(), topic),
+                TrashRules.defersCompaction(image.state(), topic),
                 TrashRules.isRepartition(topic),
                 TopicConfigs.effective(topic.configs()).isCompacted()
                         ? Map.of()

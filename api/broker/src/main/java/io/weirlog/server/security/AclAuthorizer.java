@@ -27,20 +27,13 @@ public final class AclAuthorizer implements Authorizer {
     private static final InetAddress NOWHERE = new InetSocketAddress(0).getAddress();
 
     private final AuthMode mode;
-    private final boolean strictTopicConfigs;
     private final FixedRights fixed;
     private final Supplier<AccessImage> access;
     private final DenialRecorder refusals;
 
     /// @param mode any mode except `off`
-    public AclAuthorizer(
-            AuthMode mode,
-            boolean strictTopicConfigs,
-            FixedRights fixed,
-            Supplier<AccessImage> access,
-            DenialRecorder refusals) {
+    public AclAuthorizer(AuthMode mode, FixedRights fixed, Supplier<AccessImage> access, DenialRecorder refusals) {
         this.mode = mode;
-        this.strictTopicConfigs = strictTopicConfigs;
         this.fixed = fixed;
         this.access = access;
         this.refusals = refusals;
@@ -127,15 +120,8 @@ public final class AclAuthorizer implements Authorizer {
 
     /// Returns whether a topic's description, which the client is allowed to get, includes the configs.
     public boolean showsTopicConfigs(ClientIdentity client, String topic) {
-        if (fixed.isSuper(client)) {
-            return true;
-        }
-        return switch (decision(access.get(), client, Operation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic)) {
-            case AccessDecision.Allowed _ -> true;
-            case AccessDecision.Denied(var rule) ->
-                (rule.isEmpty() && !strictTopicConfigs)
-                        || observesHidden(client, RequiredPermission.topic(Operation.DESCRIBE_CONFIGS, topic));
-        };
+        var need = RequiredPermission.topic(Operation.DESCRIBE_CONFIGS, topic);
+        return permits(access.get(), client, need) || observesHidden(client, need);
     }
 
     /// Returns whether an answer that the client is allowed to get includes the cluster's settings.

@@ -12,7 +12,6 @@ import io.weirlog.metadata.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
@@ -35,36 +34,8 @@ public final class DefaultNotices {
     public static List<String> of(MetadataState state, AlterSettings command, Predicate<String> seesTopic) {
         var after = MetadataMachine.apply(state, state.index() + 1, command).state();
         var described = new DefaultNotices(state, after, seesTopic);
-        var settings = new TreeMap<>(command.set());
-        if (SafeDefaults.isOn(state) != SafeDefaults.isOn(after)) {
-            described.addSwitch();
-            after.settings().stream()
-                    .filter(one -> SafeDefaults.isOn(after) && one.node().isEmpty() && !one.isTemporary())
-                    .forEach(one -> settings.put(one.key(), one.value()));
-        }
-        described.addDefaults(SafeDefaults.topicDefaults(settings, state.featureLevel()));
+        described.addDefaults(SafeDefaults.topicDefaults(command.set(), state.featureLevel()));
         return List.copyOf(described.notices);
-    }
-
-    private void addSwitch() {
-        if (!SafeDefaults.isOn(after)) {
-            addIfAny(
-                    "min.insync.replicas falls to 1 for these topics: ",
-                    partitions((topic, one) -> rise(topic, one) < 0),
-                    "");
-            notices.add("records with old timestamps lose their day of grace, and may expire at once");
-            return;
-        }
-        addIfAny("min.insync.replicas rises for these topics: ", partitions((topic, one) -> rise(topic, one) > 0), "");
-        notices.add("records expire no sooner than a day after they were written, or retention.ms if that is shorter");
-        if (after.trash().isOn()) {
-            notices.add("a topic that changes to compaction is first cleaned after trash.keep.ms");
-        }
-        notices.add("existing groups read partitions that are added from now on from their start");
-        notices.add("Kafka consumers with group.protocol=consumer send a heartbeat every second, unless their group"
-                + " sets the interval");
-        notices.add("new queues get a dead topic, and the topics that they create keep unfinished jobs and letters");
-        notices.add("existing topics follow the cluster's topic.defaults, unless that could delete records");
     }
 
     private int rise(TopicImage topic, PartitionImage partition) {
@@ -85,7 +56,7 @@ public final class DefaultNotices {
                             ? ""
                             : ". To apply the default, run `weirlog topic alter NAME --delete-config " + name + "`");
         });
-        if (SafeDefaults.isOn(after) && !notices.isEmpty()) {
+        if (!notices.isEmpty()) {
             addIfAny(
                     "these topics have too few replicas in sync, and will refuse acks=all until more are: ",
                     partitions((topic, one) ->

@@ -4,12 +4,9 @@ import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.core.TrashRules;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Uuids;
-import io.weirlog.server.config.ClusterDefaults;
 import io.weirlog.server.config.ConfigLayers;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.TopicKeys;
@@ -20,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
@@ -29,7 +25,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stores this node's own `cluster.defaults: safe` and `trash.keep.ms` in the metadata, unless they have values.
+/// Stores this node's own `trash.keep.ms` in the metadata, unless they have a value.
 /// Only the stored value has an effect, so nodes with different files still decide alike.
 public final class DefaultsProposer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DefaultsProposer.class);
@@ -43,20 +39,15 @@ public final class DefaultsProposer implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofVirtual().name("weirlog-cluster-defaults").factory());
 
-    /// Returns empty if the node's configuration has neither key.
+    /// Returns empty if the node's configuration lacks the key.
     ///
     /// @param caughtUp completes once the feed has all acknowledged changes
     public static Optional<DefaultsProposer> start(
             LiveConfig config, MetadataFeed feed, Supplier<CompletableFuture<Void>> caughtUp, MetadataClient client) {
-        var layers = ConfigLayers.ofNode(config.started(), List.of(), 0);
-        var own = new TreeMap<String, String>();
-        layers.find(TopicKeys.CLUSTER_DEFAULTS)
-                .filter(ClusterDefaults.SAFE::equals)
-                .ifPresent(_ -> own.put(SafeDefaults.KEY, SafeDefaults.SAFE));
-        layers.find(TopicKeys.TRASH_KEEP_MS).ifPresent(millis -> own.put(TrashRules.KEEP_KEY, millis.toString()));
-        return own.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new DefaultsProposer(own, feed, caughtUp, client, config.clock()));
+        return ConfigLayers.ofNode(config.started(), List.of(), 0)
+                .find(TopicKeys.TRASH_KEEP_MS)
+                .map(millis -> new DefaultsProposer(
+                        Map.of(TrashRules.KEEP_KEY, millis.toString()), feed, caughtUp, client, config.clock()));
     }
 
     private DefaultsProposer(
@@ -73,23 +64,19 @@ public final class DefaultsProposer implements AutoCloseable {
         var _ = Scheduler.every(INTERVAL, timer, "cluster-defaults", this::check);
     }
 
-    /// Proposes the settings that are due, and blocks until the controllers answer or the attempt times out.
+    /// Proposes the value if it is due, and blocks until the controllers answer or the attempt times out.
     public void check() {
-        if (due(feed.image().state()).isEmpty()) {
+        if (!isDue()) {
             return;
         }
         try {
             // A node that still replays old metadata must not overrule the value that an operator has stored since.
             caughtUp.get().join();
-            var state = feed.image().state();
-            var due = due(state);
-            if (!due.isEmpty()) {
+            if (isDue()) {
                 var command = new MetadataCommand.AlterSettings(
-                        Uuids.newRequestId(), Optional.empty(), due, Set.of(), OptionalLong.empty(), clock.millis());
+                        Uuids.newRequestId(), Optional.empty(), own, Set.of(), OptionalLong.empty(), clock.millis());
                 if (client.propose(command).join() instanceof MetadataReply.Rejected(var _, var message)) {
-                    LOG.warn("{} could not be stored: {}", due.keySet(), message);
-                } else {
-                    DefaultNotices.of(state, command, _ -> true).forEach(one -> LOG.info("safe defaults: {}", one));
+                    LOG.warn("{} could not be stored: {}", own.keySet(), message);
                 }
             }
         } catch (CompletionException e) {
@@ -97,13 +84,8 @@ public final class DefaultsProposer implements AutoCloseable {
         }
     }
 
-    private Map<String, String> due(MetadataState state) {
-        var due = new TreeMap<>(own);
-        due.keySet()
-                .removeIf(key -> key.equals(SafeDefaults.KEY)
-                        ? !SafeDefaults.isUndecided(state)
-                        : !TrashRules.isUndecided(state));
-        return due;
+    private boolean isDue() {
+        return TrashRules.isUndecided(feed.image().state());
     }
 
     @Override

@@ -1,9 +1,6 @@
 package io.weirlog.server.settings;
 
 import io.weirlog.metadata.command.MetadataCommand.AlterSettings;
-import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.core.Feature;
-import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.metadata.core.SettingRules;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.SettingImage;
@@ -11,16 +8,13 @@ import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ConfigLayers;
 import io.weirlog.server.config.KeyRules;
 import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.config.NodeKeys;
-import io.weirlog.server.config.RequestKeys;
-import io.weirlog.server.config.TopicKeys;
+import io.weirlog.server.config.RetiredKeys;
 import io.weirlog.server.config.Units;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -31,17 +25,6 @@ import java.util.stream.Stream;
 /// Refuses changes of settings that are invalid, contradict other keys, or would keep a broker from working.
 public final class SettingChecks {
     private static final int KEYS_MAX = 100;
-
-    /// The keys that may be stored only from a feature level on. An older node ignores a key that it does not know,
-    /// but its restore then refuses all settings of the backup.
-    private static final Map<String, Feature> GATED = Map.of(
-            TopicKeys.CLUSTER_DEFAULTS.name(), Feature.SAFE_DEFAULTS,
-            TopicKeys.TRASH_KEEP_MS.name(), Feature.TRASH,
-            NodeKeys.CLUSTER_NAME.name(), Feature.FURTHER_SETTINGS,
-            RequestKeys.SCHEMAS_COMPATIBILITY_STRICT.name(), Feature.FURTHER_SETTINGS,
-            NodeKeys.GROUP_DISCONNECT_REMOVAL_ENABLE.name(), Feature.FURTHER_SETTINGS,
-            NodeKeys.KAFKA_RECOMPRESSION_ENABLE.name(), Feature.FURTHER_SETTINGS,
-            RequestKeys.QUEUE_LONG_RETRIES_ENABLE.name(), Feature.FURTHER_SETTINGS);
 
     /// @param usableBytes returns the free space of the disk under a directory; 0 if it has failed
     /// @param openFilesMax empty if it is unknown
@@ -66,23 +49,15 @@ public final class SettingChecks {
                                 new SettingImage(change.node(), key, value, change.expiryMillis()))
                         .ifPresent(problem -> problems.add(key + ": " + problem)));
         for (var key : change.unset()) {
-            if (stored.stream()
-                    .noneMatch(
-                            one -> one.node().equals(change.node()) && one.key().equals(key))) {
+            if (!RetiredKeys.contains(key)
+                    && stored.stream()
+                            .noneMatch(one -> one.node().equals(change.node())
+                                    && one.key().equals(key))) {
                 KeyRules.scopeProblem(key, change.node().isPresent())
                         .ifPresent(problem -> problems.add(key + ": " + problem));
             }
         }
         return problems;
-    }
-
-    /// Returns a refusal if the change sets a key of a higher feature level.
-    public static Optional<MetadataReply.Rejected> ofLevel(AlterSettings change, int featureLevel) {
-        return change.set().keySet().stream()
-                .flatMap(key -> Optional.ofNullable(GATED.get(key))
-                        .flatMap(needed -> FeatureGate.refusal(featureLevel, needed, "setting " + key + " at run time"))
-                        .stream())
-                .findFirst();
     }
 
     /// Returns the problems that the change would bring to one broker, now or once temporary values have expired.

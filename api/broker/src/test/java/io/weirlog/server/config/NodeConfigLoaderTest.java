@@ -214,20 +214,17 @@ class NodeConfigLoaderTest {
     }
 
     @Test
-    void defaultsThatDemandSchemasWaitForTheirFeatureLevel() {
-        var flags = Stream.of("key.schema.required", "value.schema.required", "preallocate")
-                .map(name -> new Flag("topic.defaults." + name, "true", "-c"));
-        var defaults = valid(sources(flags.toList())).config().newTopics();
-        assertEquals(Map.of("preallocate", "true"), NodeConfig.NewTopics.stored(Map.of(), defaults.configs(), 2));
+    void retiredKeysAreAcceptedAndHaveNoEffect() throws IOException {
+        var config = valid(new ConfigSources(
+                        Optional.of(file("cluster.defaults: compatible\nqueue: {long.retries.enable: false}")),
+                        Map.of("WEIRLOG_AUTH_TOPIC_CONFIGS_STRICT", "false", "WEIRLOG_KAFKA_GROUP_NAMES_STRICT", "no"),
+                        List.of(new Flag("schemas.compatibility.strict", "false", "-c")),
+                        Map.of()))
+                .config();
+        var plain = valid(sources(List.of())).config();
         assertEquals(
-                Map.of("topic.defaults.preallocate", "true"),
-                NodeConfig.NewTopics.stored(Map.of(), defaults.configs(), 3));
-        assertEquals(
-                3, NodeConfig.NewTopics.stored(Map.of(), defaults.configs(), 4).size());
-        // The feature gate still refuses a topic that asks by name.
-        var own = Map.of("value.schema.required", "true");
-        assertEquals(
-                "true", NodeConfig.NewTopics.stored(own, defaults.configs(), 3).get("value.schema.required"));
+                ConfigLayers.ofNode(plain, List.of(), 0).config(),
+                ConfigLayers.ofNode(config, List.of(), 0).config());
     }
 
     @Test
@@ -410,7 +407,7 @@ class NodeConfigLoaderTest {
         var served = new ArrayList<>(elsewhere);
         served.add(new Flag("kafka.port", "9092", "-c"));
         assertEquals(
-                Optional.of(new NodeConfig.KafkaPort(9092, false, 3_000, false)),
+                Optional.of(new NodeConfig.KafkaPort(9092, false, 3_000)),
                 valid(sources(served)).config().network().kafka());
         assertEquals(address(9092, "kafka.example.org", OptionalInt.of(19_092)), lastListener(served));
     }

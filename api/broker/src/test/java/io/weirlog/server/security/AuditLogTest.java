@@ -66,7 +66,6 @@ class AuditLogTest {
     });
     private final AclAuthorizer authorizer = new AclAuthorizer(
             AuthMode.OBSERVE,
-            false,
             new FixedRights(Set.of(), false, () -> MetadataImage.EMPTY),
             () -> AccessImage.EMPTY,
             new DenialRecorder(new SimpleMeterRegistry(), log));

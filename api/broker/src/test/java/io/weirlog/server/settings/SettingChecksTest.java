@@ -4,14 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.metadata.command.MetadataCommand.AlterSettings;
-import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.RequestId;
-import io.weirlog.metadata.core.TopicConfigs;
-import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.SettingImage;
-import io.weirlog.server.config.ConfigKey;
-import io.weirlog.server.config.ConfigKeys;
-import io.weirlog.server.config.KeyRules;
 import io.weirlog.server.config.NodeConfig;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,7 +14,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,74 +71,6 @@ class SettingChecksTest {
         assertEquals(
                 List.of("topic.defaults.min.insync.replicas: 2 is above default.replication.factor, 1"),
                 problems(change, lasting, temporary));
-    }
-
-    /// The lists have the run-time keys of 0.4.0 and 0.5.0, and never change. A later key needs a level in
-    /// [SettingChecks].
-    @Test
-    void aReleasedLevelTakesOnlyTheKeysThatItsVersionCanRestore() {
-        var laterDefaults = TopicConfigs.keys().values().stream()
-                .filter(config -> config.since() > 4)
-                .map(config -> ConfigKeys.TOPIC_DEFAULTS_PREFIX + config.name());
-        var keys = Stream.concat(ConfigKeys.ALL.stream().map(ConfigKey::name), laterDefaults)
-                .filter(KeyRules::changesAtRunTime)
-                .sorted()
-                .toList();
-        assertEquals(
-                List.of(
-                        "auto.create.topics.enable",
-                        "auto.leader.rebalance.enable",
-                        "balance.auto",
-                        "balance.dead.broker.timeout",
-                        "balance.disk.percent",
-                        "client.max.connections",
-                        "client.max.connections.per.address",
-                        "default.replication.factor",
-                        "disk.reserve",
-                        "follower.replication.throttled.rate",
-                        "leader.imbalance.check.interval.seconds",
-                        "leader.imbalance.per.broker.percentage",
-                        "leader.replication.throttled.rate",
-                        "log.cleaner.io.max.bytes.per.second",
-                        "logging.level",
-                        "num.partitions",
-                        "reassignment.bytes.per.second",
-                        "replica.alter.log.dirs.io.max.bytes.per.second",
-                        "scrub.bytes.per.second",
-                        "scrub.interval",
-                        "slow.request.ms"),
-                takenAt(4, keys));
-        assertEquals(
-                List.of(
-                        "cluster.defaults",
-                        "cluster.name",
-                        "group.disconnect.removal.enable",
-                        "kafka.recompression.enable",
-                        "queue.long.retries.enable",
-                        "schemas.compatibility.strict",
-                        "trash.keep.ms"),
-                takenAt(5, keys).stream()
-                        .filter(key -> !takenAt(4, keys).contains(key))
-                        .toList());
-        assertEquals(keys, takenAt(FeatureRange.SUPPORTED.max(), keys));
-    }
-
-    private static List<String> takenAt(int level, List<String> keys) {
-        return keys.stream()
-                .filter(key ->
-                        SettingChecks.ofLevel(change(Map.of(key, "1")), level).isEmpty())
-                .toList();
-    }
-
-    @Test
-    void aKeyOfAHigherLevelIsNamedAndCanStillBeUnset() {
-        var refusal = SettingChecks.ofLevel(change(Map.of("num.partitions", "2", "cluster.name", "shop")), 4)
-                .orElseThrow();
-        assertEquals(RejectReason.UNSUPPORTED_FEATURE_LEVEL, refusal.reason());
-        assertTrue(
-                refusal.message().startsWith("setting cluster.name at run time needs feature level 5"),
-                refusal::message);
-        assertEquals(Optional.empty(), SettingChecks.ofLevel(change(Map.of(), "cluster.name"), 4));
     }
 
     @Test

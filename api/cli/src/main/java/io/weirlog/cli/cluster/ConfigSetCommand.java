@@ -7,8 +7,7 @@ import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Json;
 import io.weirlog.client.SettingsDescription;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.metadata.core.SafeDefaults;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.RetiredKeys;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.config.Units;
 import java.time.Duration;
@@ -97,20 +96,13 @@ final class ConfigSetCommand extends ClientCommand {
     private String text(Map<String, String> values, List<String> notices, WeirlogClient client) {
         var lines = new ArrayList<String>();
         var limit = time.map(one -> ", for " + Units.showDuration(one)).orElse("");
-        values.forEach((key, value) -> lines.add((dryRun ? "would set " : "set ") + key + "=" + value + " on "
-                + ConfigTarget.text(target.node()) + limit));
+        values.forEach((key, value) -> {
+            if (!RetiredKeys.contains(key)) {
+                lines.add((dryRun ? "would set " : "set ") + key + "=" + value + " on "
+                        + ConfigTarget.text(target.node()) + limit);
+            }
+        });
         var all = client.settings().describe().stored();
-        var defaults = values.getOrDefault(
-                SafeDefaults.KEY,
-                all.stream()
-                        .filter(stored -> stored.key().equals(SafeDefaults.KEY))
-                        .map(SettingsDescription.Stored::value)
-                        .findFirst()
-                        .orElse(""));
-        if (!defaults.equals(SafeDefaults.SAFE)
-                && values.keySet().stream().anyMatch(key -> key.startsWith(ConfigKeys.TOPIC_DEFAULTS_PREFIX))) {
-            lines.add("existing topics keep their configs: change those with 'weirlog topic alter'");
-        }
         lines.addAll(notices);
         for (var stored : all) {
             if (overrides(stored, values)) {

@@ -6,19 +6,15 @@ import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Streams;
 import io.weirlog.client.Settings;
 import io.weirlog.client.WeirlogException;
-import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.core.TrashRules;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Stream;
 
 /// Says what a change of settings would lose for good, before the change.
 record SettingWarnings(Streams streams, List<String> warnings) {
-    private static final Set<String> KEYS = Set.of(TrashRules.KEEP_KEY, SafeDefaults.KEY);
 
     static SettingWarnings of(Streams streams, Settings settings, Map<String, String> set, List<String> unset) {
-        if (Stream.concat(set.keySet().stream(), unset.stream()).noneMatch(KEYS::contains)) {
+        if (!set.containsKey(TrashRules.KEEP_KEY) && !unset.contains(TrashRules.KEEP_KEY)) {
             return new SettingWarnings(streams, List.of());
         }
         try {

@@ -55,9 +55,6 @@ final class SchemaCheckCommand extends ClientCommand {
                 // A misspelled subject would otherwise pass every build unnoticed.
                 streams().report("note: " + file.subject() + " has no versions, so every valid schema is compatible");
             }
-            if (result.getOnlyWarnings()) {
-                streams().report("note: only stricter rules fail, so a registration would pass with warnings");
-            }
             return result.getCompatible() ? ExitCode.OK : ExitCode.SOFTWARE;
         }
     }
@@ -82,7 +79,6 @@ final class SchemaCheckCommand extends ClientCommand {
     private JsonObject json(CheckCompatibilityResponse result) {
         var json = Json.object("subject", file.subject());
         json.addProperty("compatible", result.getCompatible());
-        json.addProperty("only_warnings", result.getOnlyWarnings());
         json.addProperty("level", SchemaTexts.word(result.getLevel()));
         json.add("incompatibilities", Json.array(result.getIncompatibilitiesList(), found -> {
             var one = Json.object("field", found.getPath());

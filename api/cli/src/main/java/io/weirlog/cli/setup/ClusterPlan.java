@@ -37,7 +37,6 @@ record ClusterPlan(
 
     /// The user may override these.
     static final Map<String, String> DEFAULTS = Map.of(
-            "cluster.defaults", "safe",
             "tls.mode", "on",
             "http.tls", "true",
             "auth.mode", "on",

@@ -194,9 +194,7 @@ class CanaryCommandTest {
     @Test
     @Tag("slow")
     void needsOnlyTheDocumentedRights(@TempDir Path folder) throws Exception {
-        try (var node = NodeSetup.secured(folder, "on")
-                .withVariable("WEIRLOG_AUTH_TOPIC_CONFIGS_STRICT", "true")
-                .start()) {
+        try (var node = NodeSetup.secured(folder, "on").start()) {
             var asAdmin = " --token " + NodeSetup.ADMIN_TOKEN;
             var canary = "canary --for 200ms --token "
                     + run(node, "token create canary" + asAdmin).lines().getFirst();

@@ -444,15 +444,18 @@ class ClusterCommandsTest {
     @Test
     void settingsAreSetShownAndUnset() {
         var key = "topic.defaults.segment.ms";
-        assertTrue(done("config set " + key + "=1h").contains("existing topics keep their configs"));
+        done("config set " + key + "=1h");
         done("topic create defaulted");
         assertTrue(done("topic describe defaulted").lines().anyMatch(line -> line.matches("segment.ms +3600000 .*")));
-        var leftBehind = done("config set " + key + "=5h --dry-run");
-        assertTrue(leftBehind.contains("these topics keep their former segment.ms: "), leftBehind);
-        var followed = done("config set cluster.defaults=safe " + key + "=5h --dry-run");
+        var followed = done("config set " + key + "=5h --dry-run");
         assertTrue(followed.contains("segment.ms becomes 18000000 for these topics: "), followed);
         assertFalse(followed.contains("keep their"), followed);
-        assertTrue(run("config set cluster.defaults=safe --for 1h").err().contains("limited time"));
+        assertTrue(done("config set cluster.defaults=compatible").startsWith("cluster.defaults is ignored: "));
+        assertTrue(
+                done("config set kafka.group.names.strict=false " + key + "=1h").startsWith("set " + key + "=1h"));
+        done("config unset cluster.defaults schemas.compatibility.strict");
+        assertFalse(done("config get").matches("(?s).*(cluster.defaults|strict).*"));
+        assertTrue(run("config set trash.keep.ms=1d --for 1h").err().contains("limited time"));
         done("config set " + key + " 2h --broker 1 --for 1d");
         assertTrue(done("config set " + key + "=3h --dry-run").endsWith(key + "=2h overrides this on node 1"));
         assertTrue(done("config get " + key).matches("(?s).* 1 +2h +node, until .* yes"));

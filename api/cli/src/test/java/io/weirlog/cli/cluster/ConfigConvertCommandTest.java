@@ -128,7 +128,7 @@ class ConfigConvertCommandTest {
             delete.topic.enable=TRUE allow.everyone.if.no.acl.found=true principal.builder.class= | kafka.port
             +acls +tls +mutual ssl.truststore.location=a listener.name.ssl.ssl.truststore.location=a | tls.ca: ca.crt
             config.providers=env config.providers.env.class=Env zookeeper.set.acl=true | kafka.port
-            +acls +tls +scram allow.everyone.if.no.acl.found=false | auth.topic.configs.strict: true
+            +acls +tls +scram allow.everyone.if.no.acl.found=false | auth.mode: on
             """)
     void aResultThatAdmitsTheSameClientsSucceeds(String changes, String line) throws IOException {
         var converted = convert(changes).succeeded();

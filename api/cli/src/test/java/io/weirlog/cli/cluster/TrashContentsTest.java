@@ -178,7 +178,7 @@ class TrashContentsTest extends CommandsBase {
     @Test
     @Order(4)
     void onlyTheTopicsOwnNameEndsItsPostponedCompaction() {
-        done("config set trash.keep.ms=1d cluster.defaults=safe");
+        done("config set trash.keep.ms=1d");
         createWithOneKey("slip", "delete");
         done("topic alter slip -c cleanup.policy=compact");
         node.create("other", 1);
@@ -191,7 +191,7 @@ class TrashContentsTest extends CommandsBase {
         await(() -> !lines("consume meant --timeout 0s").contains("0"));
         assertEquals(numbers(0, RECORDS), lines("consume slip --timeout 0s"));
         assertTrue(isPostponed("slip"));
-        var unsafe = atTerminal("n\n", "config set cluster.defaults=compatible");
+        var unsafe = atTerminal("n\n", "config set trash.keep.ms=0");
         assertTrue(unsafe.code() == 1 && unsafe.err().contains("slip"), unsafe::toString);
         var named = atTerminal("y\n", "trash empty slip");
         assertTrue(named.err().contains("compaction of these topics begins: slip"), named::toString);
@@ -201,7 +201,7 @@ class TrashContentsTest extends CommandsBase {
     @Test
     @Order(4)
     void healthNamesAPostponedCompactionUntilItIsTakenBack() {
-        done("config set trash.keep.ms=1d cluster.defaults=safe");
+        done("config set trash.keep.ms=1d");
         node.create("waiting", 1);
         done("topic alter waiting -c cleanup.policy=compact");
         assertTrue(isPostponed("waiting"));

@@ -15,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -70,21 +69,13 @@ class SchemaCommandsTest {
     }
 
     @Test
-    void aStricterRuleFailsTheCheckAndOnlyWarnsAtRegistration() throws IOException {
+    void aMovedMessageAndAnOlderVersionRefuseASchema() throws IOException {
         cli.register("moves", "protobuf", SHOP);
         var moved = file("moved.proto", SHOP.replace("message Refund", "message Gift {} message Refund"));
         var check = "schema check moves " + moved;
-        node.client().settings().set(Map.of("schemas.compatibility.strict", "true"));
-        assertSays(cli.run(1, "", check + " -o json").out(), "MESSAGE_MOVED", "\"only_warnings\":false");
+        assertSays(cli.run(1, "", check + " -o json").out(), "MESSAGE_MOVED");
         assertSays(cli.run(1, "", "schema register moves " + moved).err(), "MESSAGE_MOVED");
 
-        cli.out("config unset schemas.compatibility.strict");
-        assertSays(cli.run(1, "", check).err(), "a registration would pass with warnings");
-        var registered = cli.run(0, "", "schema register moves " + moved);
-        assertSays(registered.out(), "registered version 2");
-        assertSays(registered.err(), "warning: MESSAGE_MOVED at Refund");
-
-        // The newest version only warns, and must not hide the refusal of an older one.
         var cart = "syntax = 'proto3'; %s message Cart { %s }";
         for (var field : List.of("string item = 1;", "")) {
             cli.register("history", "protobuf", cart.formatted("", field));

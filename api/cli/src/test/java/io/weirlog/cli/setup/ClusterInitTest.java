@@ -42,7 +42,7 @@ class ClusterInitTest extends SetupBase {
         assertTrue(settings.getOrDefault("cluster.id", "").matches("orders-[0-9a-f]{12}"), settings::toString);
         assertEquals(
                 "{archive.url=/mnt/archive, auth.mode=on, broker.rack=b, client.advertised.host=n2,"
-                        + " cluster.defaults=safe, controller.quorum=1@n1,2@n2,3@[fd00::3], http.records.enable=true,"
+                        + " controller.quorum=1@n1,2@n2,3@[fd00::3], http.records.enable=true,"
                         + " http.tls=true, kafka.port=9092, node.id=2, roles=broker,controller, schemas.port=8081,"
                         + " tls.mode=on, tls.node.identity=uri:urn:weirlog:node:" + settings.get("cluster.id")
                         + ", tls.reload.interval=1s}",

@@ -115,8 +115,8 @@ public final class CreateTopicsHandler extends BrokerHandler<CreateTopicsRequest
     private List<CreatableTopicConfigs> configs(CreateTopicRequest request) {
         var image = topics.image();
         int replicas = request.getReplicationFactor();
-        var stored = broker.config().newTopics().stored(request.getConfigsMap(), replicas, image);
-        var shown = SafeDefaults.shown(SafeDefaults.marked(image.state(), request.getName(), stored), replicas);
+        var stored = broker.config().newTopics().stored(request.getConfigsMap());
+        var shown = SafeDefaults.shown(image.state(), request.getName(), stored, replicas);
         return KafkaTopicConfigs.describe(shown).stream()
                 .map(config -> new CreatableTopicConfigs()
                         .setName(config.name())

@@ -109,8 +109,8 @@ public final class DescribeConfigsHandler
             case TOPIC ->
                 topics.image()
                         .topic(name)
-                        .map(topic -> KafkaTopicConfigs.describe(
-                                SafeDefaults.shown(topic.configs(), topic.replicationFactor())))
+                        .map(topic -> KafkaTopicConfigs.describe(SafeDefaults.shown(
+                                topics.image().state(), topic.name(), topic.configs(), topic.replicationFactor())))
                         .orElseThrow(() -> ClusterView.unknown(name).exception());
             // The empty name stands for the defaults of all brokers.
             case BROKER ->

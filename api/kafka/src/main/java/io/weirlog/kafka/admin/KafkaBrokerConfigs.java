@@ -22,6 +22,7 @@ import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.RequestKeys;
+import io.weirlog.server.config.RetiredKeys;
 import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.config.TopicKeys;
@@ -79,7 +80,7 @@ final class KafkaBrokerConfigs {
         var names = Stream.concat(
                 ConfigKeys.ALL.stream().map(ConfigKey::name),
                 config.settings().stream().map(ConfigResult.Setting::key));
-        names.distinct().forEach(name -> {
+        names.distinct().filter(name -> !RetiredKeys.contains(name)).forEach(name -> {
             var value = layers.values(name).stream().findFirst();
             // List a dynamic config under one name only, because tools compare the list with what they have set.
             boolean isStored = value.filter(one -> one.origin() instanceof ConfigOrigin.Stored)

@@ -15,7 +15,6 @@ import io.weirlog.kafka.auth.RequestAuthorizer;
 import io.weirlog.kafka.share.ConsumerGroups;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
-import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.server.listener.ServedBroker;
 import java.util.Collection;
 import java.util.List;
@@ -172,9 +171,7 @@ public final class ConsumerGroupHeartbeatHandler
         if (timeouts.filter(ConsumerGroups.Timeouts::setsHeartbeat).isPresent()) {
             return millis;
         }
-        if (SafeDefaults.isOn(topics.image().state())) {
-            millis = (int) Math.min(millis, members.briskHeartbeatMillis());
-        }
+        millis = (int) Math.min(millis, members.briskHeartbeatMillis());
         return Math.min(millis, member.movingHeartbeatMillis().orElse(millis));
     }
 

@@ -13,7 +13,6 @@ import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.auth.RequestAuthorizer;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
-import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.server.listener.ServedBroker;
 import java.util.List;
 import java.util.Map;
@@ -124,7 +123,7 @@ public final class OffsetFetchHandler extends GroupHandler<OffsetFetchRequestDat
         return known.thenCompose(_ -> fetchKnown(wanted, request.requireStable(), version));
     }
 
-    /// With safe defaults, a partition that this broker does not know yet may have an offset already.
+    /// A partition that this broker does not know yet may have an offset already.
     private boolean namesAddedPartition(List<OffsetFetchRequestGroup> wanted) {
         var image = topics.image();
         return wanted.stream()
@@ -133,7 +132,6 @@ public final class OffsetFetchHandler extends GroupHandler<OffsetFetchRequestDat
                 .anyMatch(named -> partitions
                         .name(named.topicId(), named.name())
                         .flatMap(image::topic)
-                        .filter(SafeDefaults::covers)
                         .filter(topic -> named.partitionIndexes().stream()
                                 .anyMatch(number -> number >= topic.partitions().size()))
                         .isPresent());

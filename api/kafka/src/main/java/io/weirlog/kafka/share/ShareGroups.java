@@ -42,7 +42,7 @@ public final class ShareGroups {
         Supplier<MemoryBudget> memory = () -> new CoordinatorMemory(bytesMax, 1, heap, Holder.QUEUES).open();
         var clock = broker.dependencies().clock();
         this.queues = new ShareQueues(broker.entries().queues(), broker.topics());
-        this.consumers = new ConsumerGroups(queues, broker.config(), clock::nanoTime);
+        this.consumers = new ConsumerGroups(queues, broker.config());
         this.members = new ShareMembers(memory.get(), () -> TimeUnit.NANOSECONDS.toMillis(clock.nanoTime()));
         this.sessions = new ShareSessions(memory.get(), broker.entries().queues()::settleHeld);
         // The task ends with the node's timers.

@@ -73,7 +73,6 @@ class KafkaKeysTest {
         assertEquals("""
                 auth.mode: on
                 auth.super.users: 'User:O''Neil;User:Zoë'
-                auth.topic.configs.strict: true
                 auto.create.topics.enable: true
                 controller.quorum: '1@a, 2@b'
                 kafka.listeners.default.host: '::1'

@@ -66,7 +66,7 @@ class ProofTest {
     void theFirstRoleEndsALoginWhoseRolesCouldNotBeRead() {
         var access = new AtomicReference<>(AccessImage.EMPTY);
         var config = new NodeConfig.Auth(
-                AuthMode.ON, Set.of(), Optional.empty(), List.of(), Map.of(), List.of(), Optional.empty(), false);
+                AuthMode.ON, Set.of(), Optional.empty(), List.of(), Map.of(), List.of(), Optional.empty());
         var logins = new BrokerAuthenticator(config, access::get, Clock.systemUTC(), Optional.empty());
         var session = new LoginSession(
                 new LoginSession.Dependencies(

@@ -2,7 +2,6 @@ package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.core.TrashRules;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
@@ -56,33 +55,11 @@ public final class LayoutNotices {
         return notices;
     }
 
-    /// Recommends the safe defaults until an operator has chosen. A single broker is usually a developer's, and
-    /// gets no advice.
-    public static List<String> ofDefaults(MetadataImage image) {
-        return SafeDefaults.isUndecided(image.state()) && image.brokers().size() > 1
-                ? List.of(
-                        "the safe defaults are off, so one lost disk or one wrong timestamp can lose records. See what"
-                                + " they change with `weirlog config set cluster.defaults=safe --dry-run`, or decline them with"
-                                + " cluster.defaults=compatible")
-                : List.of();
-    }
-
-    /// Recommends the trash to an upgraded cluster, as [#ofDefaults] does.
-    public static List<String> ofTrash(MetadataImage image) {
-        return TrashRules.isUndecided(image.state())
-                        && !image.trash().isOn()
-                        && image.brokers().size() > 1
-                ? List.of(
-                        "the trash is off, so a deleted topic or a mistyped retention cannot be undone. Switch it on with"
-                                + " `weirlog config set trash.keep.ms=1d`, or decline it with trash.keep.ms=0")
-                : List.of();
-    }
-
     /// Names the topics whose first compaction waits, while that change can still be taken back.
     public static List<String> ofCompactions(MetadataImage image, Predicate<String> seesTopic) {
         var topics = image.trash().live().keySet().stream()
                 .flatMap(id -> image.topic(id).stream())
-                .filter(topic -> TrashRules.awaitsCompaction(image.trash(), topic))
+                .filter(topic -> TrashRules.awaitsCompaction(image.state(), topic))
                 .map(TopicImage::name)
                 .filter(seesTopic)
                 .sorted()

@@ -6,11 +6,9 @@ import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.AccessRule;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.command.AccessRequest;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.ClusterRestore;
-import io.weirlog.server.InternalTopics;
 import io.weirlog.server.config.NodeKeys;
-import io.weirlog.server.config.RequestKeys;
+import io.weirlog.server.config.RetiredKeys;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.v1.RestoreOverview;
 import java.util.ArrayList;
@@ -85,13 +83,7 @@ final class MissingEntries {
         settings = settingsOf(backup);
         // The old cluster may still run, and the name must tell the two apart.
         settings.remove(NodeKeys.CLUSTER_NAME.name());
-        // An older cluster's registry is strict without a stored value, and a new cluster's is not.
-        if (backup.topic(InternalTopics.SCHEMAS).isPresent()
-                && backup.state().has(Feature.SCHEMAS)
-                && !backup.state().isFoundedSinceLevelFive()
-                && cluster.state().isFoundedSinceLevelFive()) {
-            settings.putIfAbsent(RequestKeys.SCHEMAS_COMPATIBILITY_STRICT.name(), "true");
-        }
+        settings.keySet().removeIf(RetiredKeys::contains);
         settings.keySet().removeIf(key -> !isMissing(fingerprint("setting", key), ownSettings.containsKey(key)));
     }
 

@@ -193,7 +193,7 @@ public final class TrashApi {
             var compacted = survey.topics().stream()
                     .filter(one -> !request.getTopic().isEmpty() && !one.isDeleted())
                     .map(TrashedTopic::topic)
-                    .filter(topic -> TrashRules.awaitsCompaction(image.trash(), topic))
+                    .filter(topic -> TrashRules.awaitsCompaction(image.state(), topic))
                     .toList();
             var response = EmptyTrashResponse.newBuilder()
                     .addAllEntries(survey.describe(rights, parts.holders()))

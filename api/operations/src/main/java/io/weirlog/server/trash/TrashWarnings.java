@@ -50,10 +50,10 @@ public record TrashWarnings(TrashHolders holders) {
             }
         }
         var begun = image.topics().stream()
-                .filter(topic -> TrashRules.awaitsCompaction(image.trash(), topic))
+                .filter(topic -> TrashRules.awaitsCompaction(image.state(), topic))
                 .filter(topic -> lastChangeMillis(image.trash(), topic) <= endedUpToMillis
                         || after.topics().byId(topic.id()).stream()
-                                .noneMatch(then -> TrashRules.defersCompaction(after.trash(), then)));
+                                .noneMatch(then -> TrashRules.defersCompaction(after, then)));
         ofCompactions(begun, seesTopic).ifPresent(warnings::add);
         return warnings;
     }

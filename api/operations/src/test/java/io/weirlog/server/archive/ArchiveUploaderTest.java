@@ -20,13 +20,11 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.record.TransactionMarker;
-import io.weirlog.server.partition.TopicSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -337,23 +335,10 @@ class ArchiveUploaderTest {
     }
 
     @Test
-    void safeDefaultsKeepOldRecordsForADayBeforeAndAfterTheirUpload() throws Exception {
+    void oldRecordsStayForADayBeforeAndAfterTheirUpload() throws Exception {
         var scene = UploadScene.of();
-        scene.apply(new MetadataCommand.FinalizeFeatureLevel(scene.request(), 5));
-        scene.apply(new MetadataCommand.AlterSettings(
-                scene.request(),
-                Optional.empty(),
-                Map.of("cluster.defaults", "safe"),
-                Set.of(),
-                OptionalLong.empty(),
-                0));
         scene.append(UploadScene.batch("in seconds", scene.nowMillis / 1000));
         var end = scene.log().logEndOffset();
-        assertEquals(Optional.of(end), scene.log().expiredEnd(scene.nowMillis, scene.nowMillis, end));
-
-        scene.log()
-                .reconfigure(
-                        new TopicSettings(Duration.ofDays(1)).of(scene.topic()).logConfig());
         assertEquals(Optional.empty(), scene.log().expiredEnd(scene.nowMillis, scene.nowMillis, end));
         scene.upload();
         var head = scene.head();

@@ -2,7 +2,6 @@ package io.weirlog.server.node;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.ServerProblems;
@@ -19,12 +18,10 @@ final class IsolationWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IsolationWatch.class);
     private static final Duration INTERVAL = Duration.ofMillis(500);
 
-    private record Trouble(Isolation.State state, String why) {}
-
     private final BrokerContext broker;
     private final Isolation isolation;
     private final ScheduledFuture<?> looks;
-    private volatile Optional<Trouble> problem = Optional.empty();
+    private volatile Optional<String> problem = Optional.empty();
 
     IsolationWatch(BrokerContext broker) {
         this.broker = broker;
@@ -32,29 +29,25 @@ final class IsolationWatch implements AutoCloseable {
         this.looks = Scheduler.every(INTERVAL, broker.relay.timers(), "isolation", this::look);
     }
 
-    /// Returns why the broker is not ready. A broker that is cut off may be the last one, which a load balancer must
-    /// keep unless the cluster has the safe defaults (ADR 73).
+    /// Returns why the broker is not ready (ADR 73).
     Optional<String> problem() {
-        boolean mayLeave = SafeDefaults.isOn(broker.topics.image().state());
-        return problem.filter(one -> mayLeave || one.state() != Isolation.State.CUT_OFF)
-                .map(Trouble::why);
+        return problem;
     }
 
     private void look() {
         var finding = isolation.step(sight(broker.topics.image()));
         broker.relay.giveUp(finding.unreachable());
-        var now = describe(finding).map(why -> new Trouble(finding.state(), why));
+        var now = describe(finding);
         if (!now.equals(problem)) {
             problem = now;
             broker.verdicts.cutOff(finding.state() == Isolation.State.CUT_OFF);
             now.ifPresentOrElse(
-                    one -> LOG.warn("this broker {}. It sends waiting clients to other brokers", one.why()),
+                    why -> LOG.warn("this broker {}. It sends waiting clients to other brokers", why),
                     () -> LOG.info("this broker no longer sends waiting clients to other brokers"));
         }
         // A demoted broker may still lead partitions, so it ends only the calls that it forwards.
         if (now.isPresent() && finding.state() != Isolation.State.DEMOTED) {
-            broker.streams.interrupt(
-                    ServerProblems.isolated(broker.identity.nodeId(), now.get().why()));
+            broker.streams.interrupt(ServerProblems.isolated(broker.identity.nodeId(), now.get()));
         }
     }
 

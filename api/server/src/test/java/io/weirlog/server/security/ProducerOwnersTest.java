@@ -62,7 +62,6 @@ class ProducerOwnersTest {
         var refusals = new DenialRecorder(new SimpleMeterRegistry(), new AuditLog(Clock.systemUTC()));
         var authorizer = new AclAuthorizer(
                 AuthMode.ON,
-                false,
                 new FixedRights(Set.of(), false, () -> MetadataImage.EMPTY),
                 () -> AccessImage.EMPTY,
                 refusals);

@@ -21,63 +21,44 @@ final class CompatibilityCheck {
     private final SchemaType type;
     private final ParsedSchema schema;
     private final long deadlineNanos;
-    private final boolean strict;
     private final Set<Comparison> passed = new HashSet<>();
-
-    /// @param found empty if the schema passes all rules
-    /// @param refuses false if `found` has only warnings
-    record CompatibilityVerdict(List<SchemaIncompatibility> found, boolean refuses) {}
 
     private record Comparison(int id, boolean newIsReader) {}
 
-    private record Obstacles(List<Incompatibility> found, boolean refuse) {}
-
-    /// @param strict whether the stricter rules refuse a schema; otherwise they warn
-    CompatibilityCheck(
-            SchemaCache cache,
-            SchemaWork work,
-            SchemaType type,
-            ParsedSchema schema,
-            boolean strict,
-            long deadlineNanos) {
+    CompatibilityCheck(SchemaCache cache, SchemaWork work, SchemaType type, ParsedSchema schema, long deadlineNanos) {
         this.cache = cache;
         this.work = work;
         this.type = type;
         this.schema = schema;
-        this.strict = strict;
         this.deadlineNanos = deadlineNanos;
     }
 
-    /// Returns the refusals of the newest version that has any, or else the warnings of the newest that has any.
-    CompatibilityVerdict against(SchemaPredecessors predecessors) {
-        List<SchemaIncompatibility> newestWarnings = List.of();
+    /// Returns the incompatibilities with the newest version that has any.
+    List<SchemaIncompatibility> against(SchemaPredecessors predecessors) {
         for (int i = 0; i < predecessors.getIdsCount(); i++) {
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw new ProblemException(SchemaProblems.timedOut(
                         "the comparison with %d versions took too long".formatted(predecessors.getIdsCount())));
             }
             var refusals = new ArrayList<SchemaIncompatibility>();
-            var warnings = new ArrayList<SchemaIncompatibility>();
             for (boolean newIsReader : directions(predecessors.getLevel())) {
                 var comparison = new Comparison(predecessors.getIds(i), newIsReader);
                 if (passed.contains(comparison)) {
                     continue;
                 }
                 var obstacles = obstacles(comparison);
-                if (obstacles.found().isEmpty()) {
+                if (obstacles.isEmpty()) {
                     passed.add(comparison);
                 }
-                for (var obstacle : obstacles.found()) {
-                    (obstacles.refuse() ? refusals : warnings)
-                            .add(described(predecessors.getVersions(i), newIsReader, obstacle));
+                for (var obstacle : obstacles) {
+                    refusals.add(described(predecessors.getVersions(i), newIsReader, obstacle));
                 }
             }
             if (!refusals.isEmpty()) {
-                return new CompatibilityVerdict(refusals, true);
+                return refusals;
             }
-            newestWarnings = newestWarnings.isEmpty() ? warnings : newestWarnings;
         }
-        return new CompatibilityVerdict(newestWarnings, false);
+        return List.of();
     }
 
     /// Returns for each comparison of the level whether the new schema is its reader.
@@ -93,11 +74,11 @@ final class CompatibilityCheck {
         };
     }
 
-    private Obstacles obstacles(Comparison comparison) {
+    private List<Incompatibility> obstacles(Comparison comparison) {
         var stored = SchemaCalls.await(cache.get(comparison.id())).schema();
         if (stored.getSchema().getType() != type) {
             var changed = new Incompatibility("", "TYPE_CHANGED", "The reader and the writer have different formats.");
-            return new Obstacles(List.of(changed), true);
+            return List.of(changed);
         }
         ParsedSchema former;
         try {
@@ -105,13 +86,11 @@ final class CompatibilityCheck {
         } catch (SchemaRefusal refusal) {
             // An import stores even a schema that the parser refuses.
             var invalid = new Incompatibility("", "NOT_PARSED", "That version is invalid: " + refusal.getMessage());
-            return new Obstacles(List.of(invalid), true);
+            return List.of(invalid);
         }
         var reader = comparison.newIsReader() ? schema : former;
         var writer = comparison.newIsReader() ? former : schema;
-        var all = work.obstacles(reader, writer);
-        var refusals = strict || all.isEmpty() ? all : work.basicObstacles(reader, writer, all);
-        return refusals.isEmpty() ? new Obstacles(all, false) : new Obstacles(refusals, true);
+        return work.obstacles(reader, writer);
     }
 
     private static SchemaIncompatibility described(int version, boolean newIsReader, Incompatibility obstacle) {

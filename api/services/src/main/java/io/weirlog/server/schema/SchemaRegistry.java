@@ -33,7 +33,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,16 +52,13 @@ public final class SchemaRegistry {
     private final SchemaCache cache;
     private final VersionLookups lookups;
     private final IndexWarnings indexWarnings;
-    private final BooleanSupplier strict;
 
-    /// @param strict the present value of `schemas.compatibility.strict`
-    public SchemaRegistry(SchemaCalls calls, SchemaWork work, SchemaCache cache, BooleanSupplier strict) {
+    public SchemaRegistry(SchemaCalls calls, SchemaWork work, SchemaCache cache) {
         this.calls = calls;
         this.work = work;
         this.cache = cache;
         this.lookups = new VersionLookups(calls, work, cache);
         this.indexWarnings = new IndexWarnings(work);
-        this.strict = strict;
     }
 
     public CompletableFuture<RegisterSchemaResponse> register(RegisterSchemaRequest request) {
@@ -240,29 +236,29 @@ public final class SchemaRegistry {
                 .setRequest(request.toBuilder().setSchema(candidate.stored(request.getNormalize())))
                 .addAllReferenceIds(candidate.referenceIds());
         var check = check(candidate, deadlineNanos);
-        var verdict = new CompatibilityCheck.CompatibilityVerdict(List.of(), false);
         while (true) {
             var answer = calls.await(call -> call.setAdd(addition));
             if (!answer.hasPredecessors()) {
-                return answer.hasAdded() ? Optional.of(warned(answer.getAdded(), verdict.found())) : Optional.empty();
+                return answer.hasAdded() ? Optional.of(warned(answer.getAdded())) : Optional.empty();
             }
+            List<SchemaIncompatibility> found;
             try {
-                verdict = check.against(answer.getPredecessors());
+                found = check.against(answer.getPredecessors());
             } catch (ProblemException e) {
                 if (SchemaProblems.is(e, SchemaError.SCHEMA_ERROR_SCHEMA_NOT_FOUND)) {
                     return Optional.empty();
                 }
                 throw e;
             }
-            if (verdict.refuses()) {
-                throw incompatible(answer.getPredecessors().getLevel(), verdict.found());
+            if (!found.isEmpty()) {
+                throw incompatible(answer.getPredecessors().getLevel(), found);
             }
             addition.setChecked(answer.getPredecessors());
         }
     }
 
     /// Serializers show no warnings, so the log gets them too.
-    private static RegisterSchemaResponse warned(RegisterSchemaResponse added, List<SchemaIncompatibility> warnings) {
+    private static RegisterSchemaResponse warned(RegisterSchemaResponse added) {
         if (added.getVersion().getDeleted()) {
             var text = "version %d of the subject '%s' is imported again, but stays soft-deleted"
                     .formatted(
@@ -276,18 +272,7 @@ public final class SchemaRegistry {
                             .setMessage(text + ": delete it permanently before the import"))
                     .build();
         }
-        if (!warnings.isEmpty()) {
-            LOG.warn(
-                    "version {} of the subject '{}' is registered, but breaks the rules {} against version {}",
-                    added.getVersion().getVersion(),
-                    added.getVersion().getSubject(),
-                    warnings.stream()
-                            .map(SchemaIncompatibility::getRule)
-                            .distinct()
-                            .toList(),
-                    warnings.getFirst().getVersion());
-        }
-        return added.toBuilder().addAllWarnings(warnings).build();
+        return added;
     }
 
     private static SchemaRefusal incompatible(CompatibilityLevel level, List<SchemaIncompatibility> found) {
@@ -311,19 +296,17 @@ public final class SchemaRegistry {
             var predecessors = calls.await(
                             call -> call.setPredecessors(request.toBuilder().clearSchema()))
                     .getPredecessors();
-            var verdict = check(candidate, System.nanoTime() + CHECK_NANOS_MAX).against(predecessors);
+            var found = check(candidate, System.nanoTime() + CHECK_NANOS_MAX).against(predecessors);
             return CheckCompatibilityResponse.newBuilder()
-                    .setCompatible(verdict.found().isEmpty())
-                    .setOnlyWarnings(!verdict.found().isEmpty() && !verdict.refuses())
+                    .setCompatible(found.isEmpty())
                     .setLevel(predecessors.getLevel())
-                    .addAllIncompatibilities(verdict.found())
+                    .addAllIncompatibilities(found)
                     .build();
         });
     }
 
     private CompatibilityCheck check(Candidate candidate, long deadlineNanos) {
-        return new CompatibilityCheck(
-                cache, work, candidate.given().getType(), candidate.parsed(), strict.getAsBoolean(), deadlineNanos);
+        return new CompatibilityCheck(cache, work, candidate.given().getType(), candidate.parsed(), deadlineNanos);
     }
 
     /// Returns the schema that the request names, whatever its options.

@@ -119,19 +119,6 @@ public final class SchemaWork {
         return holding(processors, () -> reader.obstaclesToReading(writer));
     }
 
-    /// Returns the obstacles that refuse a schema even without the stricter rules. Must run within a task.
-    ///
-    /// @param all those of [#obstacles]; they stand if the schemas are too complex to compare again
-    List<Incompatibility> basicObstacles(ParsedSchema reader, ParsedSchema writer, List<Incompatibility> all) {
-        return holding(processors, () -> {
-            try {
-                return reader.basicObstaclesToReading(writer);
-            } catch (SchemaException _) {
-                return all;
-            }
-        });
-    }
-
     /// Returns a stored Avro schema as one text. Must run within a task.
     String inlined(GetSchemaResponse schema) {
         var references = schema.getDependenciesList().stream()

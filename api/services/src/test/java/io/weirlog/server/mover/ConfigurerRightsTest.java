@@ -45,7 +45,6 @@ class ConfigurerRightsTest {
     private LetterRights rights() {
         return new LetterRights(new AclAuthorizer(
                 AuthMode.ON,
-                false,
                 new FixedRights(Set.of(), hasAdminToken, () -> MetadataImage.EMPTY),
                 () -> access,
                 new DenialRecorder(new SimpleMeterRegistry(), new AuditLog(Clock.systemUTC()))));

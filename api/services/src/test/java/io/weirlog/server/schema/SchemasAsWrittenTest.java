@@ -77,7 +77,7 @@ class SchemasAsWrittenTest {
                 topics, new CoordinatorCalls<>(topics, coordinators, creation, relay, RelayedRpc.SCHEMAS, executor));
         var work = new SchemaWork(true, executor);
         cache = new SchemaCache(HeapAccount.unlimited(), calls, work, 1 << 20);
-        registry = new SchemaRegistry(calls, work, cache, () -> true);
+        registry = new SchemaRegistry(calls, work, cache);
     }
 
     private static SchemaDefinition proto(String text) {

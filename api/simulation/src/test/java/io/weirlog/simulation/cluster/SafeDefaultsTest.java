@@ -31,7 +31,6 @@ class SafeDefaultsTest {
                 .startAll()) {
             var node = cluster.node(1);
             var client = node.client();
-            client.settings().set(Map.of("cluster.defaults", "safe"));
             node.createTopic("slip", 1, Map.of("segment.ms", "1"));
             writeOneKey(node, "slip");
             client.admin().alterTopic("slip", Map.of("cleanup.policy", "compact"), Set.of());
@@ -68,7 +67,7 @@ class SafeDefaultsTest {
             var node = cluster.node(1);
             var admin = node.client().admin();
             cluster.stop(3);
-            node.createTopic("t", 3, Map.of());
+            node.createTopic("t", 3, Map.of("min.insync.replicas", "1"));
             assertEquals(3, admin.listTopics().getFirst().replicationFactor());
             IntStream.range(0, 3).forEach(partition -> node.append("t", partition, "early"));
 
@@ -76,9 +75,6 @@ class SafeDefaultsTest {
             cluster.node(1).awaitInSync("t", 3);
             var notices = admin.health().notices().toString();
             assertTrue(notices.matches(".*can mean one copy: t\\..*share a zone: 1(,| and) 3\\..*"), notices);
-            assertTrue(notices.contains("cluster.defaults=safe"), notices);
-            node.client().settings().set(Map.of("cluster.defaults", "compatible"));
-            assertFalse(admin.health().notices().toString().contains("cluster.defaults"));
             admin.alterTopic("t", Map.of("min.insync.replicas", "2"), Set.of());
             assertFalse(admin.health().notices().toString().contains("one copy"));
 

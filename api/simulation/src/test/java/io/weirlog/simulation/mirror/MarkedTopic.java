@@ -40,7 +40,6 @@ abstract class MarkedTopic {
     void start(VirtualCluster stopped) {
         cluster = stopped.startAll();
         node = cluster.node(1);
-        node.client().settings().set(Map.of("cluster.defaults", "safe"));
     }
 
     static VirtualCluster archived(FaultyStore store) {

@@ -231,7 +231,7 @@ public final class AdminApi {
                         request.hasPartitions() ? request.getPartitions() : partitions,
                         factor,
                         replicas,
-                        configs.ofNewTopic(request, factor)));
+                        configs.ofNewTopic(request)));
     }
 
     /// Answers once the new topic's partitions can be used wherever they are led, so that a client may write at once.

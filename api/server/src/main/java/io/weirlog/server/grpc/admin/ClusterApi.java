@@ -230,8 +230,6 @@ public final class ClusterApi {
                                 .addAllNotices(LayoutNotices.of(
                                         snapshot.image(),
                                         topic -> rights.seesTopic(topic) && rights.seesTopicConfigs(topic)))
-                                .addAllNotices(LayoutNotices.ofDefaults(snapshot.image()))
-                                .addAllNotices(LayoutNotices.ofTrash(snapshot.image()))
                                 .addAllNotices(LayoutNotices.ofCompactions(
                                         snapshot.image(),
                                         topic -> rights.seesTopic(topic) && rights.seesTopicConfigs(topic)))

@@ -8,7 +8,6 @@ import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.core.ConfigRules;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.LenientConfigs;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
@@ -27,8 +26,8 @@ import java.util.TreeMap;
 
 /// Turns the configs of a request into those of a metadata command.
 ///
-/// From [Feature#LENIENT_CONFIGS] on the metadata machine accepts what Kafka accepts. This class then applies the
-/// stricter checks to requests that do not ask for `lenient_configs`.
+/// The metadata machine accepts what Kafka accepts. This class applies the stricter checks to requests that do not ask
+/// for `lenient_configs`.
 final class RequestedConfigs {
     private final MetadataImage image;
     private final NodeConfig.NewTopics defaults;
@@ -55,10 +54,6 @@ final class RequestedConfigs {
                         .build();
     }
 
-    private boolean machineIsLenient() {
-        return Feature.LENIENT_CONFIGS.isIn(image.featureLevel());
-    }
-
     Optional<Problem> problem(CreateTopicRequest request, CreateTopic command) {
         var topic = command.topic();
         var bare = new NewTopic(
@@ -80,7 +75,7 @@ final class RequestedConfigs {
                 .orElse(0);
         var problems = problems(request.getSetConfigsMap(), request.getLenientConfigs(), factor);
         request.getDeleteConfigsList().stream()
-                .filter(name -> machineIsLenient() && !LenientConfigs.keys().containsKey(name))
+                .filter(name -> !LenientConfigs.keys().containsKey(name))
                 .forEach(
                         name -> TopicConfigs.unknown(name, image.featureLevel()).ifPresent(problems::add));
         var bare = new AlterTopicConfigs(command.requestId(), command.topic(), Map.of(), Set.of());
@@ -89,17 +84,9 @@ final class RequestedConfigs {
 
     private List<String> problems(Map<String, String> configs, boolean lenient, int replicationFactor) {
         var problems = new ArrayList<String>();
-        if (!machineIsLenient()) {
-            return problems;
-        }
         var strict = new TreeMap<String, String>();
-        var levelsHaveEffect = Feature.LEADERS_COMPRESS.isIn(image.featureLevel());
         new TreeMap<>(configs).forEach((name, value) -> {
-            var key = TopicConfigs.keys().get(name);
-            if (key != null && key.since() > image.featureLevel()) {
-                return; // The feature gate refuses it, and names the level.
-            }
-            if (lenient || (levelsHaveEffect && LenientConfigs.isLevel(name))) {
+            if (lenient || LenientConfigs.isLevel(name)) {
                 LenientConfigs.problem(name, value, image.featureLevel()).ifPresent(problems::add);
             } else {
                 strict.put(name, value);
@@ -119,29 +106,20 @@ final class RequestedConfigs {
     }
 
     /// The configs to store for a new topic, with this node's defaults.
-    Map<String, String> ofNewTopic(CreateTopicRequest request, int replicationFactor) {
-        return defaults.stored(request.getConfigsMap(), replicationFactor, image);
+    Map<String, String> ofNewTopic(CreateTopicRequest request) {
+        return defaults.stored(request.getConfigsMap());
     }
 
     /// A deleted config gets the value that a new topic would have. The built-in default may be less safe.
     AlterTopicConfigs command(RequestId requestId, AlterTopicRequest request) {
         var set = new HashMap<>(request.getSetConfigsMap());
         var deleted = new HashSet<>(request.getDeleteConfigsList());
-        var defaultsHere = image.topic(request.getName())
-                .map(TopicImage::replicationFactor)
-                .map(replicas -> defaults.configs(replicas, image))
-                .orElseGet(defaults::configs);
         for (var name : request.getDeleteConfigsList()) {
-            var value = defaultsHere.get(name);
+            var value = defaults.configs().get(name);
             if (request.containsSetConfigs(name) || !TopicConfigs.keys().containsKey(name)) {
                 continue; // The machine refuses a config that is both set and deleted.
             }
-            if (!machineIsLenient()) {
-                if (value != null) {
-                    deleted.remove(name);
-                    set.put(name, value);
-                }
-            } else if (value == null) {
+            if (value == null) {
                 deleted.add(TopicConfigs.inherited(name));
             } else {
                 set.put(TopicConfigs.inherited(name), value);

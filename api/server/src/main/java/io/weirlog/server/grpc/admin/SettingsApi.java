@@ -6,8 +6,10 @@ import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.config.LiveConfig;
+import io.weirlog.server.config.RetiredKeys;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.MetadataPropagation;
 import io.weirlog.server.request.ProblemException;
@@ -24,8 +26,11 @@ import io.weirlog.v1.DescribeSettingsRequest;
 import io.weirlog.v1.DescribeSettingsResponse;
 import io.weirlog.v1.SettingsServiceGrpc;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,7 +82,30 @@ public final class SettingsApi {
                 : SettingMessages.ofCluster(topics.image().state(), own.clock().millis());
     }
 
+    /// Leaves out the retired keys. Their stored values can be unset, except the one that protects topics at level 6.
     private CompletableFuture<AlterSettingsResponse> alter(AlterSettingsRequest request) {
+        var ignored = Stream.concat(
+                        request.getSetMap().keySet().stream().filter(RetiredKeys::contains),
+                        request.getUnsetList().stream().filter(SafeDefaults.KEY::equals))
+                .collect(Collectors.toCollection(TreeSet::new));
+        if (ignored.isEmpty()) {
+            return change(request);
+        }
+        var rest = request.toBuilder().clearUnset();
+        ignored.forEach(rest::removeSet);
+        request.getUnsetList().stream().filter(key -> !ignored.contains(key)).forEach(rest::addUnset);
+        var notices = ignored.stream().map(RetiredKeys::notice).toList();
+        notices.forEach(notice -> LOG.warn("{}", notice));
+        var changed = rest.getSetCount() + rest.getUnsetCount() > 0
+                ? change(rest.build())
+                : CompletableFuture.completedFuture(AlterSettingsResponse.newBuilder()
+                        .setMetadataIndex(topics.image().index())
+                        .build());
+        return changed.thenApply(
+                answer -> answer.toBuilder().addAllNotices(notices).build());
+    }
+
+    private CompletableFuture<AlterSettingsResponse> change(AlterSettingsRequest request) {
         var command = SettingMessages.command(
                 MetadataRequests.id(request.getRequestId()),
                 request,
@@ -118,8 +146,6 @@ public final class SettingsApi {
             throw new ProblemException(ServerProblems.unknownBroker(request.getNodeId()));
         }
         refuseIfAny(SettingChecks.ofRequest(command, image.state().settings()));
-        SettingChecks.ofLevel(command, image.featureLevel())
-                .ifPresent(refusal -> MetadataRequests.accepted(refusal, ""));
         MetadataRequests.accepted(image.dryRun(command), "");
         if (!command.set().isEmpty()) {
             refuseIfAny(nodes.check(image, request));

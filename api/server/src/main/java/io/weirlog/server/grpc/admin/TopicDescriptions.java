@@ -44,7 +44,8 @@ final class TopicDescriptions {
         if (!rights.seesTopicConfigs(topic.name())) {
             return description.build();
         }
-        var configs = SafeDefaults.shown(topic.configs(), topic.replicationFactor());
+        var configs =
+                SafeDefaults.shown(topics.image().state(), topic.name(), topic.configs(), topic.replicationFactor());
         for (var config : TopicConfigs.effective(configs).entries()) {
             description.addConfigs(ConfigEntry.newBuilder()
                     .setKey(config.key().name())

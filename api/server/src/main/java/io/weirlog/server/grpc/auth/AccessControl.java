@@ -81,11 +81,7 @@ public final class AccessControl implements AutoCloseable {
         var auditLog = new AuditLog(clock);
         auditLog.start();
         var authorizer = new AclAuthorizer(
-                config.mode(),
-                config.strictTopicConfigs(),
-                fixed,
-                () -> metadata.image().access(),
-                new DenialRecorder(registry, auditLog));
+                config.mode(), fixed, () -> metadata.image().access(), new DenialRecorder(registry, auditLog));
         var open = new AuthorizedStreams(authenticator, authorizer, clock);
         var interceptor = new AuthInterceptor(authenticator, authorizer, metadata::image, open, auditLog, executor);
         return new AccessControl(

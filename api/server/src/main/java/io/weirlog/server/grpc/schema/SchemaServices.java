@@ -13,7 +13,6 @@ import io.weirlog.metadata.MetadataListener;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.coordinator.CoordinatorCalls;
 import io.weirlog.server.coordinator.CoordinatorPartitions;
 import io.weirlog.server.coordinator.Coordinators;
@@ -90,16 +89,10 @@ public final class SchemaServices implements AutoCloseable {
                 new SchemaArchiver.Ports(topics, calls, routes, broker.relay(), executor), broker.archive(), config);
         var work = new SchemaWork(config.port().isPresent(), executor);
         cache = new SchemaCache(broker.partitions().account(), calls, work, FixedPool.SCHEMA_CACHE.bytesMax());
-        api = new SchemaApi(work.isOn(), calls, new SchemaRegistry(calls, work, cache, () -> isStrict(live, topics)));
+        api = new SchemaApi(work.isOn(), calls, new SchemaRegistry(calls, work, cache));
         gauge("weirlog.schemas.stored", "The schemas in the registry", kind::schemas, meters);
         gauge("weirlog.schemas.used.bytes", "The size of the registry's state", kind::bytes, meters);
         gauge("weirlog.schemas.limit.bytes", "The limit on the registry's state", config::bytesMax, meters);
-    }
-
-    /// An upgraded cluster keeps the refusals of 0.4.0.
-    private static boolean isStrict(LiveConfig live, TopicLookup topics) {
-        return live.find(RequestKeys.SCHEMAS_COMPATIBILITY_STRICT)
-                .orElseGet(() -> !topics.image().state().isFoundedSinceLevelFive());
     }
 
     /// Only the coordinator reports a value, so the sum over all brokers is right.

@@ -43,7 +43,6 @@ class CallAuthorizerTest {
         var auditLog = new AuditLog(Clock.systemUTC());
         var authorizer = new AclAuthorizer(
                 AuthMode.ON,
-                false,
                 new FixedRights(Set.of(), false, () -> MetadataImage.EMPTY),
                 () -> {
                     looks++;

@@ -76,7 +76,6 @@ class ChangingRulesTest {
     private static AclAuthorizer authorizer(Supplier<AccessImage> access) {
         return new AclAuthorizer(
                 AuthMode.ON,
-                false,
                 new FixedRights(Set.of(), false, () -> MetadataImage.EMPTY),
                 access,
                 new DenialRecorder(new SimpleMeterRegistry(), new AuditLog(CLOCK)));

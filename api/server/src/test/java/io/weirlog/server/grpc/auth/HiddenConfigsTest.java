@@ -4,7 +4,6 @@ import static io.weirlog.server.fixture.SomeRequests.configRequest;
 import static io.weirlog.server.fixture.SomeRequests.partitionsRequest;
 import static io.weirlog.server.fixture.SomeRequests.topicRequest;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_ALL;
-import static io.weirlog.v1.AclOperation.ACL_OPERATION_CREATE;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_DESCRIBE_CONFIGS;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_READ;
 import static io.weirlog.v1.AclResourceType.ACL_RESOURCE_TYPE_CLUSTER;
@@ -13,7 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.security.CapturedTrail;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.DescribeTopicRequest;
@@ -112,35 +110,16 @@ class HiddenConfigsTest {
     }
 
     @Test
-    void aReaderSeesThemUntilItsRoleIsDenied() throws Exception {
+    void aReaderNeedsTheRight() throws Exception {
         var reader = reader(node, "read");
-        assertTrue(seesConfigs(node, reader, "read"));
-        var rule = Callers.rule("", ACL_OPERATION_DESCRIBE_CONFIGS, ACL_RESOURCE_TYPE_TOPIC, "*");
-        node.grant("guests", "read", rule.toBuilder().setDeny(true).build());
         assertFalse(seesConfigs(node, reader, "read"));
-    }
-
-    @Test
-    void aCreatorSeesThoseOfItsNewTopic() {
-        node.allow(Callers.rule("creator", ACL_OPERATION_CREATE, ACL_RESOURCE_TYPE_TOPIC, "new"));
-        var created = AdminServiceGrpc.newBlockingStub(node.as("creator")).createTopic(topicRequest("new", 1));
-        assertTrue(created.getTopic().getConfigsCount() > 0);
-    }
-
-    @Test
-    void aStrictNodeDemandsTheRight(@TempDir Path other) throws Exception {
-        var setup = Callers.setup(other, "on").with(SecurityKeys.AUTH_TOPIC_CONFIGS_STRICT, "true");
-        try (var strict = new Callers(setup.start())) {
-            var reader = reader(strict, "read");
-            assertFalse(seesConfigs(strict, reader, "read"));
-            strict.allow(Callers.rule("read", ACL_OPERATION_DESCRIBE_CONFIGS, ACL_RESOURCE_TYPE_TOPIC, "read"));
-            assertTrue(seesConfigs(strict, reader, "read"));
-        }
+        node.allow(Callers.rule("read", ACL_OPERATION_DESCRIBE_CONFIGS, ACL_RESOURCE_TYPE_TOPIC, "read"));
+        assertTrue(seesConfigs(node, reader, "read"));
     }
 
     @Test
     void observeRecordsOnceWhatWouldBeHidden(@TempDir Path other) throws Exception {
-        var setup = Callers.setup(other, "observe").with(SecurityKeys.AUTH_TOPIC_CONFIGS_STRICT, "true");
+        var setup = Callers.setup(other, "observe");
         try (var trail = CapturedTrail.open();
                 var observing = new Callers(setup.start())) {
             var reader = reader(observing, "read");

@@ -14,7 +14,6 @@ import io.weirlog.client.NewTopic;
 import io.weirlog.client.QueueSettings;
 import io.weirlog.client.ResourceType;
 import io.weirlog.client.TopicConfig;
-import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
@@ -32,10 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class SafeQueuesTest {
     @RegisterExtension
     static final Shared<TestNode> SHARED = Shared.node(
-                    "safe",
-                    folder -> NodeSetup.secured(folder, "on")
-                            .with(TopicKeys.CLUSTER_DEFAULTS, "safe")
-                            .start())
+                    "safe", folder -> NodeSetup.secured(folder, "on").start())
             .untilClassEnds();
 
     private final TestNode node = SHARED.get();
