@@ -28,13 +28,15 @@ export interface QueueOptions {
    * and the process emits a warning, which `''` prevents.
    */
   deadTopic?: string;
+  /** Whether retention keeps the unfinished jobs. Default: true, which needs the right to alter or create topics. */
+  hold?: boolean;
   /** Leaves an existing queue as it is, instead of throwing `QUEUE_EXISTS`. */
   ifNotExists?: boolean;
 }
 
 /** @internal */
 export async function createQueue(cluster: Cluster, queue: string, options: QueueOptions): Promise<void> {
-  const { topics = [], from, leaseMs, maxAttempts, maxCrashes, backoffMs, orderByKey, deadTopic, ifNotExists, ...rest } = options;
+  const { topics = [], from, leaseMs, maxAttempts, maxCrashes, backoffMs, orderByKey, deadTopic, hold, ifNotExists, ...rest } = options;
   noOthers(rest);
   const settings = {
     start: from && toStart(from),
@@ -44,6 +46,7 @@ export async function createQueue(cluster: Cluster, queue: string, options: Queu
     backoff: fromMillis(whole('backoffMs', backoffMs)),
     orderByKey,
     deadTopic,
+    hold,
   };
   // An older broker would ignore the setting.
   if (maxCrashes !== undefined && (await cluster.call('ClusterService/DescribeCluster', {})).featureLevel < CRASH_LIMIT_LEVEL) {

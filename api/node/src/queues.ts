@@ -36,6 +36,8 @@ export type QueueFigures = Pick<contract.QueueFigures, 'ready' | 'leased' | 'wai
 export interface QueueStatus
   extends QueueFigures, Pick<contract.QueueFigures, 'put' | 'repeated' | 'kicked' | 'dying' | 'deadLetters' | 'gone'> {
   paused: boolean;
+  /** Whether retention keeps the unfinished jobs. */
+  holds: boolean;
   /** The gone jobs whose reason is known, such as `{ retention: 3 }`. */
   goneBy: Record<string, number>;
   /** Dead letters that expired or were deleted before a kick. Absent if there are none. */
@@ -93,12 +95,13 @@ export class Queues {
 
   /** Like {@link describe}, but also says whether the queue is paused, and accounts for all its jobs. */
   async status(queue: string): Promise<QueueStatus> {
-    const { paused, figures } = (await this.#cluster.call('QueueService/DescribeQueue', { queue })).summary!;
+    const { paused, holds, figures } = (await this.#cluster.call('QueueService/DescribeQueue', { queue })).summary!;
     const { put, repeated, kicked, delayed, ready, leased, waiting, dying, done, dead, deadLetters, gone } = figures!;
     const goneBy = Object.fromEntries(Object.entries<number>(figures!.goneBy ?? {}).filter(([, jobs]) => jobs > 0));
     const { deletedLetters } = figures!;
     return {
-      paused, put, repeated, kicked, delayed, ready, leased, waiting, dying, done, dead, deadLetters, gone, goneBy,
+      paused, holds,
+      put, repeated, kicked, delayed, ready, leased, waiting, dying, done, dead, deadLetters, gone, goneBy,
       ...(deletedLetters > 0 && { deletedLetters }),
     };
   }

@@ -18,6 +18,7 @@ class QueueInfo:
     """
 
     paused: bool
+    holds: bool
     put: int | None
     repeated: int
     kicked: int
@@ -40,6 +41,7 @@ async def describe_queue(cluster: Cluster, name: str) -> QueueInfo:
     jobs = summary.figures
     return QueueInfo(
         paused=summary.paused,
+        holds=summary.holds,
         put=jobs.put if jobs.HasField("put") else None,
         repeated=jobs.repeated,
         kicked=jobs.kicked,

@@ -69,11 +69,14 @@ async def create_queue(
     backoff: float | None = None,
     order_by_key: bool = False,
     dead_topic: str | None = None,
+    hold: bool | None = None,
     exist_ok: bool = False,
 ) -> None:
     """Creates a queue over existing `topics`, or over a topic of its own name, which is created if it is missing.
 
     The dead topic is created too. It is NAME.dead by default; with "" dead jobs are only counted.
+
+    Retention keeps the unfinished jobs unless `hold` is False. A hold needs the right to alter or create the topics.
     """
     if max_crashes is not None:
         await _require_crash_limits(cluster)
@@ -85,6 +88,7 @@ async def create_queue(
         backoff=duration(backoff),
         order_by_key=order_by_key,
         dead_topic=dead_topic,
+        hold=hold,
     )
     request = pb.CreateQueueRequest(queue=name, settings=settings, request_id=new_request_id())
     for topic in [topics] if isinstance(topics, str) else topics:

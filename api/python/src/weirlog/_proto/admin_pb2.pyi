@@ -40,7 +40,7 @@ class AlterReassignmentsResponse(_message.Message):
     def __init__(self, results: _Optional[_Iterable[_Union[MoveResult, _Mapping]]] = ..., metadata_index: _Optional[int] = ...) -> None: ...
 
 class AlterTopicRequest(_message.Message):
-    __slots__ = ["delete_configs", "estimate_deletion", "lenient_configs", "name", "request_id", "set_configs", "validate_only"]
+    __slots__ = ["delete_configs", "estimate_deletion", "if_mirror", "lenient_configs", "name", "request_id", "set_configs", "validate_only"]
     class SetConfigsEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -50,6 +50,7 @@ class AlterTopicRequest(_message.Message):
         def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
     DELETE_CONFIGS_FIELD_NUMBER: _ClassVar[int]
     ESTIMATE_DELETION_FIELD_NUMBER: _ClassVar[int]
+    IF_MIRROR_FIELD_NUMBER: _ClassVar[int]
     LENIENT_CONFIGS_FIELD_NUMBER: _ClassVar[int]
     NAME_FIELD_NUMBER: _ClassVar[int]
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
@@ -57,12 +58,13 @@ class AlterTopicRequest(_message.Message):
     VALIDATE_ONLY_FIELD_NUMBER: _ClassVar[int]
     delete_configs: _containers.RepeatedScalarFieldContainer[str]
     estimate_deletion: bool
+    if_mirror: str
     lenient_configs: bool
     name: str
     request_id: bytes
     set_configs: _containers.ScalarMap[str, str]
     validate_only: bool
-    def __init__(self, name: _Optional[str] = ..., set_configs: _Optional[_Mapping[str, str]] = ..., delete_configs: _Optional[_Iterable[str]] = ..., validate_only: bool = ..., request_id: _Optional[bytes] = ..., lenient_configs: bool = ..., estimate_deletion: bool = ...) -> None: ...
+    def __init__(self, name: _Optional[str] = ..., set_configs: _Optional[_Mapping[str, str]] = ..., delete_configs: _Optional[_Iterable[str]] = ..., validate_only: bool = ..., request_id: _Optional[bytes] = ..., lenient_configs: bool = ..., estimate_deletion: bool = ..., if_mirror: _Optional[str] = ...) -> None: ...
 
 class AlterTopicResponse(_message.Message):
     __slots__ = ["deletion", "metadata_index", "parsed_configs", "topic"]
@@ -94,18 +96,20 @@ class ConfigEntry(_message.Message):
     def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ..., overridden: bool = ...) -> None: ...
 
 class CreatePartitionsRequest(_message.Message):
-    __slots__ = ["name", "partitions", "replicas", "request_id", "validate_only"]
+    __slots__ = ["if_mirror", "name", "partitions", "replicas", "request_id", "validate_only"]
+    IF_MIRROR_FIELD_NUMBER: _ClassVar[int]
     NAME_FIELD_NUMBER: _ClassVar[int]
     PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     REPLICAS_FIELD_NUMBER: _ClassVar[int]
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
     VALIDATE_ONLY_FIELD_NUMBER: _ClassVar[int]
+    if_mirror: str
     name: str
     partitions: int
     replicas: _containers.RepeatedCompositeFieldContainer[Replicas]
     request_id: bytes
     validate_only: bool
-    def __init__(self, name: _Optional[str] = ..., partitions: _Optional[int] = ..., replicas: _Optional[_Iterable[_Union[Replicas, _Mapping]]] = ..., validate_only: bool = ..., request_id: _Optional[bytes] = ...) -> None: ...
+    def __init__(self, name: _Optional[str] = ..., partitions: _Optional[int] = ..., replicas: _Optional[_Iterable[_Union[Replicas, _Mapping]]] = ..., validate_only: bool = ..., request_id: _Optional[bytes] = ..., if_mirror: _Optional[str] = ...) -> None: ...
 
 class CreatePartitionsResponse(_message.Message):
     __slots__ = ["metadata_index", "topic"]
@@ -160,21 +164,23 @@ class CreateTopicResponse(_message.Message):
     def __init__(self, topic: _Optional[_Union[Topic, _Mapping]] = ..., metadata_index: _Optional[int] = ..., parsed_configs: _Optional[_Mapping[str, str]] = ...) -> None: ...
 
 class DeleteRecordsPartition(_message.Message):
-    __slots__ = ["high_watermark", "offset", "partition", "topic", "topic_id"]
+    __slots__ = ["high_watermark", "if_mirror", "offset", "partition", "topic", "topic_id"]
     class HighWatermark(_message.Message):
         __slots__ = []
         def __init__(self) -> None: ...
     HIGH_WATERMARK_FIELD_NUMBER: _ClassVar[int]
+    IF_MIRROR_FIELD_NUMBER: _ClassVar[int]
     OFFSET_FIELD_NUMBER: _ClassVar[int]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     TOPIC_ID_FIELD_NUMBER: _ClassVar[int]
     high_watermark: DeleteRecordsPartition.HighWatermark
+    if_mirror: str
     offset: int
     partition: int
     topic: str
     topic_id: bytes
-    def __init__(self, topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ..., high_watermark: _Optional[_Union[DeleteRecordsPartition.HighWatermark, _Mapping]] = ...) -> None: ...
+    def __init__(self, topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ..., high_watermark: _Optional[_Union[DeleteRecordsPartition.HighWatermark, _Mapping]] = ..., if_mirror: _Optional[str] = ...) -> None: ...
 
 class DeleteRecordsRequest(_message.Message):
     __slots__ = ["erase", "partitions"]
@@ -315,12 +321,14 @@ class ListTopicConfigsResponse(_message.Message):
     def __init__(self, configs: _Optional[_Iterable[_Union[TopicConfig, _Mapping]]] = ...) -> None: ...
 
 class ListTopicsRequest(_message.Message):
-    __slots__ = ["page_size", "page_token"]
+    __slots__ = ["newest", "page_size", "page_token"]
+    NEWEST_FIELD_NUMBER: _ClassVar[int]
     PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
     PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    newest: bool
     page_size: int
     page_token: str
-    def __init__(self, page_size: _Optional[int] = ..., page_token: _Optional[str] = ...) -> None: ...
+    def __init__(self, page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., newest: bool = ...) -> None: ...
 
 class ListTopicsResponse(_message.Message):
     __slots__ = ["metadata_index", "next_page_token", "topics"]

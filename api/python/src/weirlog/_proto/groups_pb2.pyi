@@ -21,9 +21,17 @@ GROUP_STATE_STABLE: GroupState
 GROUP_STATE_UNSPECIFIED: GroupState
 
 class CommitOffsetsRequest(_message.Message):
-    __slots__ = ["any_group_id", "group_id", "member_epoch", "member_id", "offsets", "request_id", "routing", "transaction"]
+    __slots__ = ["any_group_id", "group_id", "if_mirror", "member_epoch", "member_id", "offsets", "request_id", "routing", "transaction"]
+    class IfMirrorEntry(_message.Message):
+        __slots__ = ["key", "value"]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
     ANY_GROUP_ID_FIELD_NUMBER: _ClassVar[int]
     GROUP_ID_FIELD_NUMBER: _ClassVar[int]
+    IF_MIRROR_FIELD_NUMBER: _ClassVar[int]
     MEMBER_EPOCH_FIELD_NUMBER: _ClassVar[int]
     MEMBER_ID_FIELD_NUMBER: _ClassVar[int]
     OFFSETS_FIELD_NUMBER: _ClassVar[int]
@@ -32,13 +40,14 @@ class CommitOffsetsRequest(_message.Message):
     TRANSACTION_FIELD_NUMBER: _ClassVar[int]
     any_group_id: bool
     group_id: str
+    if_mirror: _containers.ScalarMap[str, str]
     member_epoch: int
     member_id: str
     offsets: _containers.RepeatedCompositeFieldContainer[OffsetCommit]
     request_id: bytes
     routing: _common_pb2.Routing
     transaction: _common_pb2.TransactionRef
-    def __init__(self, group_id: _Optional[str] = ..., member_id: _Optional[str] = ..., member_epoch: _Optional[int] = ..., offsets: _Optional[_Iterable[_Union[OffsetCommit, _Mapping]]] = ..., routing: _Optional[_Union[_common_pb2.Routing, str]] = ..., request_id: _Optional[bytes] = ..., transaction: _Optional[_Union[_common_pb2.TransactionRef, _Mapping]] = ..., any_group_id: bool = ...) -> None: ...
+    def __init__(self, group_id: _Optional[str] = ..., member_id: _Optional[str] = ..., member_epoch: _Optional[int] = ..., offsets: _Optional[_Iterable[_Union[OffsetCommit, _Mapping]]] = ..., routing: _Optional[_Union[_common_pb2.Routing, str]] = ..., request_id: _Optional[bytes] = ..., transaction: _Optional[_Union[_common_pb2.TransactionRef, _Mapping]] = ..., any_group_id: bool = ..., if_mirror: _Optional[_Mapping[str, str]] = ...) -> None: ...
 
 class CommitOffsetsResponse(_message.Message):
     __slots__ = ["coordinator", "results"]
@@ -97,16 +106,25 @@ class DeleteGroupResponse(_message.Message):
     def __init__(self, coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
 
 class DeleteOffsetsRequest(_message.Message):
-    __slots__ = ["group_id", "partitions", "routing", "validate_only"]
+    __slots__ = ["group_id", "if_mirror", "partitions", "routing", "validate_only"]
+    class IfMirrorEntry(_message.Message):
+        __slots__ = ["key", "value"]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
     GROUP_ID_FIELD_NUMBER: _ClassVar[int]
+    IF_MIRROR_FIELD_NUMBER: _ClassVar[int]
     PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     ROUTING_FIELD_NUMBER: _ClassVar[int]
     VALIDATE_ONLY_FIELD_NUMBER: _ClassVar[int]
     group_id: str
+    if_mirror: _containers.ScalarMap[str, str]
     partitions: _containers.RepeatedCompositeFieldContainer[TopicPartitions]
     routing: _common_pb2.Routing
     validate_only: bool
-    def __init__(self, group_id: _Optional[str] = ..., partitions: _Optional[_Iterable[_Union[TopicPartitions, _Mapping]]] = ..., validate_only: bool = ..., routing: _Optional[_Union[_common_pb2.Routing, str]] = ...) -> None: ...
+    def __init__(self, group_id: _Optional[str] = ..., partitions: _Optional[_Iterable[_Union[TopicPartitions, _Mapping]]] = ..., validate_only: bool = ..., routing: _Optional[_Union[_common_pb2.Routing, str]] = ..., if_mirror: _Optional[_Mapping[str, str]] = ...) -> None: ...
 
 class DeleteOffsetsResponse(_message.Message):
     __slots__ = ["coordinator", "results"]
@@ -325,14 +343,16 @@ class LeaveResponse(_message.Message):
     def __init__(self, coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
 
 class ListGroupsRequest(_message.Message):
-    __slots__ = ["page_size", "page_token", "states"]
+    __slots__ = ["newest", "page_size", "page_token", "states"]
+    NEWEST_FIELD_NUMBER: _ClassVar[int]
     PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
     PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
     STATES_FIELD_NUMBER: _ClassVar[int]
+    newest: bool
     page_size: int
     page_token: str
     states: _containers.RepeatedScalarFieldContainer[GroupState]
-    def __init__(self, page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., states: _Optional[_Iterable[_Union[GroupState, str]]] = ...) -> None: ...
+    def __init__(self, page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., states: _Optional[_Iterable[_Union[GroupState, str]]] = ..., newest: bool = ...) -> None: ...
 
 class ListGroupsResponse(_message.Message):
     __slots__ = ["groups", "next_page_token", "problems"]

@@ -275,14 +275,16 @@ class LetterObstacle(_message.Message):
     def __init__(self, kind: _Optional[_Union[LetterObstacle.Kind, str]] = ..., topic: _Optional[str] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ..., message: _Optional[str] = ...) -> None: ...
 
 class ListQueuesRequest(_message.Message):
-    __slots__ = ["page_size", "page_token", "with_group_configs"]
+    __slots__ = ["newest", "page_size", "page_token", "with_group_configs"]
+    NEWEST_FIELD_NUMBER: _ClassVar[int]
     PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
     PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
     WITH_GROUP_CONFIGS_FIELD_NUMBER: _ClassVar[int]
+    newest: bool
     page_size: int
     page_token: str
     with_group_configs: bool
-    def __init__(self, page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., with_group_configs: bool = ...) -> None: ...
+    def __init__(self, page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., with_group_configs: bool = ..., newest: bool = ...) -> None: ...
 
 class ListQueuesResponse(_message.Message):
     __slots__ = ["next_page_token", "problems", "queues"]
@@ -445,7 +447,7 @@ class QueueSeek(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., position: _Optional[_Union[_consumer_pb2.StartPosition, _Mapping]] = ..., first_offset: _Optional[int] = ...) -> None: ...
 
 class QueueSettings(_message.Message):
-    __slots__ = ["backoff", "dead_topic", "isolation", "jitter", "lease", "max_attempts", "max_backoff", "max_crashes", "max_open_jobs", "order_by_key", "paused", "share_configs", "start", "start_ago"]
+    __slots__ = ["backoff", "dead_topic", "hold", "isolation", "jitter", "lease", "max_attempts", "max_backoff", "max_crashes", "max_open_jobs", "order_by_key", "paused", "share_configs", "start", "start_ago"]
     class ShareConfigsEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -455,6 +457,7 @@ class QueueSettings(_message.Message):
         def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
     BACKOFF_FIELD_NUMBER: _ClassVar[int]
     DEAD_TOPIC_FIELD_NUMBER: _ClassVar[int]
+    HOLD_FIELD_NUMBER: _ClassVar[int]
     ISOLATION_FIELD_NUMBER: _ClassVar[int]
     JITTER_FIELD_NUMBER: _ClassVar[int]
     LEASE_FIELD_NUMBER: _ClassVar[int]
@@ -469,6 +472,7 @@ class QueueSettings(_message.Message):
     START_FIELD_NUMBER: _ClassVar[int]
     backoff: _duration_pb2.Duration
     dead_topic: str
+    hold: bool
     isolation: _common_pb2.Isolation
     jitter: bool
     lease: _duration_pb2.Duration
@@ -481,13 +485,14 @@ class QueueSettings(_message.Message):
     share_configs: _containers.ScalarMap[str, str]
     start: _consumer_pb2.StartPosition
     start_ago: _duration_pb2.Duration
-    def __init__(self, lease: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_attempts: _Optional[int] = ..., backoff: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_backoff: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_open_jobs: _Optional[int] = ..., order_by_key: bool = ..., dead_topic: _Optional[str] = ..., start: _Optional[_Union[_consumer_pb2.StartPosition, _Mapping]] = ..., share_configs: _Optional[_Mapping[str, str]] = ..., start_ago: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., isolation: _Optional[_Union[_common_pb2.Isolation, str]] = ..., max_crashes: _Optional[int] = ..., paused: bool = ..., jitter: bool = ...) -> None: ...
+    def __init__(self, lease: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_attempts: _Optional[int] = ..., backoff: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_backoff: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_open_jobs: _Optional[int] = ..., order_by_key: bool = ..., dead_topic: _Optional[str] = ..., start: _Optional[_Union[_consumer_pb2.StartPosition, _Mapping]] = ..., share_configs: _Optional[_Mapping[str, str]] = ..., start_ago: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., isolation: _Optional[_Union[_common_pb2.Isolation, str]] = ..., max_crashes: _Optional[int] = ..., paused: bool = ..., jitter: bool = ..., hold: bool = ...) -> None: ...
 
 class QueueSummary(_message.Message):
-    __slots__ = ["coordinator", "drops_dead_jobs", "figures", "idle_workers", "paused", "queue", "topics"]
+    __slots__ = ["coordinator", "drops_dead_jobs", "figures", "holds", "idle_workers", "paused", "queue", "topics"]
     COORDINATOR_FIELD_NUMBER: _ClassVar[int]
     DROPS_DEAD_JOBS_FIELD_NUMBER: _ClassVar[int]
     FIGURES_FIELD_NUMBER: _ClassVar[int]
+    HOLDS_FIELD_NUMBER: _ClassVar[int]
     IDLE_WORKERS_FIELD_NUMBER: _ClassVar[int]
     PAUSED_FIELD_NUMBER: _ClassVar[int]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
@@ -495,11 +500,12 @@ class QueueSummary(_message.Message):
     coordinator: _common_pb2.Leader
     drops_dead_jobs: bool
     figures: QueueFigures
+    holds: bool
     idle_workers: int
     paused: bool
     queue: str
     topics: _containers.RepeatedCompositeFieldContainer[QueueTopic]
-    def __init__(self, queue: _Optional[str] = ..., topics: _Optional[_Iterable[_Union[QueueTopic, _Mapping]]] = ..., figures: _Optional[_Union[QueueFigures, _Mapping]] = ..., idle_workers: _Optional[int] = ..., coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., paused: bool = ..., drops_dead_jobs: bool = ...) -> None: ...
+    def __init__(self, queue: _Optional[str] = ..., topics: _Optional[_Iterable[_Union[QueueTopic, _Mapping]]] = ..., figures: _Optional[_Union[QueueFigures, _Mapping]] = ..., idle_workers: _Optional[int] = ..., coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., paused: bool = ..., drops_dead_jobs: bool = ..., holds: bool = ...) -> None: ...
 
 class QueueTopic(_message.Message):
     __slots__ = ["priority", "topic"]

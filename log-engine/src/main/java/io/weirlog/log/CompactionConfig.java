@@ -8,13 +8,10 @@ import io.weirlog.common.TopicDefaults;
 /// @param lagMillisMin `min.compaction.lag.ms`: how long a record stays as it was written
 /// @param lagMillisMax `max.compaction.lag.ms`: after how long it is cleaned, whatever the ratio is
 /// @param deleteRetentionMillis `delete.retention.ms`: how long a tombstone stays after it was first cleaned (C3)
-/// @param limited whether cleanings stop at the offset of [LogCompaction#limitTo]
-public record CompactionConfig(
-        double dirtyRatioMin, long lagMillisMin, long lagMillisMax, long deleteRetentionMillis, boolean limited) {
+public record CompactionConfig(double dirtyRatioMin, long lagMillisMin, long lagMillisMax, long deleteRetentionMillis) {
     public static final CompactionConfig DEFAULTS = new CompactionConfig(
             TopicDefaults.MIN_CLEANABLE_DIRTY_RATIO,
             0,
             TopicDefaults.MAX_COMPACTION_LAG_MS,
-            TopicDefaults.DELETE_RETENTION_MS,
-            false);
+            TopicDefaults.DELETE_RETENTION_MS);
 }

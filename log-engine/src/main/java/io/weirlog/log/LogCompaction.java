@@ -32,7 +32,6 @@ public final class LogCompaction {
     /// See [#compactedEnd]. Owner thread only.
     private long compactedEnd;
 
-    private volatile long limit;
     private final AtomicInteger truncations = new AtomicInteger();
     /// Whether a cleaning or a repair is writing segments.
     private final AtomicBoolean rewriting = new AtomicBoolean();
@@ -72,11 +71,6 @@ public final class LogCompaction {
     /// can leave a key without its latest record. Owner thread only.
     public Offset compactedEnd() {
         return new Offset(compactedEnd);
-    }
-
-    /// Lets a [limited][CompactionConfig#limited] log be cleaned up to the offset, until it is truncated or closed.
-    public void limitTo(Offset offset) {
-        limit = offset.value();
     }
 
     AtomicBoolean rewriting() {
@@ -123,9 +117,7 @@ public final class LogCompaction {
         var end = policy.cleanableSegments(
                 endOffsets,
                 firstDirtySegment,
-                Math.min(
-                        view.lastStableOffset(cleanPointMax.value()),
-                        context.config().compaction().limited() ? limit : Long.MAX_VALUE),
+                Math.min(view.lastStableOffset(cleanPointMax.value()), state.holdOffset(context.config())),
                 segment -> latestTimestamp(view, segment),
                 nowMillis);
         var cleanBytes = 0L;
@@ -298,7 +290,7 @@ public final class LogCompaction {
     void beforeTruncation(Offset offset) throws IOException {
         state.checkWritable();
         truncations.incrementAndGet();
-        limit = 0;
+        state.holdFrom(0);
         compactedEnd = Math.min(compactedEnd, offset.value());
         if (offset.value() < firstDirtyOffset) {
             try {

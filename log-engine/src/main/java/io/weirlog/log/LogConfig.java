@@ -31,6 +31,7 @@ import java.util.OptionalLong;
 /// @param compacted whether `cleanup.policy` contains `compact`
 /// @param wasCompacted whether the topic is or ever was compacted, so that offsets may have gaps
 /// @param compaction the compaction settings, used only if `compacted` is set
+/// @param waitsForQueues whether retention by time and compaction stop at the offset of [PartitionLog#holdFrom]
 /// @param durability whether an append needs a sync before it counts as stored
 /// @param timestampType `message.timestamp.type`
 /// @param importing `importing`: the log becomes a copy of another one. Batches keep their times, and neither
@@ -64,6 +65,7 @@ public record LogConfig(
         boolean compacted,
         boolean wasCompacted,
         CompactionConfig compaction,
+        boolean waitsForQueues,
         Durability durability,
         TimestampType timestampType,
         boolean importing,
@@ -170,6 +172,7 @@ public record LogConfig(
         private boolean compacted;
         private boolean wasCompacted;
         private CompactionConfig compaction = CompactionConfig.DEFAULTS;
+        private boolean waitsForQueues;
         private Durability durability = TopicDefaults.DURABILITY;
         private TimestampType timestampType = TimestampType.CREATE_TIME;
         private boolean importing;
@@ -287,6 +290,11 @@ public record LogConfig(
             return this;
         }
 
+        public Builder waitsForQueues(boolean value) {
+            waitsForQueues = value;
+            return this;
+        }
+
         public Builder durability(Durability value) {
             durability = value;
             return this;
@@ -355,6 +363,7 @@ public record LogConfig(
                     compacted,
                     compacted || wasCompacted,
                     compaction,
+                    waitsForQueues,
                     durability,
                     timestampType,
                     importing,

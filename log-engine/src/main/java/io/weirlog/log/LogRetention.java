@@ -70,8 +70,8 @@ final class LogRetention {
             repairIndexes(view);
             // An old segment stays while the younger ones before it are being downloaded.
             var time = tier.missingOffsets(nowMillis) > 0 && tier.keepsOldest(nowMillis) ? 0 : trustedNow;
-            var expired = expiredSegments(
-                    new RetentionPolicy(context.config()), view, nowMillis, time, deletableEnd(view, highWatermark));
+            var policy = new RetentionPolicy(context.config(), state.holdOffset(context.config()));
+            var expired = expiredSegments(policy, view, nowMillis, time, deletableEnd(view, highWatermark));
             expired = tier.confirmedSegments(view, expired);
             if (expired == view.segmentCount()) {
                 appender.roll();
@@ -115,7 +115,7 @@ final class LogRetention {
     /// See [PartitionLog#expiredEnd].
     Optional<Offset> expiredEnd(long nowMillis, long trustedNow, Offset highWatermark) throws IOException {
         var view = state.view();
-        var total = new RetentionPolicy(context.config(), Optional.empty());
+        var total = new RetentionPolicy(context.config(), Optional.empty(), state.holdOffset(context.config()));
         // A time of 0 disables retention by age, so only the size limit applies.
         var time = archiveMayBeFresh(view, trustedNow) ? 0 : trustedNow;
         var expired = expiredSegments(total, view, nowMillis, time, view.lastStableOffset(highWatermark.value()));

@@ -12,6 +12,7 @@ final class LogState {
     private final DamageMarks marks = new DamageMarks();
     private final LogCharge charge;
     private volatile boolean syncFailed;
+    private volatile long holdOffset;
 
     /// Written by the owner only.
     private volatile LogView view;
@@ -31,6 +32,16 @@ final class LogState {
 
     LogView view() {
         return view;
+    }
+
+    /// See [PartitionLog#holdFrom].
+    void holdFrom(long offset) {
+        holdOffset = offset;
+    }
+
+    /// Returns the offset at which retention by time and compaction stop under this config.
+    long holdOffset(LogConfig config) {
+        return config.waitsForQueues() ? holdOffset : Long.MAX_VALUE;
     }
 
     DamageMarks marks() {

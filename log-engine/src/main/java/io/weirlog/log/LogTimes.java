@@ -149,7 +149,7 @@ public final class LogTimes {
     /// @param checkMillis the time of the check that would delete them
     public Offset expiredEnd(LogConfig config, long nowMillis, long checkMillis, Offset highWatermark)
             throws IOException {
-        var policy = new RetentionPolicy(config, Optional.empty());
+        var policy = new RetentionPolicy(config, Optional.empty(), state.holdOffset(config));
         while (true) {
             state.checkOpen();
             var view = state.view();

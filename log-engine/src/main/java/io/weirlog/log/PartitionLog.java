@@ -233,6 +233,17 @@ public final class PartitionLog implements AutoCloseable {
         retention.markFinished(end);
     }
 
+    /// Sets the offset at which retention by time and compaction stop, if the log
+    /// [waits for queues][LogConfig#waitsForQueues]. It is 0 after an opening or a truncation. Thread-safe.
+    public void holdFrom(Offset offset) {
+        state.holdFrom(offset.value());
+    }
+
+    /// Returns the offset at which retention by time stops under this config.
+    public long holdOffset(LogConfig config) {
+        return state.holdOffset(config);
+    }
+
     /// Deletes the oldest segments as far as `retention.ms` and `retention.bytes` say, the active one only if
     /// everything in it is too old. Also closes an active segment that is overdue. To be called every few minutes.
     ///

@@ -23,19 +23,22 @@ final class RetentionPolicy {
     private final boolean isTiered;
     private final OptionalLong retentionMillis;
     private final OptionalLong retentionBytes;
+    /// Segments that end beyond this offset do not expire by age, because a queue may need them.
+    private final long holdOffset;
 
-    RetentionPolicy(LogConfig config) {
-        this(config, config.localRetention().filter(local -> !local.suspended()));
+    RetentionPolicy(LogConfig config, long holdOffset) {
+        this(config, config.localRetention().filter(local -> !local.suspended()), holdOffset);
     }
 
-    /// @param local empty to go by the limits of the whole partition
-    RetentionPolicy(LogConfig config, Optional<LocalRetention> local) {
+    /// @param local empty to go by the limits of the whole partition. A hold keeps no local copy of archived records
+    RetentionPolicy(LogConfig config, Optional<LocalRetention> local, long holdOffset) {
         this(
                 local.isPresent() ? config.keepsLocalStart() : (!config.deleting() || config.suspendsRetention()),
                 config.graceMillis(),
                 local.isPresent(),
                 local.map(LocalRetention::millis).orElse(config.retentionMillis()),
-                local.map(LocalRetention::bytes).orElse(config.retentionBytes()));
+                local.map(LocalRetention::bytes).orElse(config.retentionBytes()),
+                local.isPresent() ? Long.MAX_VALUE : holdOffset);
     }
 
     private RetentionPolicy(
@@ -43,17 +46,20 @@ final class RetentionPolicy {
             long graceMillis,
             boolean isTiered,
             OptionalLong retentionMillis,
-            OptionalLong retentionBytes) {
+            OptionalLong retentionBytes,
+            long holdOffset) {
         this.keepsAll = keepsAll;
         this.graceMillis = graceMillis;
         this.isTiered = isTiered;
         this.retentionMillis = retentionMillis;
         this.retentionBytes = retentionBytes;
+        this.holdOffset = holdOffset;
     }
 
     /// Returns the policy of these limits, whatever the log's config.
-    static RetentionPolicy of(OptionalLong retentionMillis, OptionalLong retentionBytes, long graceMillis) {
-        return new RetentionPolicy(false, graceMillis, false, retentionMillis, retentionBytes);
+    static RetentionPolicy of(
+            OptionalLong retentionMillis, OptionalLong retentionBytes, long graceMillis, long holdOffset) {
+        return new RetentionPolicy(false, graceMillis, false, retentionMillis, retentionBytes, holdOffset);
     }
 
     /// @param endOffset one past its last offset
@@ -83,6 +89,7 @@ final class RetentionPolicy {
         var bySize = Math.min(deletable, tooMany(segments));
         var expired = bySize;
         while (expired < deletable
+                && segments.get(expired).endOffset() <= holdOffset
                 && isTooOld(expired, segments.size(), timestamps, writes, nowMillis, trustedNowMillis)) {
             expired++;
         }

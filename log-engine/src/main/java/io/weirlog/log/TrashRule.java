@@ -91,13 +91,14 @@ final class TrashRule {
     /// Whether the topic's whole retention has expired all these records. The archive's start then passes them soon.
     private boolean leavesArchiveToo(
             LogView view, LogTrash.Ordinary ordinary, long newStart, LatestTimestamps timestamps) throws IOException {
-        var total = new RetentionPolicy(context.config(), Optional.empty());
+        var total = new RetentionPolicy(context.config(), Optional.empty(), holdOffset());
         return expiredEnd(total, view, ordinary, newStart, timestamps) >= newStart;
     }
 
     private long expiredEnd(LogView view, LogTrash.Ordinary ordinary, long endMax, LatestTimestamps timestamps)
             throws IOException {
-        var policy = RetentionPolicy.of(ordinary.retentionMillis(), ordinary.retentionBytes(), graceMillis(ordinary));
+        var policy = RetentionPolicy.of(
+                ordinary.retentionMillis(), ordinary.retentionBytes(), graceMillis(ordinary), holdOffset());
         return expiredEnd(policy, view, ordinary, endMax, timestamps);
     }
 
@@ -114,6 +115,11 @@ final class TrashRule {
         return expired == 0 ? 0 : view.endOffset(expired - 1);
     }
 
+    /// Unfinished jobs never expire, so the trash keeps them however old they are.
+    private long holdOffset() {
+        return state.holdOffset(context.config());
+    }
+
     private static long graceMillis(LogTrash.Ordinary ordinary) {
         var millis = ordinary.retentionMillis().orElse(0);
         return millis - Math.min(millis / 10, WRITE_DELAY_MILLIS_MAX);
@@ -125,7 +131,7 @@ final class TrashRule {
         if (view.bytesFrom(newStart) >= ordinary.retentionBytes().orElse(Long.MAX_VALUE)) {
             return true;
         }
-        if (ordinary.retentionMillis().isEmpty()) {
+        if (ordinary.retentionMillis().isEmpty() || newStart > holdOffset()) {
             return false;
         }
         var index = view.segmentIndexOf(newStart - 1);

@@ -33,7 +33,7 @@ class CompactionConcurrencyTest {
             .segmentIndexBytes(1000)
             .compacted(true)
             .compaction(new CompactionConfig(
-                    0.1, 0, TopicDefaults.MAX_COMPACTION_LAG_MS, TopicDefaults.DELETE_RETENTION_MS, false))
+                    0.1, 0, TopicDefaults.MAX_COMPACTION_LAG_MS, TopicDefaults.DELETE_RETENTION_MS))
             .build();
     private static final int KEYS = 40;
     private static final int BATCHES = 1500;

@@ -93,11 +93,7 @@ class CompactionModelTest {
                     .compacted(true)
                     .deleting(random.nextBoolean())
                     .compaction(new CompactionConfig(
-                            TopicDefaults.MIN_CLEANABLE_DIRTY_RATIO,
-                            0,
-                            TopicDefaults.MAX_COMPACTION_LAG_MS,
-                            RETENTION,
-                            false))
+                            TopicDefaults.MIN_CLEANABLE_DIRTY_RATIO, 0, TopicDefaults.MAX_COMPACTION_LAG_MS, RETENTION))
                     .build();
             this.memory = new CompactionMemory(
                     (20 + random.nextInt(200)) * (long) OffsetMap.SLOT_BYTES, 0.75, random.nextLong(), 1);

@@ -69,8 +69,7 @@ class CompactionPolicyTest {
                         TopicDefaults.MIN_CLEANABLE_DIRTY_RATIO,
                         HOUR,
                         TopicDefaults.MAX_COMPACTION_LAG_MS,
-                        TopicDefaults.DELETE_RETENTION_MS,
-                        false)));
+                        TopicDefaults.DELETE_RETENTION_MS)));
         assertEquals(3, lag.cleanableSegments(ends, 0, 40, i -> OptionalLong.of(now - (4 - i) * HOUR + HOUR), now));
         assertEquals(4, lag.cleanableSegments(ends, 0, 40, none, now));
     }
@@ -78,7 +77,7 @@ class CompactionPolicyTest {
     @Test
     void aLogIsDueByItsRatioOrItsAge() {
         var config = LogConfig.builder()
-                .compaction(new CompactionConfig(0.5, 0, HOUR, TopicDefaults.DELETE_RETENTION_MS, false))
+                .compaction(new CompactionConfig(0.5, 0, HOUR, TopicDefaults.DELETE_RETENTION_MS))
                 .build();
         var policy = new CompactionPolicy(config);
         assertTrue(policy.isOverdue(OptionalLong.of(0), HOUR + 1));

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LatestTimeTest {
     private static final LogConfig CONFIG = LogConfig.builder()
             .compacted(true)
-            .compaction(new CompactionConfig(
-                    0, 0, TopicDefaults.MAX_COMPACTION_LAG_MS, TopicDefaults.DELETE_RETENTION_MS, false))
+            .compaction(
+                    new CompactionConfig(0, 0, TopicDefaults.MAX_COMPACTION_LAG_MS, TopicDefaults.DELETE_RETENTION_MS))
             .build();
 
     /// Done once, before a read of a file.

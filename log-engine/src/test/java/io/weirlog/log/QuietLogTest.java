@@ -61,7 +61,7 @@ class QuietLogTest {
         var config = LogConfig.builder()
                 .compacted(true)
                 .deleting(false)
-                .compaction(new CompactionConfig(0.5, 0, 5000, DAY_MILLIS, false))
+                .compaction(new CompactionConfig(0.5, 0, 5000, DAY_MILLIS))
                 .build();
         try (var log = TestLogs.openLeader(directory, config)) {
             append(log, TestLogs.NOW);

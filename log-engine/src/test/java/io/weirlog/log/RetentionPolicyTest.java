@@ -20,12 +20,17 @@ class RetentionPolicyTest {
 
     /// Segments of a hundred bytes and ten offsets each, with these latest times.
     private static int expired(LogConfig config, long nowMillis, long highWatermark, long... latestMillis) {
+        return expiredBefore(Long.MAX_VALUE, config, nowMillis, highWatermark, latestMillis);
+    }
+
+    private static int expiredBefore(
+            long hold, LogConfig config, long nowMillis, long highWatermark, long... latestMillis) {
         var segments = new ArrayList<RetentionPolicy.SegmentExtent>();
         for (var i = 1; i <= latestMillis.length; i++) {
             segments.add(new RetentionPolicy.SegmentExtent(i * 10L, 100));
         }
         try {
-            return new RetentionPolicy(config)
+            return new RetentionPolicy(config, hold)
                     .expiredSegments(
                             List.copyOf(segments),
                             i -> latestMillis[i] < 0 ? OptionalLong.empty() : OptionalLong.of(latestMillis[i]),
@@ -36,6 +41,13 @@ class RetentionPolicyTest {
         } catch (IOException e) {
             throw new AssertionError(e);
         }
+    }
+
+    @Test
+    void aHoldStopsRetentionByTimeButNotBySize() {
+        assertEquals(1, expiredBefore(19, BY_TIME, NOW, 40, 0, 0, 0, 0));
+        assertEquals(2, expiredBefore(20, BY_TIME, NOW, 40, 0, 0, 0, 0));
+        assertEquals(1, expiredBefore(0, BY_SIZE, NOW, 40, 0, 0, 0, 0));
     }
 
     @Test
@@ -144,7 +156,7 @@ class RetentionPolicyTest {
                 new RetentionPolicy.SegmentExtent(10, 100),
                 new RetentionPolicy.SegmentExtent(20, 100),
                 new RetentionPolicy.SegmentExtent(30, 100));
-        return new RetentionPolicy(config.graceMillis(500).build())
+        return new RetentionPolicy(config.graceMillis(500).build(), Long.MAX_VALUE)
                 .expiredSegments(
                         segments,
                         _ -> OptionalLong.of(1),

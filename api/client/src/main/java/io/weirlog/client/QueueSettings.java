@@ -92,6 +92,13 @@ public final class QueueSettings {
             return this;
         }
 
+        /// Whether retention by time and compaction stop at the queue's oldest unfinished job; default true. A hold
+        /// needs the right to alter or create the topic.
+        public Builder hold(boolean holds) {
+            proto.setHold(holds);
+            return this;
+        }
+
         /// Sets where the queue begins in a topic that is added: earliest (default), latest, or a time.
         public Builder start(StartAt start) {
             proto.setStart(ToProto.start(start));

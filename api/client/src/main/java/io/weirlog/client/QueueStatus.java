@@ -35,6 +35,11 @@ public final class QueueStatus {
         return queue.getSummary().getPaused();
     }
 
+    /// Returns whether the queue [holds][QueueSettings.Builder#hold] its topics.
+    public boolean holds() {
+        return queue.getSummary().getHolds();
+    }
+
     /// Returns the [crash limit][QueueSettings.Builder#maxCrashes], or empty if only the attempts limit crashes.
     public OptionalInt maxCrashes() {
         var settings = queue.getSettings();

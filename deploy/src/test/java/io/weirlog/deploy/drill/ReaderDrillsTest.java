@@ -168,7 +168,7 @@ class ReaderDrillsTest extends InstalledDrill {
         succeed("topic delete-records mail --before 5 --yes");
         await(() -> operator.improvise("explain queue mail").out().contains("has lost 1 unfinished job"));
         operator.awaitStep("queue describe", MAIL);
-        operator.step("topic alter");
+        operator.step("queue alter");
 
         var large = "x".repeat(3_000);
         queues.put(List.of(ProducerRecord.of(MAIL, large)), Duration.ofSeconds(1));

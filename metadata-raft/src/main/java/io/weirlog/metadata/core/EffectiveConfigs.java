@@ -97,6 +97,16 @@ public final class EffectiveConfigs {
         return isCompacted() || explicit.containsKey(TopicConfigs.ONCE_COMPACTED);
     }
 
+    /// Whether a queue holds the topic, or once did. Only the queues' coordinators know which (ADR 125).
+    public boolean mayBeHeld() {
+        return Boolean.parseBoolean(explicit.get(TopicConfigs.RETENTION_HOLDS));
+    }
+
+    /// Whether the progress of queues limits retention and compaction.
+    public boolean waitsForQueues() {
+        return mayBeHeld() || !text(TopicConfigs.RETENTION_QUEUE).isEmpty();
+    }
+
     /// Whether the topic's records are copied to the archive.
     public boolean isArchived() {
         return booleanValue(TopicConfigs.REMOTE_STORAGE_ENABLE) || isSwitchingOff();

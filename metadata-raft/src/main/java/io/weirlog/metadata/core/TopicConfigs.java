@@ -50,6 +50,7 @@ public final class TopicConfigs {
     public static final String REMOTE_LOG_DELETE_ON_DISABLE = "remote.log.delete.on.disable";
     public static final String REMOTE_STORAGE_ENABLE = "remote.storage.enable";
     public static final String RETENTION_BYTES = "retention.bytes";
+    public static final String RETENTION_HOLDS = "retention.holds";
     public static final String RETENTION_MS = "retention.ms";
     public static final String RETENTION_QUEUE = "retention.queue";
     public static final String SEGMENT_BYTES = "segment.bytes";
@@ -256,7 +257,13 @@ public final class TopicConfigs {
                     new TopicConfigType.Mark(),
                     "",
                     "Whether weirlog mirror has demoted, copied or promoted the topic.",
-                    Feature.MIRRORS.since()));
+                    Feature.MIRRORS.since()),
+            new TopicConfigKey(
+                    RETENTION_HOLDS,
+                    new Flag(),
+                    "false",
+                    "Whether retention.ms and compaction wait for the queues that hold the topic. Brokers set it.",
+                    Feature.QUEUE_HOLDS.since()));
 
     private TopicConfigs() {}
 

@@ -142,8 +142,8 @@ public final class TopicSettings {
                         configs.doubleValue(TopicConfigs.MIN_CLEANABLE_DIRTY_RATIO),
                         configs.longValue(TopicConfigs.MIN_COMPACTION_LAG_MS),
                         configs.longValue(TopicConfigs.MAX_COMPACTION_LAG_MS),
-                        configs.longValue(TopicConfigs.DELETE_RETENTION_MS),
-                        byQueue))
+                        configs.longValue(TopicConfigs.DELETE_RETENTION_MS)))
+                .waitsForQueues(configs.waitsForQueues())
                 .durability(configs.durability())
                 .timestampType(TimestampType.fromConfig(configs.text(TopicConfigs.MESSAGE_TIMESTAMP_TYPE))
                         .orElseThrow())

@@ -78,7 +78,7 @@ class TopicSettingsTest {
                 .timestampType(TimestampType.LOG_APPEND_TIME)
                 .deleting(false)
                 .compacted(true)
-                .compaction(new CompactionConfig(0.25, 11, 12, 13, false))
+                .compaction(new CompactionConfig(0.25, 11, 12, 13))
                 .durability(Durability.PAGE_CACHE)
                 .producerExpirationMillis(300_000)
                 .build();

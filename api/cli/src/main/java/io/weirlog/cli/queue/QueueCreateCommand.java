@@ -15,8 +15,7 @@ import picocli.CommandLine.Mixin;
         description = {
             "Create a queue.",
             "Without --topic, the queue takes its jobs from the topic with the same name as the queue."
-                    + " The command creates that topic if it is missing. With the safe defaults, the new topic"
-                    + " deletes finished jobs, also for its other readers."
+                    + " The command creates that topic if it is missing."
         })
 final class QueueCreateCommand extends NamedQueueCommand {
     @Mixin

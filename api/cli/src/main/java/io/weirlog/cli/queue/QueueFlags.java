@@ -81,6 +81,13 @@ final class QueueFlags {
                     + " only counted.")
     private Optional<String> deadTopic = Optional.empty();
 
+    @Option(
+            names = "--hold",
+            negatable = true,
+            description = "Stop retention.ms and compaction of the queue's topics at its oldest unfinished job; default"
+                    + " yes. This needs the right to alter or create these topics.")
+    private Optional<Boolean> hold = Optional.empty();
+
     Map<String, Integer> topics() {
         return topics;
     }
@@ -96,6 +103,7 @@ final class QueueFlags {
         maxOpenJobs.ifPresent(settings::maxOpenJobs);
         orderByKey.ifPresent(settings::orderByKey);
         deadTopic.ifPresent(settings::deadTopic);
+        hold.ifPresent(settings::hold);
         return settings.build();
     }
 }

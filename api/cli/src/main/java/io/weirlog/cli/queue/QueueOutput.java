@@ -88,6 +88,9 @@ final class QueueOutput {
                 System.lineSeparator(),
                 title(queue),
                 settings(queue.settings(), status.maxCrashes()),
+                status.holds()
+                        ? "hold: retention.ms and compaction wait for unfinished jobs"
+                        : "no hold: retention.ms and compaction do not wait for this queue",
                 "coordinator: broker " + queue.summary().coordinator().broker() + "; "
                         + Quantities.count(queue.summary().idleWorkers(), "idle worker")
                         + (status.paused() ? "; paused: no jobs are handed out" : "")
@@ -168,6 +171,7 @@ final class QueueOutput {
         json.addProperty("max_open_jobs", settings.maxOpenJobs());
         json.addProperty("order_by_key", settings.orderByKey());
         json.addProperty("dead_topic", settings.deadTopic().orElse(null));
+        json.addProperty("hold", status.holds());
         json.add("partitions", PARTITIONS.array(queue.partitions()));
         return json;
     }

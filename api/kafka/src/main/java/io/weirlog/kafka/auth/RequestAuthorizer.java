@@ -68,6 +68,16 @@ public record RequestAuthorizer(Authorizer authorizer, ClientIdentity client) {
         }
     }
 
+    /// Fails the request unless the client may let a queue hold the topic, which it may if it can alter or create it.
+    public void requireHold(String topic) {
+        if (!permits(Operation.CREATE, ResourceType.TOPIC, topic)
+                && !permits(Operation.CREATE, ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME)
+                && !may(Operation.ALTER_CONFIGS, ResourceType.TOPIC, topic)) {
+            throw Errors.TOPIC_AUTHORIZATION_FAILED.exception(
+                    "the group is a queue that holds its topics, so adding one needs ALTER_CONFIGS or CREATE on it");
+        }
+    }
+
     /// `CREATE` on the cluster allows all topics.
     public boolean mayCreate(String topic) {
         return authorizer.allowsEither(

@@ -21,7 +21,7 @@ record QueueView(Kind kind, QueueSettings settings, Set<String> topics, Set<Topi
     static final String MARK = ConfigQueues.MARK;
 
     static final String MARK_CONFIGS = ConfigQueues.MARK_CONFIGS;
-    static final String MARK_GROUP = "group";
+    static final String MARK_GROUP = ConfigQueues.MARK_GROUP;
 
     enum Kind {
         MISSING,

@@ -9,6 +9,7 @@ import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.Positions;
 import io.weirlog.server.partition.TopicLookup;
@@ -160,6 +161,10 @@ final class ShareQueues {
         if (view.kind() == QueueView.Kind.QUEUE) {
             // The queue's other workers would get the jobs of these topics.
             context.authorizer().require(Operation.ALTER_CONFIGS, ResourceType.GROUP, group);
+            if (view.settings().getHold()
+                    && Feature.QUEUE_HOLDS.isIn(topics.image().featureLevel())) {
+                added.forEach(topic -> context.authorizer().requireHold(topic.getTopic()));
+            }
         } else {
             change.getSettingsBuilder().putShareConfigs(QueueView.MARK, QueueView.MARK_GROUP);
         }

@@ -1,5 +1,6 @@
 package io.weirlog.mirror.core;
 
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.mirror.site.TopicView;
 import io.weirlog.wire.MirrorMark;
@@ -11,7 +12,8 @@ import java.util.TreeMap;
 /// Decides the configs of a copy.
 ///
 /// @param given those of `-c`, without units
-record FollowedConfigs(Map<String, String> given, boolean hasArchive) {
+/// @param featureLevel that of the copy's cluster
+record FollowedConfigs(Map<String, String> given, boolean hasArchive, int featureLevel) {
     /// These describe one cluster's replicas or logs.
     private static final Set<String> OWN = Set.of(
             TopicConfigs.IMPORTING,
@@ -43,6 +45,9 @@ record FollowedConfigs(Map<String, String> given, boolean hasArchive) {
         var configs = new TreeMap<>(source.configs());
         configs.keySet().removeIf(key -> !isTiered && TopicConfigs.concernsArchive(key));
         configs.keySet().removeAll(OWN);
+        if (!Feature.QUEUE_HOLDS.isIn(featureLevel)) {
+            configs.remove(TopicConfigs.RETENTION_HOLDS);
+        }
         configs.putAll(given);
         return configs;
     }

@@ -163,7 +163,10 @@ final class Following implements FollowedTopic.Context {
         var rules = new TopicRules(
                 result.source(),
                 result.target(),
-                new FollowedConfigs(configs, result.target().traits().hasArchive()),
+                new FollowedConfigs(
+                        configs,
+                        result.target().traits().hasArchive(),
+                        result.target().traits().featureLevel()),
                 options.replicas());
 
         Stream.of(result.source(), result.target())

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.TopicView;
 import io.weirlog.mirror.state.Changes;
@@ -113,7 +114,7 @@ class FollowedTopicTest implements FollowedTopic.Context {
     private void takeSurvey() {
         survey++;
         var sites = surveyIn(1);
-        var configs = new FollowedConfigs(Map.of(), false);
+        var configs = new FollowedConfigs(Map.of(), false, FeatureRange.SUPPORTED.max());
         topic.surveyed(new TopicRules(sites.source(), sites.target(), configs, OptionalInt.empty()), now(), effects);
     }
 

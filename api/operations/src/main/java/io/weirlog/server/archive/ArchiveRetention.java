@@ -16,11 +16,13 @@ import java.util.OptionalLong;
 /// @param bytes `retention.bytes` minus the size of the unarchived records; may be negative
 /// @param trustedMillis the time by which records expire
 /// @param graceMillis how long after its upload an object stays, whatever its timestamps
-public record ArchiveRetention(OptionalLong millis, OptionalLong bytes, long trustedMillis, long graceMillis) {
+/// @param holdOffset objects that end beyond it do not expire by age, because a queue may need them
+public record ArchiveRetention(
+        OptionalLong millis, OptionalLong bytes, long trustedMillis, long graceMillis, long holdOffset) {
     /// How often in each period of grace an idle partition looks for objects whose grace is over.
     private static final int LOOKS_PER_GRACE = 24;
 
-    static final ArchiveRetention NONE = new ArchiveRetention(OptionalLong.empty(), OptionalLong.empty(), 0, 0);
+    static final ArchiveRetention NONE = new ArchiveRetention(OptionalLong.empty(), OptionalLong.empty(), 0, 0, 0);
 
     /// The oldest retained object, and the total size of all retained objects.
     record Kept(Manifest.Entry oldest, long sizeBytes) {}
@@ -39,7 +41,8 @@ public record ArchiveRetention(OptionalLong millis, OptionalLong bytes, long tru
                 config.retentionMillis(),
                 bytes.isPresent() ? OptionalLong.of(bytes.getAsLong() - log.bytesFrom(archiveEnd)) : bytes,
                 trustedMillis,
-                config.graceMillis());
+                config.graceMillis(),
+                log.holdOffset(config));
     }
 
     /// Returns where an archive would begin under another config. It reads the store only if an object would expire.
@@ -62,7 +65,8 @@ public record ArchiveRetention(OptionalLong millis, OptionalLong bytes, long tru
     /// Returns whether a round may find that the oldest object has expired. A head lacks the time of its upload, so
     /// rounds are only spaced out during the grace.
     boolean mayExpire(ArchiveHead.Contents head) {
-        return (isTooOld(head.oldestMillis()) && hasPassed(graceMillis / LOOKS_PER_GRACE, head.writtenMillis()))
+        return (isTooOld(head.oldestMillis(), head.oldestEnd())
+                        && hasPassed(graceMillis / LOOKS_PER_GRACE, head.writtenMillis()))
                 || isTooLarge(head.sizeBytes() - head.oldestBytes());
     }
 
@@ -70,15 +74,16 @@ public record ArchiveRetention(OptionalLong millis, OptionalLong bytes, long tru
         // The last leader's clock may be a little ahead. An upload from the far future must not block retention.
         boolean hasGrace =
                 oldest.uploadedMillis() - wallMillis <= graceMillis && !hasPassed(graceMillis, oldest.uploadedMillis());
-        return (isTooOld(oldest.timeMillis(wallMillis)) && !hasGrace) || isTooLarge(laterObjectsBytes);
+        return (isTooOld(oldest.timeMillis(wallMillis), oldest.object().end()) && !hasGrace)
+                || isTooLarge(laterObjectsBytes);
     }
 
     private boolean hasPassed(long waitMillis, long sinceMillis) {
         return waitMillis == 0 || trustedMillis - sinceMillis > waitMillis;
     }
 
-    private boolean isTooOld(long timeMillis) {
-        return millis.isPresent() && trustedMillis - timeMillis > millis.getAsLong();
+    private boolean isTooOld(long timeMillis, Offset end) {
+        return millis.isPresent() && end.value() <= holdOffset && trustedMillis - timeMillis > millis.getAsLong();
     }
 
     /// As with segments, retention by size keeps at least `retention.bytes`, and at least one object.

@@ -53,7 +53,7 @@ record ConfigRisk(
         return !before.compacted()
                 || before.suspendsCompaction()
                 || after.compaction().lagMillisMin() < before.compaction().lagMillisMin()
-                || (before.compaction().limited() && !after.compaction().limited());
+                || (before.waitsForQueues() && !after.waitsForQueues());
     }
 
     /// Compares two limits, of which an empty one is unlimited.

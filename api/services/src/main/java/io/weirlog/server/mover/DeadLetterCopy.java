@@ -15,6 +15,7 @@ import io.weirlog.server.InternalTopics;
 import io.weirlog.server.partition.ArchiveWait;
 import io.weirlog.server.partition.StorageQuotas;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.queue.HeldTopics;
 import io.weirlog.server.queue.LeasedRecords;
 import io.weirlog.server.queue.QueueRetention;
 import io.weirlog.server.relay.Relay;
@@ -90,7 +91,8 @@ final class DeadLetterCopy {
         } else if (dying.death().cause() == Death.Cause.REDRIVEN) {
             read(range, letter -> redrive(dying, letter));
         } else if (isAllowed(dying, source.get().name())) {
-            var trimmed = source.filter(topic -> QueueRetention.queueOf(topic).equals(dying.queue()))
+            var trimmed = source.filter(
+                            topic -> QueueRetention.queueOf(topic).equals(dying.queue()) || HeldTopics.isMarked(topic))
                     .map(TopicImage::name);
             var full = shared.quotas().letterProblem(dying.deadTopic(), trimmed);
             target(dying.deadTopic(), range.partition().partition(), full, later)

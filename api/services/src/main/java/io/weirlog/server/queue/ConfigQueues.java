@@ -1,6 +1,7 @@
 package io.weirlog.server.queue;
 
 import static io.weirlog.coordinator.queue.message.QueueSettings.KAFKA_CONFIGS;
+import static io.weirlog.coordinator.queue.message.QueueSettings.KAFKA_GROUP;
 import static io.weirlog.coordinator.queue.message.QueueSettings.KAFKA_LABEL;
 
 import io.weirlog.v1.CreateQueueRequest;
@@ -14,6 +15,8 @@ public final class ConfigQueues {
     public static final String MARK = KAFKA_LABEL;
 
     public static final String MARK_CONFIGS = KAFKA_CONFIGS;
+
+    public static final String MARK_GROUP = KAFKA_GROUP;
 
     private ConfigQueues() {}
 

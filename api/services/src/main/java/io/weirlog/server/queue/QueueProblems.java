@@ -1,6 +1,7 @@
 package io.weirlog.server.queue;
 
 import io.grpc.Status;
+import io.weirlog.coordinator.queue.message.QueueError;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.v1.ErrorReason;
@@ -32,6 +33,10 @@ public final class QueueProblems {
             case RECEIPT_PENDING -> pendingReceipt(queue);
             case TRANSACTION_ENDED -> ServerProblems.transactionNotOpen();
         };
+    }
+
+    public static Problem exists(String queue) {
+        return of(new QueueReply.Refused(QueueError.QUEUE_EXISTS, "queue '%s' already exists".formatted(queue)), queue);
     }
 
     public static Problem unknown(String queue) {

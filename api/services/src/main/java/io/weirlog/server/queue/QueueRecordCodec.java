@@ -170,6 +170,7 @@ final class QueueRecordCodec {
                 .setPaused(settings.paused())
                 .setMaxCrashes(settings.crashesMax())
                 .setJitter(settings.jitter())
+                .setNoHold(!settings.hold())
                 .addAllConfigurers(LetterCodec.values(settings.configurers()))
                 .putAllLabels(settings.labels())
                 .build();
@@ -241,6 +242,7 @@ final class QueueRecordCodec {
                 record.getPaused(),
                 record.getMaxCrashes(),
                 record.getJitter(),
+                !record.getNoHold(),
                 LetterCodec.configurers(record.getConfigurersList()));
     }
 

@@ -1,12 +1,14 @@
 package io.weirlog.server.queue;
 
 import com.google.common.collect.Maps;
+import io.weirlog.common.Futures;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
+import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
@@ -18,60 +20,115 @@ import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.DescribeQueueResponse;
 import io.weirlog.v1.QueuePartition;
+import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Applies `retention.queue` to this broker's replicas. A leader deletes the records before the oldest one that the
-/// named queue has not finished, and each replica is compacted only up to there. It is idle until the cluster has
-/// queues.
+/// Tells this broker's replicas where queues hold them, and applies `retention.queue` (ADR 125). It is idle until the
+/// cluster has queues or held topics.
+///
+/// Each round lists the queues, and describes those that hold a replica or are its `retention.queue`. Retention by time
+/// and compaction then stop at the oldest record that one of them has not finished. With `retention.queue`, the leader
+/// also deletes the records before it. Whatever a round cannot learn holds the whole log.
 public final class QueueRetention implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(QueueRetention.class);
     private static final long INTERVAL_MILLIS = 5_000;
 
     private final TopicLookup topics;
     private final Queues queues;
+    private final HeldTopics held;
     private final ReplicaManager partitions;
     private final ScheduledExecutorService timers;
     private final LogRateLimiter warnings = new LogRateLimiter(1, Duration.ofHours(1));
     private boolean started;
+    /// Rounds never overlap, so that an old answer cannot replace a newer one.
+    private volatile CompletableFuture<?> round = CompletableFuture.completedFuture(null);
 
-    public QueueRetention(
-            TopicLookup topics, Queues queues, ReplicaManager partitions, ScheduledExecutorService timers) {
-        this.topics = topics;
+    /// @param end the log's end before the round asked. A queue that the round misses may need all later records
+    private record Replica(TopicImage topic, TopicPartition id, Offset end) {}
+
+    public QueueRetention(Queues queues, HeldTopics held, ReplicaManager partitions, ScheduledExecutorService timers) {
+        this.topics = held.topics();
         this.queues = queues;
+        this.held = held;
         this.partitions = partitions;
         this.timers = timers;
     }
 
     @Override
     public void onSnapshot(MetadataImage image) {
-        if (!started && !timers.isShutdown() && QueuesTopic.in(image).isPresent()) {
+        if (!started
+                && !timers.isShutdown()
+                && (QueuesTopic.in(image).isPresent() || image.topics().stream().anyMatch(HeldTopics::isMarked))) {
             started = true;
-            var _ = Scheduler.every(Duration.ofMillis(INTERVAL_MILLIS), timers, "queue-retention", this::round);
+            var _ = Scheduler.every(Duration.ofMillis(INTERVAL_MILLIS), timers, "queue-retention", this::beginRound);
         }
     }
 
-    private void round() {
-        var byQueue = new TreeMap<String, List<TopicPartition>>();
+    @Override
+    public void onEvents(MetadataImage image, List<MetadataEvent> events) {
+        if (events.stream()
+                .anyMatch(event -> event instanceof MetadataEvent.TopicCreated
+                        || event instanceof MetadataEvent.TopicConfigsChanged)) {
+            onSnapshot(image);
+        }
+    }
+
+    private void beginRound() {
+        if (!round.isDone()) {
+            return;
+        }
+        var replicas = replicas();
+        boolean needsAll = replicas.stream().anyMatch(replica -> HeldTopics.isMarked(replica.topic()));
+        var listing =
+                held.areOn() ? AllQueues.list(queues, needsAll) : CompletableFuture.completedFuture(AllQueues.NONE);
+        round = listing.exceptionally(failure -> new AllQueues(List.of(), Optional.of(Problems.fromThrowable(failure))))
+                .thenCompose(all -> CompletableFuture.allOf(follow(replicas, all), markMissed(all)))
+                .exceptionally(failure -> {
+                    LOG.debug("the holds of queues cannot be followed", failure);
+                    return null;
+                });
+    }
+
+    private List<Replica> replicas() {
+        var replicas = new ArrayList<Replica>();
         for (var topic : topics.image().topics()) {
-            var queue = queueOf(topic);
-            if (!queue.isEmpty()) {
-                boolean compacted = TopicConfigs.effective(topic.configs()).isCompacted();
-                topic.partitions().stream()
-                        .filter(one -> compacted
-                                ? one.replicas().contains(topics.self())
-                                : one.leader().equals(Optional.of(topics.self())))
-                        .forEach(one -> byQueue.computeIfAbsent(queue, _ -> new ArrayList<>())
-                                .add(new TopicPartition(topic.id(), one.partition())));
+            if (TopicConfigs.effective(topic.configs()).waitsForQueues()) {
+                for (var partition : topic.partitions()) {
+                    var id = new TopicPartition(topic.id(), partition.partition());
+                    log(id).ifPresent(log -> replicas.add(new Replica(topic, id, log.logEndOffset())));
+                }
             }
         }
-        byQueue.forEach(this::follow);
+        return replicas;
+    }
+
+    private Optional<PartitionLog> log(TopicPartition id) {
+        var view = partitions.view(id).orElse(null);
+        if (view instanceof PartitionView.Leading leader) {
+            return Optional.of(leader.log());
+        }
+        return view instanceof PartitionView.Following follower ? Optional.of(follower.log()) : Optional.empty();
+    }
+
+    /// A held topic lacks its mark if it was created after its queue, or if the raise to level 7 was interrupted.
+    private CompletableFuture<?> markMissed(AllQueues all) {
+        return held.mark(all.holders().keySet().stream()
+                .filter(name -> topics.image().topic(name).stream()
+                        .anyMatch(topic ->
+                                topic.partitions().getFirst().replicas().contains(topics.self())))
+                .toList());
     }
 
     /// Returns the topic's `retention.queue`, which is empty if it has none.
@@ -92,61 +149,94 @@ public final class QueueRetention implements MetadataListener {
                         .isPresent();
     }
 
-    private void follow(String queue, List<TopicPartition> replicas) {
-        var _ = queues.describe(queue)
+    private CompletableFuture<?> follow(List<Replica> replicas, AllQueues all) {
+        var holders = all.holders();
+        var asked = new TreeMap<String, CompletableFuture<Map<TopicPartition, QueuePartition>>>();
+        var applied = new ArrayList<CompletableFuture<Void>>();
+        for (var replica : replicas) {
+            var own = queueOf(replica.topic());
+            var names = Stream.concat(
+                            Stream.of(own).filter(name -> !name.isEmpty()),
+                            holders.get(replica.topic().name()).stream())
+                    .toList();
+            boolean mayMissQueues = all.problem().isPresent() && HeldTopics.isMarked(replica.topic());
+            var positions = mayMissQueues
+                    ? List.of(CompletableFuture.completedFuture(QueuePartition.getDefaultInstance()))
+                    : names.stream()
+                            .map(name -> asked.computeIfAbsent(name, this::positions)
+                                    .thenApply(known ->
+                                            known.getOrDefault(replica.id(), QueuePartition.getDefaultInstance())))
+                            .toList();
+            applied.add(Futures.all(positions).thenAccept(found -> apply(replica, found)));
+        }
+        return Futures.all(applied);
+    }
+
+    private CompletableFuture<Map<TopicPartition, QueuePartition>> positions(String queue) {
+        return queues.describe(queue)
                 .exceptionally(failure -> {
                     LOG.debug("the records of a queue are kept, because it cannot be described", failure);
                     return DescribeQueueResponse.getDefaultInstance();
                 })
-                .thenAccept(described -> {
-                    var positions = Maps.uniqueIndex(
-                            described.getPartitionsList(),
-                            one -> Uuids.partition(one.getTopicId(), one.getPartition())
-                                    .orElseThrow());
-                    replicas.forEach(
-                            id -> apply(queue, id, positions.getOrDefault(id, QueuePartition.getDefaultInstance())));
-                });
+                .thenApply(described -> Maps.uniqueIndex(
+                        described.getPartitionsList(),
+                        one -> Uuids.partition(one.getTopicId(), one.getPartition())
+                                .orElseThrow()));
     }
 
-    private void apply(String queue, TopicPartition id, QueuePartition position) {
-        var view = partitions.view(id).orElse(null);
+    /// @param positions that of `retention.queue` is the first. An empty message stands for an unknown position
+    private void apply(Replica replica, List<QueuePartition> positions) {
+        var view = partitions.view(replica.id()).orElse(null);
         if (view instanceof PartitionView.Following follower) {
-            follower.log().compaction().limitTo(finishedEnd(queue, id, position, follower.log()));
+            follower.log().holdFrom(finishedEnd(replica, positions, follower.log()));
         } else if (view instanceof PartitionView.Leading leader) {
-            var before = finishedEnd(queue, id, position, leader.log());
-            leader.log().compaction().limitTo(before);
-            boolean hasEarlier = position.getFirstOffset() > leader.start().value();
-            boolean deletes = !hasEarlier
-                    && before.isAfter(leader.start())
-                    && knowsEndOf(new LeaderEpoch(position.getLastLeaderEpoch()), id, leader);
-            leader.log().markFinished(deletes ? before : Offset.ZERO);
-            if (hasEarlier) {
-                if (keepsEarlierRecords(queue, position, topics.image())
-                        && warnings.take(System.nanoTime()).isPresent()) {
-                    LOG.warn(
-                            "retention.queue deletes nothing in {}-{}, which has records from before queue {} began: see weirlog explain queue",
-                            position.getTopic(),
-                            id.partition(),
-                            queue);
-                }
-            } else if (deletes) {
-                var _ = partitions.deleteRecords(id, Optional.of(before));
+            boolean isSure = positions.stream()
+                    .allMatch(one -> knowsEndOf(new LeaderEpoch(one.getLastLeaderEpoch()), replica.id(), leader));
+            var end = isSure ? finishedEnd(replica, positions, leader.log()) : Offset.ZERO;
+            leader.log().holdFrom(end);
+            if (!queueOf(replica.topic()).isEmpty()) {
+                deleteFinished(replica, positions.getFirst(), end, leader);
             }
         }
     }
 
-    /// Returns the offset before which the queue needs no record of the log, or 0 if that is not certain.
-    private Offset finishedEnd(String queue, TopicPartition id, QueuePartition position, PartitionLog log) {
-        if (topics.image()
-                        .topic(id.topicId())
-                        .filter(topic -> queueOf(topic).equals(queue))
+    private void deleteFinished(Replica replica, QueuePartition own, Offset before, PartitionView.Leading leader) {
+        var queue = queueOf(replica.topic());
+        boolean hasEarlier = own.getFirstOffset() > leader.start().value();
+        boolean deletes = !hasEarlier && before.isAfter(leader.start());
+        leader.log().markFinished(deletes ? before : Offset.ZERO);
+        if (deletes) {
+            var _ = partitions.deleteRecords(replica.id(), Optional.of(before));
+        } else if (hasEarlier
+                && keepsEarlierRecords(queue, own, topics.image())
+                && warnings.take(System.nanoTime()).isPresent()) {
+            LOG.warn(
+                    "retention.queue deletes nothing in {}-{}, which has records from before queue {} began: see weirlog explain queue",
+                    own.getTopic(),
+                    own.getPartition(),
+                    queue);
+        }
+    }
+
+    /// Returns the offset before which no queue needs a record of the log, or 0 if that is not certain.
+    private Offset finishedEnd(Replica replica, List<QueuePartition> positions, PartitionLog log) {
+        var image = topics.image();
+        if (image.isRecovering()
+                || image.topic(replica.id().topicId())
+                        .filter(topic -> topic.configs().equals(replica.topic().configs()))
                         // A restore sets the queue's position only after it has created the queue.
                         .filter(topic -> !RestoredTopics.isClosed(topic))
-                        .isEmpty()
-                || topics.image().isRecovering()
-                // A queue passes older and foreign records of its dead topic without finishing them.
-                || position.getOfDeadTopic()
-                || !position.hasLastLeaderEpoch()) {
+                        .isEmpty()) {
+            return Offset.ZERO;
+        }
+        return positions.stream()
+                .map(position -> finishedEnd(position, log))
+                .reduce(replica.end(), BinaryOperator.minBy(Comparator.naturalOrder()));
+    }
+
+    private static Offset finishedEnd(QueuePartition position, PartitionLog log) {
+        // A queue passes older and foreign records of its dead topic without finishing them.
+        if (position.getOfDeadTopic() || !position.hasLastLeaderEpoch()) {
             return Offset.ZERO;
         }
         // After a truncation that the queue has not noticed yet, there are new records before its position.

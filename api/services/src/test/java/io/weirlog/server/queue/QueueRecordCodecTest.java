@@ -84,6 +84,7 @@ class QueueRecordCodecTest {
                 false,
                 0,
                 false,
+                true,
                 Map.of());
         var records = new ArrayList<QueueRecord>();
         records.add(new QueueRecord.QueueChanged(

@@ -16,6 +16,7 @@ import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DescribeReplicasRequest;
 import io.weirlog.v1.FindingKind;
 import io.weirlog.v1.JobOutcome;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -80,7 +81,7 @@ class QueueRetentionTest {
     }
 
     @Test
-    void noReplicaCompactsTheJobsOfItsRetentionQueueAndOtherQueuesCountThem() {
+    void noReplicaCompactsTheJobsOfItsRetentionQueueAndLaterQueuesCountThem() {
         var cluster = new VirtualCluster(2, 1);
         var node = cluster.with(StorageKeys.LOG_CLEANER_BACKOFF_MS, "50")
                 .startAll()
@@ -102,7 +103,29 @@ class QueueRetentionTest {
         assertEquals(JOBS - KEYS - 1, plain.figures().getGoneBy().getCompaction());
     }
 
+    @Test
+    void noReplicaCompactsTheJobsOfAHoldingQueue() {
+        var cluster = new VirtualCluster(2, 1);
+        var node = cluster.with(StorageKeys.LOG_CLEANER_BACKOFF_MS, "50")
+                .startAll()
+                .node(1);
+        create(node, "held", Map.of());
+        var held = new TestQueue(node.channel, "held").create(TestQueue.settings());
+        fill(node, "held");
+        cluster.runFor(Duration.ofSeconds(15));
+        assertEquals(List.of(JOBS, JOBS), storedJobs(cluster, "held"));
+
+        held.settle(JobOutcome.JOB_OUTCOME_DONE, held.take(JOBS / 2));
+        awaitStoredJobs(cluster, "held", KEYS + JOBS / 2);
+        assertEquals(0, held.figures().getGone());
+    }
+
     private static void fill(VirtualNode node, String topic, Map<String, String> configs) {
+        create(node, topic, configs);
+        fill(node, topic);
+    }
+
+    private static void create(VirtualNode node, String topic, Map<String, String> configs) {
         node.admin()
                 .createTopic(CreateTopicRequest.newBuilder()
                         .setName(topic)
@@ -112,6 +135,9 @@ class QueueRetentionTest {
                         .putAllConfigs(configs)
                         .putConfigs("compression.type", "uncompressed")
                         .build());
+    }
+
+    private static void fill(VirtualNode node, String topic) {
         var producer = node.client().producer();
         for (int i = 0; i < JOBS; i++) {
             producer.send(ProducerRecord.of(topic, "key " + i % KEYS, "x".repeat(JOB_BYTES - 100)))

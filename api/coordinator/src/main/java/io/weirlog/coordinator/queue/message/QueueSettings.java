@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 /// @param paused whether workers get no leases
 /// @param crashesMax a record dies when this many deliveries in a row have ended without a report; 0 for no limit
 /// @param jitter whether each backoff is shortened by up to a half
+/// @param hold whether retention and compaction of its topics wait for the queue; see [#holds]
 /// @param configurers the users whose rights authorize the dead letters of each topic
 public record QueueSettings(
         Map<String, Integer> topics,
@@ -39,11 +40,13 @@ public record QueueSettings(
         boolean paused,
         int crashesMax,
         boolean jitter,
+        boolean hold,
         Map<String, Configurer> configurers) {
     /// The label of the queues that the Kafka port has created, and its value for those that only store configs.
     public static final String KAFKA_LABEL = "kafka.resource";
 
     public static final String KAFKA_CONFIGS = "configs";
+    public static final String KAFKA_GROUP = "group";
 
     public static final QueueSettings DEFAULT = new QueueSettings(
             Map.of(),
@@ -60,6 +63,7 @@ public record QueueSettings(
             false,
             0,
             false,
+            true,
             Map.of());
 
     /// The defaults from feature level 4 on. A reported failure is retried for about four hours, and each
@@ -92,6 +96,18 @@ public record QueueSettings(
         return Stream.concat(topics.keySet().stream(), deadTopic.stream()).toList();
     }
 
+    /// Returns whether the queue holds its topics. A share group never does, as in Kafka.
+    public boolean holds() {
+        return hold && !KAFKA_GROUP.equals(labels.get(KAFKA_LABEL));
+    }
+
+    /// Returns the topics that these settings hold, and the earlier ones did not.
+    public List<String> heldSince(QueueSettings before) {
+        return topics.keySet().stream()
+                .filter(topic -> holds() && !(before.holds() && before.topics.containsKey(topic)))
+                .toList();
+    }
+
     public Builder toBuilder() {
         return new Builder(this);
     }
@@ -112,6 +128,7 @@ public record QueueSettings(
         private boolean paused;
         private int crashesMax;
         private boolean jitter;
+        private boolean hold;
         private Map<String, Configurer> configurers;
 
         private Builder(QueueSettings from) {
@@ -129,6 +146,7 @@ public record QueueSettings(
             paused = from.paused;
             crashesMax = from.crashesMax;
             jitter = from.jitter;
+            hold = from.hold;
             configurers = from.configurers;
         }
 
@@ -202,6 +220,11 @@ public record QueueSettings(
             return this;
         }
 
+        public Builder hold(boolean value) {
+            hold = value;
+            return this;
+        }
+
         public Builder configurers(Map<String, Configurer> value) {
             configurers = value;
             return this;
@@ -223,6 +246,7 @@ public record QueueSettings(
                     paused,
                     crashesMax,
                     jitter,
+                    hold,
                     configurers);
         }
     }

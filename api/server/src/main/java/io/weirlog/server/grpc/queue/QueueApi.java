@@ -17,6 +17,7 @@ import io.weirlog.server.queue.routing.QueueResponses;
 import io.weirlog.server.queue.routing.RetentionNotices;
 import io.weirlog.server.queue.routing.RoutedQueues;
 import io.weirlog.server.queue.routing.SettingsMessages;
+import io.weirlog.server.relay.Relay;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.request.ServiceBuilder;
@@ -27,10 +28,12 @@ import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.CreateQueueResponse;
 import io.weirlog.v1.DescribeQueueRequest;
 import io.weirlog.v1.DescribeQueueResponse;
+import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.KickQueueRequest;
 import io.weirlog.v1.KickQueueResponse;
 import io.weirlog.v1.ListQueuesRequest;
 import io.weirlog.v1.ListQueuesResponse;
+import io.weirlog.v1.Problem;
 import io.weirlog.v1.PutRequest;
 import io.weirlog.v1.PutResponse;
 import io.weirlog.v1.QueueServiceGrpc;
@@ -115,11 +118,30 @@ public final class QueueApi {
                         .addTopics(QueueTopic.newBuilder().setTopic(request.getQueue()))
                         .build();
         var client = RequestOrigin.current().client();
+        var holds = new HoldRights(queues.held(), CallRights.current());
+        var held = SettingsMessages.heldTopics(whole);
+        // The first check precedes the creation of topics, and the second one has the newest metadata.
+        var refusal = holds.refusal(held);
+        if (refusal.isPresent()) {
+            return refuseUnlessExists(request.getQueue(), refusal.get());
+        }
         return new SafeQueues(topics, queues, services)
                 .create(
                         whole,
                         ConfigQueues.readsOwnTopic(request),
-                        one -> queues.create(one, client, () -> requireTopics(SettingsMessages.asChange(one))));
+                        one -> queues.create(one, client, () -> {
+                            requireTopics(SettingsMessages.asChange(one));
+                            holds.require(held);
+                        }));
+    }
+
+    /// Programs often create their queue at each start, and expect to hear that it exists.
+    private CompletableFuture<CreateQueueResponse> refuseUnlessExists(String queue, Problem refusal) {
+        return queues.describe(queue).handle((_, failure) -> {
+            var problem = failure == null ? QueueProblems.exists(queue) : Relay.problem(topics.self(), failure);
+            throw new ProblemException(
+                    problem.getReason() == ErrorReason.ERROR_REASON_UNKNOWN_QUEUE ? refusal : problem);
+        });
     }
 
     /// Dead letters copy records, so the caller must be allowed to read all sources and to write to the dead topic.
@@ -135,6 +157,7 @@ public final class QueueApi {
                             ProblemException.throwIfPresent(
                                     after.deadTopic().flatMap(topic -> rights.writeRefusal(topic, "")));
                             requireTopics(request);
+                            new HoldRights(queues.held(), rights).require(after.heldSince(before));
                         }));
     }
 
@@ -151,7 +174,7 @@ public final class QueueApi {
         return delays.count()
                 .apply(image)
                 .thenCompose(delayed -> queues.measure(JobLists.visible(request, rights))
-                        .thenApply(queue -> QueueResponses.visible(queue, rights))
+                        .thenApply(queue -> QueueResponses.visible(queues.held().shown(queue), rights))
                         .thenApply(queue -> delayed.map(census -> census.addTo(queue, image))
                                 .orElse(queue)));
     }
@@ -163,7 +186,8 @@ public final class QueueApi {
                 .thenApply(page -> page.toBuilder()
                         .clearQueues()
                         .addAllQueues(page.getQueuesList().stream()
-                                .map(queue -> QueueResponses.visible(queue, rights))
+                                .map(queue ->
+                                        QueueResponses.visible(queues.held().shown(queue), rights))
                                 .toList())
                         .build());
     }

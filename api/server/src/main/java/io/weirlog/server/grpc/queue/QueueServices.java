@@ -24,6 +24,7 @@ import io.weirlog.server.grpc.group.GroupsApi;
 import io.weirlog.server.partition.PartitionReads;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.TopicOpenings;
+import io.weirlog.server.queue.HeldTopics;
 import io.weirlog.server.queue.LeaseMessages;
 import io.weirlog.server.queue.LeasedRecords;
 import io.weirlog.server.queue.LocalOffers;
@@ -114,8 +115,9 @@ public final class QueueServices implements AutoCloseable {
                         : RelayedRpc.QUEUES);
         this.routes = new QueueCalls(topics, calls, streams::delayStop);
         this.listing = new QueueListing(topics, coordinators, relay);
+        var held = new HeldTopics(topics, broker.metadata());
         this.queues = new RoutedQueues(
-                topics,
+                held,
                 routes,
                 listing,
                 new QueuePositions(
@@ -129,7 +131,7 @@ public final class QueueServices implements AutoCloseable {
                 new ReplicaRecords(topics, partitions, consumer, relay),
                 FixedPool.LEASED_RECORDS.bytesMax(),
                 System::nanoTime);
-        this.retention = new QueueRetention(topics, queues, partitions, timers);
+        this.retention = new QueueRetention(queues, held, partitions, timers);
         var delivery = new JobDelivery(topics, queues, records, config.limits().maxFetchBytes());
         var storedRanges = new StoredRanges(topics, new PartitionReads(partitions), broker.buffers());
         this.workers = new WorkerCalls(

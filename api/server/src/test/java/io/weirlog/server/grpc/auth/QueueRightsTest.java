@@ -7,9 +7,12 @@ import static io.weirlog.server.grpc.auth.Callers.rule;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.grpc.StatusRuntimeException;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
@@ -29,6 +32,7 @@ import io.weirlog.v1.JobState;
 import io.weirlog.v1.KickQueueRequest;
 import io.weirlog.v1.QueuePosition;
 import io.weirlog.v1.QueueSeek;
+import io.weirlog.v1.QueueSettings;
 import io.weirlog.v1.QueueTopic;
 import io.weirlog.v1.QuotaSubject;
 import io.weirlog.v1.SeekQueueRequest;
@@ -53,6 +57,44 @@ class QueueRightsTest {
 
     @TempDir
     private Path folder;
+
+    @Test
+    void aHoldNeedsTheRightToAlterOrCreateTheTopic() throws Exception {
+        try (var node = new Callers(Callers.setup(folder, "on").start())) {
+            for (var topic : List.of("mail", "other")) {
+                AdminServiceGrpc.newBlockingStub(node.admin())
+                        .createTopic(
+                                CreateTopicRequest.newBuilder().setName(topic).build());
+                node.allow(rule("eve", AclOperation.ACL_OPERATION_READ, TOPIC, topic));
+            }
+            node.allow(rule("eve", AclOperation.ACL_OPERATION_ALL, AclResourceType.ACL_RESOURCE_TYPE_GROUP, "mail"));
+            var queue = new TestQueue(node.as("eve"), "mail");
+            var settings = TestQueue.settings().setDeadTopic("");
+            var refused = assertThrows(StatusRuntimeException.class, () -> queue.create(settings));
+            assertTrue(refused.toString().contains("--no-hold"), refused::toString);
+
+            // A share group needs no right, but must not become a holding queue.
+            queue.create(settings.clone().putShareConfigs("kafka.resource", "group"));
+            var plain = QueueSettings.newBuilder().putShareConfigs("kafka.resource", "");
+            assertEquals(
+                    DENIED,
+                    refusal(() -> queue.alter(AlterQueueRequest.newBuilder().setSettings(plain))));
+            queue.alter(AlterQueueRequest.newBuilder().setSettings(plain.setHold(false)));
+            assertEquals(ErrorReason.ERROR_REASON_QUEUE_EXISTS, refusal(() -> queue.create(settings)));
+
+            var hold = AlterQueueRequest.newBuilder()
+                    .setSettings(QueueSettings.newBuilder().setHold(true));
+            assertEquals(DENIED, refusal(() -> queue.alter(hold)));
+            node.allow(rule("eve", AclOperation.ACL_OPERATION_CREATE, TOPIC, "mail"));
+            queue.alter(hold);
+            var more = AlterQueueRequest.newBuilder()
+                    .addSetTopics(QueueTopic.newBuilder().setTopic("other"));
+            assertEquals(DENIED, refusal(() -> queue.alter(more)));
+            node.allow(rule("eve", AclOperation.ACL_OPERATION_ALTER_CONFIGS, TOPIC, "other"));
+            queue.alter(more);
+            assertTrue(queue.describe().getSummary().getHolds());
+        }
+    }
 
     @Test
     void theRightsToAQueueOpenNoneOfItsTopics() throws Exception {

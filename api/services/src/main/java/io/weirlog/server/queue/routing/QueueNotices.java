@@ -2,6 +2,7 @@ package io.weirlog.server.queue.routing;
 
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.partition.RestoredTopics;
+import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.ListQueuesRequest;
 import io.weirlog.v1.ListQueuesResponse;
 import io.weirlog.v1.QueueSummary;
@@ -28,6 +29,14 @@ public final class QueueNotices {
         return lacksDeadTopic
                 ? List.of("Queue '%s' has no dead topic, so it drops jobs that are buried or out of attempts. %s."
                         .formatted(queue, REMEDY))
+                : List.of();
+    }
+
+    static List<String> ofIgnoredHold(AlterQueueRequest given, AlterQueueRequest stored) {
+        return given.getSettings().hasHold() && !stored.getSettings().hasHold()
+                ? List.of(
+                        "No queue holds its topics below feature level 7. weirlog cluster upgrade gives queue '%s' a hold, unless you name it with --no-hold."
+                                .formatted(given.getQueue()))
                 : List.of();
     }
 

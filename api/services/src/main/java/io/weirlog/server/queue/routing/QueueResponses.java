@@ -36,6 +36,7 @@ public final class QueueResponses {
                         .setDeadLetters(queue.deadLetters())
                         .setDeletedLetters(queue.deletedLetters()))
                 .setPaused(queue.settings().paused())
+                .setHolds(queue.settings().holds())
                 .setDropsDeadJobs(queue.settings().deadTopic().isEmpty()
                         && !queue.settings().topics().isEmpty())
                 .setIdleWorkers(queue.waitingTakes())

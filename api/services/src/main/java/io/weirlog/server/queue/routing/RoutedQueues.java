@@ -15,6 +15,7 @@ import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.server.mover.LetterRights;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.ConfigQueues;
+import io.weirlog.server.queue.HeldTopics;
 import io.weirlog.server.queue.LeaseMessages;
 import io.weirlog.server.queue.LetterCodec;
 import io.weirlog.server.queue.QueueProblems;
@@ -53,15 +54,17 @@ public final class RoutedQueues implements Queues {
     private final QueueCalls calls;
     private final QueueListing listing;
     private final QueuePositions positions;
+    private final HeldTopics held;
     private final Function<DescribeGroupRequest, CompletableFuture<?>> describeGroup;
 
     public RoutedQueues(
-            TopicLookup topics,
+            HeldTopics held,
             QueueCalls calls,
             QueueListing listing,
             QueuePositions positions,
             Function<DescribeGroupRequest, CompletableFuture<?>> describeGroup) {
-        this.topics = topics;
+        this.topics = held.topics();
+        this.held = held;
         this.calls = calls;
         this.listing = listing;
         this.positions = positions;
@@ -132,12 +135,13 @@ public final class RoutedQueues implements Queues {
                     if (request.hasRequestId()) {
                         message.setRequestId(Uuids.bytes(LeaseMessages.requestId(request.getRequestId())));
                     }
-                    var change = SettingsMessages.withPatience(given);
+                    var change = SettingsMessages.withPatience(held.storable(given));
                     message.setCreate(change);
                     var settings = changed(change, QueueSettings.DEFAULT);
                     var isConfigs = ConfigQueues.storesOnlyConfigs(request.getSettings(), request.getTopicsList());
                     return (isConfigs ? CompletableFuture.<Void>completedFuture(null) : refuseGroup(queue))
                             .thenRun(check)
+                            .thenCompose(_ -> held.mark(settings.heldSince(QueueSettings.DEFAULT)))
                             .thenCompose(_ -> positions.letterStarts(request))
                             .thenAccept(found -> found.forEach(one -> message.addOffsets(one.offset())))
                             .thenCompose(_ -> positions.starts(queue, QueueSettings.DEFAULT, settings));
@@ -147,6 +151,7 @@ public final class RoutedQueues implements Queues {
                 .thenApply(done -> CreateQueueResponse.newBuilder()
                         .addAllWarnings(QueueNotices.warnings(
                                 queue, request.getSettings().getDeadTopic().isEmpty()))
+                        .addAllWarnings(QueueNotices.ofIgnoredHold(given, message.getCreate()))
                         .setCoordinator(done.getCoordinator())
                         .build());
     }
@@ -193,26 +198,26 @@ public final class RoutedQueues implements Queues {
     /// @param check gets the settings before and after the change, and may throw a [ProblemException]
     public CompletableFuture<AlterQueueResponse> alter(
             AlterQueueRequest request, ClientIdentity client, BiConsumer<QueueSettings, QueueSettings> check) {
+        var message = signed(change(request.getQueue()), client);
         return topics.newest()
                 .thenCompose(_ -> describe(request.getQueue()))
                 .thenCompose(queue -> {
                     var before = SettingsMessages.decode(queue);
-                    var after = changed(request, before);
+                    message.setAlter(held.storable(request));
+                    var after = changed(message.getAlter(), before);
                     check.accept(before, after);
                     return refuseGroup(queue, request)
+                            .thenCompose(_ -> held.mark(after.heldSince(before)))
                             .thenCompose(_ -> positions.starts(request.getQueue(), before, after));
                 })
                 .thenCompose(offsets -> calls.call(
-                        QueueRpcs.CHANGE,
-                        signed(change(request.getQueue()), client)
-                                .setAlter(request)
-                                .addAllOffsets(offsets)
-                                .build()))
+                        QueueRpcs.CHANGE, message.addAllOffsets(offsets).build()))
                 .thenApply(done -> AlterQueueResponse.newBuilder()
                         .addAllWarnings(QueueNotices.warnings(
                                 request.getQueue(),
                                 request.getSettings().hasDeadTopic()
                                         && request.getSettings().getDeadTopic().isEmpty()))
+                        .addAllWarnings(QueueNotices.ofIgnoredHold(request, message.getAlter()))
                         .setCoordinator(done.getCoordinator())
                         .build());
     }
@@ -226,6 +231,9 @@ public final class RoutedQueues implements Queues {
         SettingsMessages.check(change);
         var after = SettingsMessages.apply(change, before);
         ProblemException.throwIfPresent(after.problem().map(ServerProblems::invalidRequest));
+        if (change.getSettings().getHold() && !after.holds()) {
+            throw ProblemException.invalid("a share group holds nothing: create a queue for its workers instead");
+        }
         return after;
     }
 
@@ -298,6 +306,10 @@ public final class RoutedQueues implements Queues {
                 .thenApply(done -> DeleteQueueResponse.newBuilder()
                         .setCoordinator(done.getCoordinator())
                         .build());
+    }
+
+    public HeldTopics held() {
+        return held;
     }
 
     public QueueControls controls() {

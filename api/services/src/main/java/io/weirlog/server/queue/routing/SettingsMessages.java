@@ -55,6 +55,11 @@ public final class SettingsMessages {
                 .toList();
     }
 
+    /// Returns the topics that a new queue would hold.
+    public static List<String> heldTopics(CreateQueueRequest request) {
+        return apply(asChange(request), QueueSettings.DEFAULT).heldSince(QueueSettings.DEFAULT);
+    }
+
     /// Returns a new queue's differences from the defaults.
     public static AlterQueueRequest asChange(CreateQueueRequest request) {
         return AlterQueueRequest.newBuilder()
@@ -82,6 +87,7 @@ public final class SettingsMessages {
                 .paused(given.hasPaused() ? given.getPaused() : before.paused())
                 .crashesMax(given.hasMaxCrashes() ? given.getMaxCrashes() : before.crashesMax())
                 .jitter(given.hasJitter() ? given.getJitter() : before.jitter() && !namesBackoff(given))
+                .hold(given.hasHold() ? given.getHold() : before.hold())
                 .start(start(given).orElse(before.start()))
                 .leaseMillis(given.hasLease() ? ProtoTimes.millis(given.getLease()) : before.leaseMillis())
                 .attemptsMax(given.hasMaxAttempts() ? given.getMaxAttempts() : before.attemptsMax())
@@ -172,6 +178,7 @@ public final class SettingsMessages {
                 .setMaxBackoff(ProtoTimes.duration(settings.backoffMillisMax()))
                 .setMaxOpenJobs(settings.openMax())
                 .setOrderByKey(settings.ordered())
+                .setHold(settings.hold())
                 .setIsolation(isolation(settings))
                 .setDeadTopic(settings.deadTopic().orElse(""))
                 .putAllShareConfigs(settings.labels());
