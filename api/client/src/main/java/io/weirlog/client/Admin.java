@@ -374,7 +374,7 @@ public final class Admin {
     ///
     /// @param featureLevel the target level, or empty for the highest that every registered node supports
     /// @param dryRun only checks whether the upgrade is possible
-    /// @throws WeirlogException `INVALID_REQUEST` that names the nodes which do not support it
+    /// @throws WeirlogException `INVALID_REQUEST` that names the nodes or partitions in its way
     public FeatureUpgrade upgradeCluster(OptionalInt featureLevel, boolean dryRun) {
         var request = UpgradeClusterRequest.newBuilder().setDryRun(dryRun).setRequestId(ToProto.newRequestId());
         featureLevel.ifPresent(request::setFeatureLevel);
@@ -386,10 +386,21 @@ public final class Admin {
     /// Returns the feature levels above the cluster's that the responding node knows, in ascending order. Other nodes
     /// may not support them yet.
     public List<FeatureLevel> newerFeatureLevels() {
-        var request = UpgradeClusterRequest.newBuilder().setDryRun(true).build();
-        return calls.call(ClusterServiceGrpc.getUpgradeClusterMethod(), request, timeout).getNewerLevelsList().stream()
-                .map(level -> new FeatureLevel(level.getLevel(), level.getChangesList()))
-                .toList();
+        return checkUpgrade(OptionalInt.empty()).newer();
+    }
+
+    /// Returns what [#upgradeCluster] would do, or why it would be refused. It changes nothing.
+    public UpgradeCheck checkUpgrade(OptionalInt featureLevel) {
+        var request = UpgradeClusterRequest.newBuilder().setDryRun(true).setWithRefusals(true);
+        featureLevel.ifPresent(request::setFeatureLevel);
+        var answer = calls.call(ClusterServiceGrpc.getUpgradeClusterMethod(), request.build(), timeout);
+        return new UpgradeCheck(
+                new FeatureUpgrade(answer.getFeatureLevelBefore(), answer.getFeatureLevel()),
+                answer.getNewerLevelsList().stream()
+                        .map(level -> new FeatureLevel(level.getLevel(), level.getChangesList()))
+                        .toList(),
+                answer.getNotesList(),
+                answer.getRefusalsList());
     }
 
     /// Resolves a position to an offset in each partition of a topic, in partition order.

@@ -25,7 +25,7 @@ final class ClusterUpgradeCommand extends ClientCommand {
             description = "The target feature level; default: the highest that all nodes support.")
     private int level;
 
-    @Option(names = "--dry-run", description = "Only check whether the upgrade is possible.")
+    @Option(names = "--dry-run", description = "Only check whether the upgrade is possible, and list what it changes.")
     private boolean dryRun;
 
     @Override
@@ -33,7 +33,11 @@ final class ClusterUpgradeCommand extends ClientCommand {
         var wanted = level == 0 ? OptionalInt.empty() : OptionalInt.of(level);
         try (var client = bootstrap.client()) {
             var plan = UpgradePlan.of(client.admin(), wanted);
-            var possible = plan.possible();
+            if (!plan.check().refusals().isEmpty()) {
+                streams().err().print(plan.text());
+                throw new CommandFailed(String.join("; ", plan.check().refusals()));
+            }
+            var possible = plan.check().upgrade();
             if (dryRun || possible.level() == possible.before()) {
                 print(plan, plan.text(), possible);
                 return ExitCode.OK;

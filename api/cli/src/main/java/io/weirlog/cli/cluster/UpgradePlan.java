@@ -4,17 +4,13 @@ import com.google.gson.JsonObject;
 import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.Json;
 import io.weirlog.client.Admin;
-import io.weirlog.client.FeatureLevel;
-import io.weirlog.client.FeatureUpgrade;
 import io.weirlog.client.NodeDescription;
+import io.weirlog.client.UpgradeCheck;
 import java.util.List;
 import java.util.OptionalInt;
 
 /// The facts that an operator needs before raising the feature level.
-///
-/// @param possible what an upgrade would do now
-/// @param newer the levels above that of the cluster, the next one first
-record UpgradePlan(FeatureUpgrade possible, List<FeatureLevel> newer, List<NodeDescription> nodes) {
+record UpgradePlan(UpgradeCheck check, List<NodeDescription> nodes) {
     private static final Columns<NodeDescription> NODES = new Columns<NodeDescription>()
             .column("NODE", "node_id", NodeDescription::node)
             .textOnly("ROLES", UpgradePlan::roles)
@@ -24,25 +20,29 @@ record UpgradePlan(FeatureUpgrade possible, List<FeatureLevel> newer, List<NodeD
 
     /// @param wanted the target level, or empty for the highest that all nodes support
     static UpgradePlan of(Admin admin, OptionalInt wanted) {
-        return new UpgradePlan(admin.upgradeCluster(wanted, true), admin.newerFeatureLevels(), admin.describeNodes());
+        return new UpgradePlan(admin.checkUpgrade(wanted), admin.describeNodes());
     }
 
     /// Lists the nodes, the upgrade's changes and the nodes that block it. Returns an empty string if no node supports
     /// a newer level.
     String text() {
-        int next = possible.before() + 1;
+        int next = check.upgrade().before() + 1;
         if (nodes.stream().noneMatch(node -> node.featureLevelMax() >= next)) {
             return "";
         }
         var text = new StringBuilder(NODES.table(nodes))
                 .append(System.lineSeparator().repeat(2));
-        int last = Math.max(next, possible.level());
-        for (var level : newer) {
+        int last = Math.max(next, check.upgrade().level());
+        for (var level : check.newer()) {
             if (level.level() <= last) {
                 text.append("Feature level %d changes:%n".formatted(level.level()));
                 level.changes()
                         .forEach(change -> text.append("- ").append(change).append(System.lineSeparator()));
             }
+        }
+        if (!check.notes().isEmpty()) {
+            text.append("In this cluster:%n".formatted());
+            check.notes().forEach(note -> text.append("- ").append(note).append(System.lineSeparator()));
         }
         text.append(
                 "This cannot be undone: versions that do not support level %d can no longer join.%n".formatted(last));
@@ -83,11 +83,12 @@ record UpgradePlan(FeatureUpgrade possible, List<FeatureLevel> newer, List<NodeD
 
     void addTo(JsonObject json) {
         json.add("nodes", NODES.array(nodes));
-        json.add("newer_levels", Json.array(newer, level -> {
+        json.add("newer_levels", Json.array(check.newer(), level -> {
             var entry = new JsonObject();
             entry.addProperty("feature_level", level.level());
             entry.add("changes", Json.strings(level.changes()));
             return entry;
         }));
+        json.add("notes", Json.strings(check.notes()));
     }
 }

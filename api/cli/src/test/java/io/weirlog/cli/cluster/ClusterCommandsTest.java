@@ -193,7 +193,7 @@ class ClusterCommandsTest {
         assertEquals(
                 "{\"feature_level_before\":" + level + ",\"feature_level\":" + level
                         + ",\"dry_run\":true,\"nodes\":[{\"node_id\":1,\"version\":\"" + BuildInfo.VERSION
-                        + "\",\"feature_level_max\":" + level + "}],\"newer_levels\":[]}",
+                        + "\",\"feature_level_max\":" + level + "}],\"newer_levels\":[],\"notes\":[]}",
                 done("cluster upgrade --dry-run --level " + level + " -o json"));
         var refusal = " supports feature level 1 to %d, not %d: upgrade or unregister it".formatted(level, level + 1);
         assertEquals(

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.client.FeatureLevel;
 import io.weirlog.client.FeatureUpgrade;
 import io.weirlog.client.NodeDescription;
+import io.weirlog.client.UpgradeCheck;
 import io.weirlog.common.BrokerId;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,8 @@ class UpgradePlanTest {
     }
 
     private static String plan(int level, NodeDescription... nodes) {
-        return new UpgradePlan(new FeatureUpgrade(1, level), NEWER, List.of(nodes))
+        return new UpgradePlan(
+                        new UpgradeCheck(new FeatureUpgrade(1, level), NEWER, List.of(), List.of()), List.of(nodes))
                 .text()
                 .replace(System.lineSeparator(), "\n");
     }

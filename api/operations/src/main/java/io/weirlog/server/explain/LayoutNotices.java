@@ -27,6 +27,8 @@ import java.util.stream.Stream;
 
 /// Reports defaults that make a replicated cluster less safe than it looks. They may be intended, so they are notices.
 public final class LayoutNotices {
+    static final String MORE_COPIES = ". With three brokers, run `weirlog topic alter NAME --replication-factor 3`";
+
     private LayoutNotices() {}
 
     /// @param seesTopic whether the caller may see a topic and its configs

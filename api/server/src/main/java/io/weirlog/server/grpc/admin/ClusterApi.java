@@ -8,10 +8,8 @@ import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.controller.LeadershipsToMove;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeFacts;
@@ -52,22 +50,18 @@ import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.DescribeClusterResponse;
 import io.weirlog.v1.DrainBrokerRequest;
 import io.weirlog.v1.DrainBrokerResponse;
-import io.weirlog.v1.FeatureLevel;
 import io.weirlog.v1.NamedPartition;
 import io.weirlog.v1.PartitionLeader;
 import io.weirlog.v1.ProductionCheck;
 import io.weirlog.v1.TopicLeaders;
 import io.weirlog.v1.UnregisterBrokerRequest;
 import io.weirlog.v1.UnregisterBrokerResponse;
-import io.weirlog.v1.UpgradeClusterRequest;
-import io.weirlog.v1.UpgradeClusterResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /// `weirlog.v1.ClusterService`.
 public final class ClusterApi {
@@ -129,7 +123,7 @@ public final class ClusterApi {
                 .async(ClusterServiceGrpc.getAlterCordonMethod(), directories::alterCordon)
                 .async(ClusterServiceGrpc.getAlterReplicaDirectoriesMethod(), directories::alterReplicaDirectories)
                 .async(ClusterServiceGrpc.getUnregisterBrokerMethod(), this::unregisterBroker)
-                .async(ClusterServiceGrpc.getUpgradeClusterMethod(), this::upgradeCluster)
+                .async(ClusterServiceGrpc.getUpgradeClusterMethod(), new ClusterUpgrades(topics, requests)::upgrade)
                 .build();
     }
 
@@ -327,33 +321,6 @@ public final class ClusterApi {
                 index -> UnregisterBrokerResponse.newBuilder()
                         .setMetadataIndex(index)
                         .build());
-    }
-
-    private CompletableFuture<UpgradeClusterResponse> upgradeCluster(UpgradeClusterRequest request) {
-        var image = topics.image();
-        int level = request.hasFeatureLevel() ? request.getFeatureLevel() : image.featureLevelMax();
-        var answer = UpgradeClusterResponse.newBuilder()
-                .setFeatureLevelBefore(image.featureLevel())
-                .setFeatureLevel(level)
-                .addAllNewerLevels(newerThan(image.featureLevel()));
-        if (request.getDryRun()) {
-            var command = new MetadataCommand.FinalizeFeatureLevel(Uuids.newRequestId(), level);
-            MetadataRequests.accepted(image.dryRun(command), "");
-            return CompletableFuture.completedFuture(
-                    answer.setMetadataIndex(image.index()).build());
-        }
-        var id = MetadataRequests.id(request.getRequestId());
-        var command = new MetadataCommand.FinalizeFeatureLevel(id, level);
-        return requests.propose(command, index -> answer.setMetadataIndex(index).build());
-    }
-
-    private static List<FeatureLevel> newerThan(int featureLevel) {
-        return IntStream.rangeClosed(featureLevel + 1, FeatureRange.SUPPORTED.max())
-                .mapToObj(level -> FeatureLevel.newBuilder()
-                        .setLevel(level)
-                        .addAllChanges(Feature.changesOf(level))
-                        .build())
-                .toList();
     }
 
     private TopicLeaders leaders(TopicImage topic) {
