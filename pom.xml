@@ -57,6 +57,7 @@
     <!-- The later webjars up to 10.28.0 let JSON pass for elements (CVE-2026-22028). -->
     <preact.version>10.26.4</preact.version>
     <uplot.version>1.6.30</uplot.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <!-- Later builds make critical foreign calls: a collection then stops all threads until a batch is compressed. -->
     <zstd-jni.version>1.5.7-17</zstd-jni.version>
@@ -70,6 +71,7 @@
     <prometheus.version>1.7.0</prometheus.version>
     <opentelemetry.version>1.66.0</opentelemetry.version>
     <re2j.version>1.8</re2j.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <jose4j.version>0.9.7</jose4j.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <jackson.version>2.22.4</jackson.version>
@@ -165,6 +167,7 @@
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>${preact.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
+      <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>${commons-io.version}</version></dependency>
       <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd-jni.version}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4-java.version}</version></dependency>
@@ -177,6 +180,7 @@
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bc-jdk18on-bom</artifactId><version>${bouncycastle.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>${jose4j.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>${kotlin.version}</version></dependency>

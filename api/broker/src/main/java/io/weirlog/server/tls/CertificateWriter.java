@@ -1,43 +1,42 @@
 package io.weirlog.server.tls;
 
-import com.google.common.hash.Hashing;
-import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.math.BigInteger;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
-import java.security.Signature;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Date;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.ASN1OctetString;
+import org.bouncycastle.asn1.DEROctetString;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.bc.BcX509ExtensionUtils;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/// Writes and signs X.509 certificates (RFC 5280), as far as [DevelopmentCa] needs them: the JDK reads certificates,
-/// but has no API that makes them.
-///
-/// ```
-/// Certificate    SEQUENCE { TBSCertificate, algorithm, BIT STRING signature }
-/// TBSCertificate SEQUENCE { [0] version 3, serial, algorithm, issuer, validity, subject, key, [3] extensions }
-/// ```
+/// Makes X.509 certificates (RFC 5280) for [DevelopmentCa]. The JDK signs them, but has no API that writes them.
 final class CertificateWriter {
-    private static final int SERIAL_BYTES = 16;
-    private static final String ECDSA_SHA256 = "1.2.840.10045.4.3.2";
-    private static final String RSA_SHA256 = "1.2.840.113549.1.1.11";
-    private static final String SUBJECT_KEY_ID = "2.5.29.14";
-    private static final String KEY_USAGE = "2.5.29.15";
-    private static final String ALTERNATIVE_NAMES = "2.5.29.17";
-    private static final String BASIC_CONSTRAINTS = "2.5.29.19";
-    private static final String AUTHORITY_KEY_ID = "2.5.29.35";
-    private static final String EXTENDED_KEY_USAGE = "2.5.29.37";
-    private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
-    private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
+    private static final int SERIAL_BITS = 126;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private CertificateWriter() {}
@@ -64,18 +63,22 @@ final class CertificateWriter {
     /// @param key one that [#canSignWith] accepts
     record Issuer(X500Principal name, Optional<byte[]> keyId, PrivateKey key) {
         static Issuer of(X509Certificate certificate, PrivateKey key) {
-            var id = Optional.ofNullable(certificate.getExtensionValue(SUBJECT_KEY_ID))
-                    .flatMap(Der::readOctets)
-                    .flatMap(Der::readOctets);
-            return new Issuer(certificate.getSubjectX500Principal(), id, key);
+            return new Issuer(certificate.getSubjectX500Principal(), idIn(certificate), key);
+        }
+
+        /// A malformed identifier counts as none, because the extension is optional.
+        private static Optional<byte[]> idIn(X509Certificate certificate) {
+            try {
+                return Optional.ofNullable(certificate.getExtensionValue(Extension.subjectKeyIdentifier.getId()))
+                        .map(value -> ASN1OctetString.getInstance(value).getOctets())
+                        .map(value -> SubjectKeyIdentifier.getInstance(value).getKeyIdentifier());
+            } catch (IllegalArgumentException malformed) {
+                return Optional.empty();
+            }
         }
 
         static Issuer selfSigned(X500Principal name, KeyPair keys) {
-            return new Issuer(name, Optional.of(CertificateWriter.keyId(keys.getPublic())), keys.getPrivate());
-        }
-
-        private boolean isRsa() {
-            return key.getAlgorithm().equals("RSA");
+            return new Issuer(name, Optional.of(idOf(keys.getPublic()).getKeyIdentifier()), keys.getPrivate());
         }
     }
 
@@ -84,90 +87,68 @@ final class CertificateWriter {
     }
 
     static X509Certificate sign(Request request, Issuer issuer) {
-        var body = body(request, issuer);
+        var builder = new JcaX509v3CertificateBuilder(
+                issuer.name(),
+                new BigInteger(SERIAL_BITS, RANDOM).setBit(SERIAL_BITS),
+                Date.from(request.begin()),
+                Date.from(request.end()),
+                request.subject(),
+                request.key());
+        var algorithm = issuer.key().getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
         try {
-            var signer = Signature.getInstance(issuer.isRsa() ? "SHA256withRSA" : "SHA256withECDSA");
-            signer.initSign(issuer.key());
-            signer.update(body);
-            var certificate = Der.sequence(body, algorithm(issuer), Der.bitString(signer.sign()));
-            return (X509Certificate)
-                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(certificate));
-        } catch (GeneralSecurityException e) {
+            addUse(builder, request.use());
+            addNames(builder, request);
+            builder.addExtension(Extension.subjectKeyIdentifier, false, idOf(request.key()));
+            if (issuer.keyId().isPresent()) {
+                builder.addExtension(
+                        Extension.authorityKeyIdentifier,
+                        false,
+                        new AuthorityKeyIdentifier(issuer.keyId().get()));
+            }
+            var signer = new JcaContentSignerBuilder(algorithm).build(issuer.key());
+            return new JcaX509CertificateConverter().getCertificate(builder.build(signer));
+        } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
             throw new IllegalStateException("the certificate of " + request.subject() + " cannot be signed", e);
         }
     }
 
-    private static byte[] body(Request request, Issuer issuer) {
-        var serial = new byte[SERIAL_BYTES];
-        RANDOM.nextBytes(serial);
-        serial[0] = (byte) ((serial[0] & 0x3f) | 0x40); // This makes it positive and of full length.
-        return Der.sequence(
-                Der.explicit(0, Der.integer(new byte[] {2})),
-                Der.integer(serial),
-                algorithm(issuer),
-                issuer.name().getEncoded(),
-                Der.sequence(Der.time(request.begin()), Der.time(request.end())),
-                request.subject().getEncoded(),
-                request.key().getEncoded(),
-                Der.explicit(3, Der.sequence(extensions(request, issuer))));
-    }
-
-    private static byte[] algorithm(Issuer issuer) {
-        return issuer.isRsa()
-                ? Der.sequence(Der.oid(RSA_SHA256), Der.nullValue())
-                : Der.sequence(Der.oid(ECDSA_SHA256));
-    }
-
-    private static byte[][] extensions(Request request, Issuer issuer) {
-        var extensions = new ArrayList<byte[]>();
-        boolean authority = request.use() == Use.AUTHORITY;
-        extensions.add(critical(
-                BASIC_CONSTRAINTS,
-                // A path length of 0: the authority may not sign intermediate authorities.
-                authority ? Der.sequence(Der.bool(true), Der.integer(new byte[] {0})) : Der.sequence()));
-        // An authority gets keyCertSign and cRLSign (bits 5 and 6 from the left); others get digitalSignature (bit 0).
-        extensions.add(critical(KEY_USAGE, authority ? Der.bits(0b0000_0110, 1) : Der.bits(0b1000_0000, 7)));
-        switch (request.use()) {
-            case AUTHORITY -> {
-                // No extended key usage, so the authority does not restrict the purposes of its certificates.
-            }
-            case NODE ->
-                extensions.add(extension(EXTENDED_KEY_USAGE, Der.sequence(Der.oid(SERVER_AUTH), Der.oid(CLIENT_AUTH))));
-            case CLIENT -> extensions.add(extension(EXTENDED_KEY_USAGE, Der.sequence(Der.oid(CLIENT_AUTH))));
+    private static void addUse(X509v3CertificateBuilder builder, Use use) throws IOException {
+        if (use == Use.AUTHORITY) {
+            // A path length of 0: the authority may not sign intermediate authorities.
+            builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
+            builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
+            return;
         }
-        if (!request.hosts().isEmpty() || !request.uris().isEmpty()) {
-            extensions.add(extension(ALTERNATIVE_NAMES, alternativeNames(request)));
+        var purposes = use == Use.NODE
+                ? new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth}
+                : new KeyPurposeId[] {KeyPurposeId.id_kp_clientAuth};
+        builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
+        builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
+        builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
+    }
+
+    private static void addNames(X509v3CertificateBuilder builder, Request request) throws IOException {
+        var names = Stream.concat(
+                        request.hosts().stream().map(CertificateWriter::hostName),
+                        request.uris().stream().map(uri -> new GeneralName(GeneralName.uniformResourceIdentifier, uri)))
+                .toArray(GeneralName[]::new);
+        if (names.length > 0) {
+            builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
         }
-        extensions.add(extension(SUBJECT_KEY_ID, Der.octets(keyId(request.key()))));
-        issuer.keyId().ifPresent(id -> extensions.add(extension(AUTHORITY_KEY_ID, Der.sequence(Der.implicit(0, id)))));
-        return extensions.toArray(byte[][]::new);
     }
 
-    private static byte[] critical(String oid, byte[] value) {
-        return Der.sequence(Der.oid(oid), Der.bool(true), Der.octets(value));
-    }
-
-    private static byte[] extension(String oid, byte[] value) {
-        return Der.sequence(Der.oid(oid), Der.octets(value));
-    }
-
-    private static byte[] alternativeNames(Request request) {
-        var names = new ArrayList<byte[]>();
-        request.hosts().forEach(host -> names.add(hostName(host)));
-        request.uris().forEach(uri -> names.add(Der.implicit(6, uri.getBytes(StandardCharsets.US_ASCII))));
-        return Der.sequence(names.toArray(byte[][]::new));
-    }
-
-    private static byte[] hostName(String host) {
+    private static GeneralName hostName(String host) {
         try {
-            return Der.implicit(7, InetAddress.ofLiteral(host).getAddress());
+            return new GeneralName(
+                    GeneralName.iPAddress,
+                    new DEROctetString(InetAddress.ofLiteral(host).getAddress()));
         } catch (IllegalArgumentException name) {
-            return Der.implicit(2, host.getBytes(StandardCharsets.US_ASCII));
+            return new GeneralName(GeneralName.dNSName, host);
         }
     }
 
-    /// Derives a key identifier. RFC 5280, section 4.2.1.2, allows any method that always gives a key the same one.
-    private static byte[] keyId(PublicKey key) {
-        return Arrays.copyOf(Hashing.sha256().hashBytes(key.getEncoded()).asBytes(), 20);
+    private static SubjectKeyIdentifier idOf(PublicKey key) {
+        return new BcX509ExtensionUtils()
+                .createSubjectKeyIdentifier(SubjectPublicKeyInfo.getInstance(key.getEncoded()));
     }
 }

@@ -1,6 +1,5 @@
 package io.weirlog.server.tls;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -50,19 +49,6 @@ class DevelopmentCaTest {
         assertTrue(authority.certificate().getKeyUsage()[5], "keyCertSign");
         assertEquals(now.plus(Duration.ofDays(365 * 40)), node.getNotAfter().toInstant());
         assertTrue(node.getSerialNumber().signum() > 0);
-    }
-
-    @Test
-    void derHasTheBytesOfTheStandard() {
-        assertArrayEquals(
-                new byte[] {0x06, 0x06, 0x2a, (byte) 0x86, 0x48, (byte) 0x86, (byte) 0xf7, 0x0d},
-                Der.oid("1.2.840.113549"));
-        assertArrayEquals(new byte[] {0x03, 0x02, 0x07, (byte) 0x80}, Der.bits(0x80, 7));
-        var longer = Der.octets(new byte[200]);
-        assertArrayEquals(new byte[] {0x04, (byte) 0x81, (byte) 200}, java.util.Arrays.copyOf(longer, 3));
-        var longest = Der.octets(new byte[0x1234]);
-        assertArrayEquals(new byte[] {0x04, (byte) 0x82, 0x12, 0x34}, java.util.Arrays.copyOf(longest, 4));
-        assertThrows(IllegalArgumentException.class, () -> Der.octets(new byte[0x10000]));
     }
 
     @Test

@@ -12,7 +12,6 @@ import io.weirlog.tls.TlsFileException;
 import io.weirlog.tls.TlsFiles;
 import io.weirlog.tls.TlsKeys;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,15 +21,15 @@ import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPrivateKey;
-import java.security.interfaces.RSAPrivateCrtKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,24 +50,13 @@ class KeyFormatsTest {
     }
 
     private static byte[] pkcs1(PrivateKey key) {
-        var rsa = (RSAPrivateCrtKey) key;
-        return Der.sequence(Stream.of(
-                        BigInteger.ZERO,
-                        rsa.getModulus(),
-                        rsa.getPublicExponent(),
-                        rsa.getPrivateExponent(),
-                        rsa.getPrimeP(),
-                        rsa.getPrimeQ(),
-                        rsa.getPrimeExponentP(),
-                        rsa.getPrimeExponentQ(),
-                        rsa.getCrtCoefficient())
-                .map(number -> Der.integer(number.toByteArray()))
-                .toArray(byte[][]::new));
+        return PrivateKeyInfo.getInstance(key.getEncoded()).getPrivateKey().getOctets();
     }
 
-    private static byte[] sec1(PrivateKey key, String curve) {
-        var secret = HexFormat.of().parseHex("%064x".formatted(((ECPrivateKey) key).getS()));
-        return Der.sequence(Der.integer(new byte[] {1}), Der.octets(secret), Der.explicit(0, Der.oid(curve)));
+    private static byte[] sec1(PrivateKey key, String curve) throws IOException {
+        return new org.bouncycastle.asn1.sec.ECPrivateKey(
+                        256, ((ECPrivateKey) key).getS(), new ASN1ObjectIdentifier(curve))
+                .getEncoded();
     }
 
     private static KeyPair rsa() throws GeneralSecurityException {
@@ -88,7 +76,10 @@ class KeyFormatsTest {
         var own = authority.client("ann", valid);
         var keys = TlsKeys.open(TlsFiles.of(
                 write("own.crt", own.certificatePem()),
-                write("own.key", pem("EC PARAMETERS", Der.oid(P256)) + pem("EC PRIVATE KEY", sec1(own.key(), P256))),
+                write(
+                        "own.key",
+                        pem("EC PARAMETERS", new ASN1ObjectIdentifier(P256).getEncoded())
+                                + pem("EC PRIVATE KEY", sec1(own.key(), P256))),
                 write("ca.crt", authority.certificatePem())));
         assertEquals(own.key(), keys.current().own().orElseThrow().key());
     }
@@ -150,7 +141,7 @@ class KeyFormatsTest {
     }
 
     @Test
-    void aDamagedOrUnknownKeyIsRefused() {
+    void aDamagedOrUnknownKeyIsRefused() throws Exception {
         var key = DevelopmentCa.create("CA", valid).client("ann", valid).key();
         var whole = sec1(key, P256);
         for (int length = 0; length < whole.length; length++) {
