@@ -272,7 +272,7 @@ class RecordsOverHttpTest {
                 400,
                 "INVALID_ARGUMENT",
                 "twice");
-        error(post(1, records, "{'records': [{'value': 'a'}]}"), 400, "INVALID_ARGUMENT", "double quotes");
+        error(post(1, records, "{'records': [{'value': 'a'}]}"), 400, "INVALID_ARGUMENT", "double-quote");
         for (var parameters : List.of(
                 "",
                 "?partition=x",

@@ -1,10 +1,10 @@
 package io.weirlog.server.config;
 
-import com.google.common.base.Utf8;
 import io.weirlog.server.config.ConfigOrigin.File;
+import io.weirlog.server.text.MalformedInput;
+import io.weirlog.server.text.TextFiles;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -59,6 +59,8 @@ final class ConfigFile {
             file.parse(path);
         } catch (NoSuchFileException missing) {
             file.problem(1, file.shownPath, "there is no such file");
+        } catch (MalformedInput fault) {
+            file.problem(fault.line(), file.shownPath, fault.problem() + ": save it as UTF-8");
         } catch (MarkedYAMLException malformed) {
             var mark = malformed.getProblemMark();
             file.problem(mark == null ? 1 : mark.getLine() + 1, file.shownPath, "not YAML: " + malformed.getProblem());
@@ -71,7 +73,7 @@ final class ConfigFile {
     /// Returns the first line with each kind of mistake that the parser misreads, or reports at another line.
     private List<ConfigProblem> suspects() {
         var suspects = new LinkedHashMap<String, ConfigProblem>();
-        var lines = text.replaceFirst("^\ufeff", "").lines().toList();
+        var lines = text.lines().toList();
         for (int index = 0; index < lines.size(); index++) {
             var origin = new File(shownPath, index + 1);
             var line = COMMENT.matcher(lines.get(index)).replaceFirst("");
@@ -91,7 +93,7 @@ final class ConfigFile {
         return List.copyOf(suspects.values());
     }
 
-    private void parse(Path path) throws IOException {
+    private void parse(Path path) throws IOException, MalformedInput {
         byte[] bytes;
         try (var input = Files.newInputStream(path)) {
             bytes = input.readNBytes(FILE_BYTES_MAX + 1);
@@ -100,14 +102,7 @@ final class ConfigFile {
             problem(1, shownPath, "larger than " + Units.showBytes(FILE_BYTES_MAX));
             return;
         }
-        var decoded = new String(bytes, StandardCharsets.UTF_8);
-        if (!Utf8.isWellFormed(bytes)) {
-            long line =
-                    decoded.substring(0, decoded.indexOf('\ufffd') + 1).lines().count();
-            problem((int) line, shownPath, "is not UTF-8: save it as UTF-8, not as UTF-16 or Windows-1252");
-            return;
-        }
-        text = decoded;
+        text = TextFiles.text(bytes);
         var options = new LoaderOptions();
         options.setMaxAliasesForCollections(16);
         options.setNestingDepthLimit(DEPTH_MAX);

@@ -1,6 +1,8 @@
 package io.weirlog.server.config;
 
 import io.weirlog.common.SafeText;
+import io.weirlog.server.text.MalformedInput;
+import io.weirlog.server.text.TextFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +33,11 @@ public final class KafkaConversion {
 
     /// @throws IllegalArgumentException if the file is malformed, or has none of Kafka's keys
     public KafkaConversion(byte[] file) throws IOException {
-        source = new ServerProperties(file);
+        try {
+            source = new ServerProperties(TextFiles.text(file));
+        } catch (MalformedInput fault) {
+            throw new IllegalArgumentException(fault.in("it"), fault);
+        }
         if (source.unused().stream()
                 .allMatch(name ->
                         KafkaKeys.advice(name).isEmpty() && KeyRules.find(name).isEmpty())) {

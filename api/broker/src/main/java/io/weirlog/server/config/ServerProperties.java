@@ -2,9 +2,6 @@ package io.weirlog.server.config;
 
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +20,10 @@ final class ServerProperties {
     private final Map<String, String> values = new HashMap<>();
     private final Set<String> unused = new TreeSet<>();
 
-    ServerProperties(byte[] file) throws IOException {
+    ServerProperties(String text) throws IOException {
         var properties = new Properties();
-        // Editors add byte order marks, and copied text brings no-break spaces.
-        var lines = decode(file).lines().map(ServerProperties::trim);
+        // Copied text brings no-break spaces and other invisible characters.
+        var lines = text.lines().map(ServerProperties::trim);
         properties.load(new StringReader(lines.collect(Collectors.joining("\n"))));
         properties.stringPropertyNames().forEach(name -> values.put(trim(name), trim(properties.getProperty(name))));
         unused.addAll(values.keySet());
@@ -34,21 +31,6 @@ final class ServerProperties {
 
     private static String trim(String text) {
         return EDGES.matcher(text).replaceAll("");
-    }
-
-    private static String decode(byte[] file) {
-        int mark = file.length < Character.BYTES ? 0 : ByteBuffer.wrap(file).getChar();
-        if (mark == 0xFEFF || mark == 0xFFFE) {
-            return new String(file, StandardCharsets.UTF_16);
-        }
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(file))
-                    .toString();
-        } catch (CharacterCodingException _) {
-            return new String(file, StandardCharsets.ISO_8859_1);
-        }
     }
 
     Optional<String> use(String name) {

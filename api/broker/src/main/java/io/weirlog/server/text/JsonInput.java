@@ -1,56 +1,59 @@
 package io.weirlog.server.text;
 
-import com.google.common.base.Ascii;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
-import com.google.gson.Strictness;
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.JsonWriter;
-import java.io.EOFException;
+import io.weirlog.server.config.Lookalikes;
+import io.weirlog.server.text.MalformedInput.Place;
 import java.io.IOException;
-import java.io.StringReader;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Reads one JSON text (RFC 8259) token by token. Each fault names its line and column. Text that UTF-8 cannot encode
 /// is a fault too, because it would be stored as `?`.
-public final class JsonInput {
-
+public final class JsonInput implements AutoCloseable {
     private static final String AS_BASE64 = "give other bytes as {\"base64\": \"…\"}";
-    /// Gson reveals its position only in this form.
-    private static final Pattern PLACE = Pattern.compile(" at line (\\d+) column (\\d+) path ");
+    private static final int DEPTH_MAX = 255;
+    /// The callers bound the whole text. Names are not pooled, because users choose them.
+    private static final JsonFactory PARSERS = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .maxNameLength(Integer.MAX_VALUE)
+                    .maxNumberLength(Integer.MAX_VALUE)
+                    .maxNestingDepth(DEPTH_MAX)
+                    .build())
+            .build();
+    /// The end of a parser's message that names its own options or classes.
+    private static final Pattern FOR_PROGRAMMERS =
+            Pattern.compile("(?s)(: enable `| \\((not recognized|start marker|for \\w+ starting|\\d+, from)).*");
 
     private final String source;
-    private final JsonReader reader;
-    private final @Nullable LooseText loose;
-    private boolean isStored = true;
+    private final JsonParser parser;
+    /// The token that [#peek] has announced, until a method reads it.
+    private @Nullable JsonToken next;
 
-    private JsonInput(String text, boolean isLoose) {
-        source = text;
-        loose = isLoose ? new LooseText(text) : null;
-        reader = new JsonReader(loose == null ? new StringReader(text) : loose);
-        reader.setStrictness(isLoose ? Strictness.LENIENT : Strictness.STRICT);
-    }
-
-    public static JsonInput of(byte[] utf8) throws MalformedInput {
-        return new JsonInput(decoded(utf8), false);
-    }
-
-    /// Also reads single quotes, bare words and comments, unless that changes data: see [LooseText].
-    public static JsonInput loose(byte[] utf8) throws MalformedInput {
-        return new JsonInput(decoded(utf8), true);
-    }
-
-    private static String decoded(byte[] utf8) throws MalformedInput {
+    public JsonInput(byte[] utf8) throws MalformedInput {
         MalformedInput.requireUtf8(utf8, AS_BASE64);
-        return new String(utf8, StandardCharsets.UTF_8);
+        var text = new String(utf8, StandardCharsets.UTF_8);
+        // RFC 8259 lets a parser ignore the mark, and files that were joined have it in later lines.
+        source = text.startsWith("\ufeff") ? text.substring(1) : text;
+        try {
+            parser = PARSERS.createParser(source.toCharArray());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @FunctionalInterface
@@ -70,136 +73,98 @@ public final class JsonInput {
         void read() throws MalformedInput;
     }
 
+    /// Returns the next token, or `NOT_AVAILABLE` at the end of the text.
     public JsonToken peek() throws MalformedInput {
-        return checked(reader::peek);
+        if (next == null) {
+            next = checked(() -> parser.nextToken() == null ? JsonToken.NOT_AVAILABLE : parser.currentToken());
+        }
+        return next;
+    }
+
+    private boolean skips(JsonToken token) throws MalformedInput {
+        boolean found = peek() == token;
+        next = found ? null : next;
+        return found;
     }
 
     /// Reads the object that [#peek] has announced.
     public void object(Field field) throws MalformedInput {
-        var _ = checked(() -> {
-            reader.beginObject();
-            while (reader.hasNext()) {
-                field.read(word(reader.nextName()));
-            }
-            reader.endObject();
-            return this;
-        });
+        next = null;
+        while (!skips(JsonToken.END_OBJECT)) {
+            field.read(word());
+        }
     }
 
     /// Reads the array that [#peek] has announced.
     public void array(Element element) throws MalformedInput {
-        var _ = checked(() -> {
-            reader.beginArray();
-            while (reader.hasNext()) {
-                element.read();
-            }
-            reader.endArray();
-            return this;
-        });
+        next = null;
+        while (!skips(JsonToken.END_ARRAY)) {
+            element.read();
+        }
     }
 
     /// Returns whether the next value is null, and skips it if so.
     public boolean skipsNull() throws MalformedInput {
-        return peek() == JsonToken.NULL
-                && checked(() -> {
-                    reader.nextNull();
-                    if (loose != null) {
-                        loose.checkNull();
-                    }
-                    return true;
-                });
+        return skips(JsonToken.VALUE_NULL);
     }
 
     /// Returns the content of a string, and any other value as JSON without blanks. Numbers keep their digits.
     public String text() throws MalformedInput {
-        return checked(() -> {
-            if (reader.peek() == JsonToken.STRING) {
-                return string(false);
-            }
-            var text = new StringWriter();
-            copy(new JsonWriter(text));
-            return text.toString();
-        });
-    }
-
-    /// Works like [#text] for a value that is ignored or parsed further. An invisible character does no harm there.
-    public String unstoredText() throws MalformedInput {
-        isStored = false;
-        try {
-            return text();
-        } finally {
-            isStored = true;
-        }
+        return peek().isStructStart() ? checked(this::structure) : word();
     }
 
     /// Copies token by token, because a tree would keep only the last of several fields with the same name.
-    private void copy(JsonWriter out) throws IOException, MalformedInput {
-        switch (reader.peek()) {
-            case BEGIN_OBJECT -> {
-                out.beginObject();
-                object(name -> copyInto(checked(() -> out.name(name))));
-                out.endObject();
-            }
-            case BEGIN_ARRAY -> {
-                out.beginArray();
-                array(() -> copyInto(out));
-                out.endArray();
-            }
-            case STRING -> out.value(string(true));
-            case NUMBER -> out.jsonValue(reader.nextString());
-            case BOOLEAN -> out.value(reader.nextBoolean());
-            default -> {
-                if (!skipsNull()) {
-                    throw new EOFException();
-                }
-                out.nullValue();
-            }
-        }
-    }
-
-    private void copyInto(JsonWriter out) throws MalformedInput {
-        var _ = checked(() -> {
-            copy(out);
-            return out;
-        });
+    private String structure() throws IOException, MalformedInput {
+        var text = new StringWriter();
+        var out = new JsonWriter(text);
+        int depth = 0;
+        do {
+            var token = peek();
+            var word = word();
+            depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+            var _ = switch (token) {
+                case START_OBJECT -> out.beginObject();
+                case END_OBJECT -> out.endObject();
+                case START_ARRAY -> out.beginArray();
+                case END_ARRAY -> out.endArray();
+                case FIELD_NAME -> out.name(word);
+                case VALUE_STRING -> out.value(word);
+                default -> out.jsonValue(word);
+            };
+        } while (depth > 0);
+        return text.toString();
     }
 
     /// Reads the next value whole. A tree takes many times the memory of its text.
     public JsonElement tree() throws MalformedInput {
         return switch (peek()) {
-            case BEGIN_OBJECT -> {
+            case START_OBJECT -> {
                 var object = new JsonObject();
                 object(name -> object.add(name, tree()));
                 yield object;
             }
-            case BEGIN_ARRAY -> {
+            case START_ARRAY -> {
                 var array = new JsonArray();
                 array(() -> array.add(tree()));
                 yield array;
             }
-            case STRING -> new JsonPrimitive(text());
-            default -> JsonParser.parseString(text());
+            case VALUE_STRING -> new JsonPrimitive(word());
+            default -> com.google.gson.JsonParser.parseString(word());
         };
     }
 
     public void end() throws MalformedInput {
-        if (peek() != JsonToken.END_DOCUMENT) {
-            throw placed(MalformedInput.notJson("more follows after its end"));
+        if (peek() != JsonToken.NOT_AVAILABLE) {
+            throw fault("is not valid JSON", "more follows after its end");
         }
     }
 
-    private String string(boolean nested) throws IOException, MalformedInput {
-        var text = word(reader.nextString());
-        if (loose != null) {
-            loose.checkString(text, nested);
+    private String word() throws MalformedInput {
+        if (peek() == JsonToken.NOT_AVAILABLE) {
+            throw fault("is not valid JSON", "it is empty");
         }
-        return text;
-    }
-
-    private String word(String text) throws MalformedInput {
-        if (loose != null && isStored) {
-            loose.checkEnds(text);
-        }
+        next = null;
+        var text = checked(parser::getText);
         for (int at = 0; at < text.length(); at++) {
             if (Character.isSurrogate(text.charAt(at)) && !Character.isSupplementaryCodePoint(text.codePointAt(at++))) {
                 throw fault("has half of a surrogate pair", AS_BASE64);
@@ -208,41 +173,43 @@ public final class JsonInput {
         return text;
     }
 
-    /// Returns a fault at the last character that was read.
+    /// Returns a fault at the token that was read last.
     public MalformedInput fault(String problem, String advice) {
         return placed(new MalformedInput(problem, advice));
     }
 
     MalformedInput placed(MalformedInput fault) {
-        return place(1).map(fault::at).orElse(fault);
+        return fault.at(Place.after(source.substring(0, index(parser.currentTokenLocation()))));
     }
 
-    private Optional<MalformedInput.Place> place(int columnsBack) {
-        var place = PLACE.matcher(reader.toString());
-        return place.find()
-                ? Optional.of(new MalformedInput.Place(
-                        Integer.parseInt(place.group(1)), Math.max(1, Integer.parseInt(place.group(2)) - columnsBack)))
-                : Optional.empty();
+    private int index(JsonLocation location) {
+        return Math.clamp(location.getCharOffset(), 0, source.length());
     }
 
     private <T> T checked(Step<T> step) throws MalformedInput {
         try {
             return step.take();
+        } catch (JsonProcessingException e) {
+            int at = index(e.getLocation() == null ? parser.currentLocation() : e.getLocation());
+            char one = at < source.length() ? source.charAt(at) : ' ';
+            var fault = Lookalikes.contains(one)
+                    ? new MalformedInput("has " + Lookalikes.name(one), Lookalikes.remedy(one))
+                    : new MalformedInput(
+                            "is not valid JSON",
+                            FOR_PROGRAMMERS.matcher(e.getOriginalMessage()).replaceFirst(""));
+            throw fault.at(Place.after(source.substring(0, at)));
         } catch (IOException e) {
-            var general = MalformedInput.notJson(cause(e));
-            throw place(0).map(stop -> JsonFlaws.upTo(source, stop).orElse(general.at(stop)))
-                    .orElse(general);
+            throw new UncheckedIOException(e);
         }
     }
 
-    private static String cause(IOException failure) {
-        if (failure instanceof EOFException) {
-            return "it ends too early";
+    /// Gives the parser's buffers back for the next text.
+    @Override
+    public void close() {
+        try {
+            parser.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        var message = PLACE.split(String.valueOf(failure.getMessage()), 2)[0];
-        // Gson's advice is for programmers.
-        return message.startsWith("Use JsonReader")
-                ? "it must be one value, with names and texts in double quotes"
-                : Ascii.toLowerCase(message.replace(" in strict mode", ""));
     }
 }

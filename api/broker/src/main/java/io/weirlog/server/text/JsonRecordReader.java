@@ -1,7 +1,7 @@
 package io.weirlog.server.text;
 
+import com.fasterxml.jackson.core.JsonToken;
 import com.google.gson.JsonPrimitive;
-import com.google.gson.stream.JsonToken;
 import io.weirlog.record.RecordHeader;
 import io.weirlog.server.ServerProblems;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads a record in each form that [JsonRecordWriter] writes, without building a tree.
 ///
-/// A file may do four things that a request may not, because released commands allowed them:
+/// A file may do four things that a request may not:
 ///
 /// | In a file | Result |
 /// |---|---|
@@ -61,7 +61,7 @@ public final class JsonRecordReader {
         private byte @Nullable [] plain;
         private byte @Nullable [] exact;
         private boolean isDecoded;
-        private JsonToken token = JsonToken.NULL;
+        private JsonToken token = JsonToken.VALUE_NULL;
         private String text = "null";
 
         Bytes(String name) {
@@ -73,7 +73,7 @@ public final class JsonRecordReader {
             if (field.equals(name)) {
                 token = in.peek();
                 text = in.skipsNull() ? "null" : in.text();
-                plain = replacing(plain, token == JsonToken.NULL ? null : bytes(field, token, text));
+                plain = replacing(plain, token == JsonToken.VALUE_NULL ? null : bytes(field, token, text));
             } else {
                 exact = replacing(exact, in.skipsNull() ? null : decoded(text(field), field));
             }
@@ -92,7 +92,7 @@ public final class JsonRecordReader {
 
         byte @Nullable [] content() {
             if (isDecoded && named && exact == null) {
-                var json = token == JsonToken.STRING ? new JsonPrimitive(text).toString() : text;
+                var json = token == JsonToken.VALUE_STRING ? new JsonPrimitive(text).toString() : text;
                 return json.getBytes(StandardCharsets.UTF_8);
             }
             return exact == null ? plain : exact;
@@ -112,9 +112,9 @@ public final class JsonRecordReader {
                 case "key", "key_base64" -> key.read(name);
                 case "value", "value_base64" -> value.read(name);
                 case "headers" -> headers = replacing(name, headers, JsonRecordReader.this::headers);
-                case "timestamp" -> timestamp = replacing(name, timestamp, () -> Optional.of(time(in.unstoredText())));
-                case "partition" -> partition = replacing(name, partition, () -> partition(in.unstoredText()));
-                case "topic", "offset" -> in.unstoredText();
+                case "timestamp" -> timestamp = replacing(name, timestamp, () -> Optional.of(time(in.text())));
+                case "partition" -> partition = replacing(name, partition, () -> partition(in.text()));
+                case "topic", "offset" -> in.text();
                 default -> ofDecoding(name);
             }
         }
@@ -124,7 +124,7 @@ public final class JsonRecordReader {
                 throw unknown(name, "key, value, headers, timestamp, topic, partition and offset");
             }
             if (!in.skipsNull()) {
-                in.unstoredText();
+                in.text();
                 key.isDecoded |= name.equals("key_schema_id");
                 value.isDecoded |= name.equals("value_schema_id");
             }
@@ -136,7 +136,7 @@ public final class JsonRecordReader {
                 case "value", "value_base64" -> value.read(name);
                 default -> {
                     doubt(unknown(name, "key and value in a header"));
-                    in.unstoredText();
+                    in.text();
                 }
             }
         }
@@ -173,7 +173,7 @@ public final class JsonRecordReader {
     }
 
     private Optional<List<RecordHeader>> headers() throws MalformedInput {
-        if (in.peek() != JsonToken.BEGIN_ARRAY) {
+        if (in.peek() != JsonToken.START_ARRAY) {
             throw in.fault("has headers that are not an array", "give objects with 'key' and 'value'");
         }
         var headers = new ArrayList<RecordHeader>();
@@ -191,20 +191,20 @@ public final class JsonRecordReader {
     }
 
     private void object(String what, JsonInput.Field field) throws MalformedInput {
-        if (in.peek() != JsonToken.BEGIN_OBJECT) {
+        if (in.peek() != JsonToken.START_OBJECT) {
             throw in.fault("has " + what + " that is not an object", "");
         }
         in.object(field);
     }
 
     private byte[] bytes(String name, JsonToken token, String text) throws MalformedInput {
-        if (token == JsonToken.BEGIN_OBJECT) {
+        if (token == JsonToken.START_OBJECT) {
             var base64 = BASE64_OBJECT.matcher(text);
             if (base64.matches()) {
                 return decoded(base64.group(1), name);
             }
         }
-        if (token != JsonToken.STRING && doubts == null) {
+        if (token != JsonToken.VALUE_STRING && doubts == null) {
             throw in.fault("has an invalid '" + name + "'", "it must be text, {\"base64\": \"…\"} or null");
         }
         return text.getBytes(StandardCharsets.UTF_8);
@@ -212,8 +212,8 @@ public final class JsonRecordReader {
 
     private String text(String name) throws MalformedInput {
         var token = in.peek();
-        boolean scalar = token == JsonToken.NUMBER || token == JsonToken.BOOLEAN;
-        if (token != JsonToken.STRING && !(scalar && doubts != null)) {
+        boolean scalar = token.isNumeric() || token.isBoolean();
+        if (token != JsonToken.VALUE_STRING && !(scalar && doubts != null)) {
             throw in.fault("has an invalid '" + name + "'", "it must be text");
         }
         return in.text();

@@ -12,7 +12,6 @@ public final class MalformedInput extends Exception {
 
     private final String problem;
     private final String advice;
-    private final boolean lacksCause;
     private final transient @Nullable Place place;
 
     /// Lines and columns count from 1, and columns count characters.
@@ -31,19 +30,14 @@ public final class MalformedInput extends Exception {
     /// @param problem a predicate, such as "has no value"
     /// @param advice a cause or a remedy; may be empty
     public MalformedInput(String problem, String advice) {
-        this(problem, advice, false, null);
+        this(problem, advice, null);
     }
 
-    private MalformedInput(String problem, String advice, boolean lacksCause, @Nullable Place place) {
+    private MalformedInput(String problem, String advice, @Nullable Place place) {
         super(problem, null, false, false);
         this.problem = problem;
         this.advice = advice;
-        this.lacksCause = lacksCause;
         this.place = place;
-    }
-
-    static MalformedInput notJson(String advice) {
-        return new MalformedInput("is not valid JSON", advice, true, null);
     }
 
     public static void requireUtf8(byte[] text, String advice) throws MalformedInput {
@@ -55,16 +49,12 @@ public final class MalformedInput extends Exception {
     }
 
     public MalformedInput at(Place where) {
-        return new MalformedInput(problem, advice, lacksCause, where);
+        return new MalformedInput(problem, advice, where);
     }
 
-    public MalformedInput advising(String remedy) {
-        return new MalformedInput(problem, remedy, lacksCause, place);
-    }
-
-    /// Whether the text is only known not to be JSON, and no particular mistake was recognised.
-    public boolean lacksCause() {
-        return lacksCause;
+    /// Returns the fault's line in its text, or 1 if it has no place.
+    public int line() {
+        return place == null ? 1 : place.line;
     }
 
     public String problem() {

@@ -113,14 +113,16 @@ class ConfigFileTest {
 
     @Test
     void anotherEncodingIsNamed() throws IOException {
-        for (var charset : List.of(ISO_8859_1, UTF_16)) {
-            var result = load("node.id: 1\nshards:\u00a01".getBytes(charset));
-            var problem = assertInstanceOf(ConfigResult.Invalid.class, result)
-                    .problems()
-                    .getFirst();
-            assertTrue(problem.message().startsWith("is not UTF-8"), problem::toString);
-            assertEquals(new ConfigOrigin.File(path().toString(), charset.equals(UTF_16) ? 1 : 2), problem.origin());
-        }
+        var result = load("node.id: 1\nshards:\u00a01".getBytes(ISO_8859_1));
+        var problem =
+                assertInstanceOf(ConfigResult.Invalid.class, result).problems().getFirst();
+        assertEquals("has invalid UTF-8: save it as UTF-8", problem.message());
+        assertEquals(new ConfigOrigin.File(path().toString(), 2), problem.origin());
+    }
+
+    @Test
+    void utf16IsRead() throws IOException {
+        assertInstanceOf(ConfigResult.Valid.class, load("node.id: 1\r\nshards: 1".getBytes(UTF_16)));
     }
 
     private ConfigResult load(byte[] content) throws IOException {

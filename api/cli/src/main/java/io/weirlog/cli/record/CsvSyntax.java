@@ -2,11 +2,19 @@ package io.weirlog.cli.record;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.dataformat.csv.CsvFactory;
+import com.fasterxml.jackson.dataformat.csv.CsvParser;
+import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import com.google.common.base.CharMatcher;
+import io.weirlog.cli.support.LineReader;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.server.text.MalformedInput;
 import io.weirlog.server.text.MalformedInput.Place;
-import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,6 +29,14 @@ final class CsvSyntax {
 
     /// Bounds the memory of a row, because even an empty field is an object.
     private static final int COLUMNS_MAX = 100_000;
+
+    /// The reader of lines bounds a row.
+    private static final CsvFactory PARSERS = CsvFactory.builder()
+            .enable(CsvParser.Feature.EMPTY_UNQUOTED_STRING_AS_NULL)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .build())
+            .build();
 
     private static final String FORMULA_STARTS = "=+-@\t\r\n";
     private static final byte ESCAPE = '\'';
@@ -48,28 +64,11 @@ final class CsvSyntax {
 
     /// @param separators the separators that a reader may assume
     static void print(PrintStream out, byte[] bytes, String separators) {
-        if (!needsQuotes(bytes, separators)) {
-            out.write(bytes, 0, bytes.length);
-            return;
-        }
-        out.write('"');
-        for (byte one : bytes) {
-            if (one == '"') {
-                out.write('"');
-            }
-            out.write(one);
-        }
-        out.write('"');
-    }
-
-    private static boolean needsQuotes(byte[] bytes, String separators) {
-        for (byte one : bytes) {
-            if (one == '"' || one == '\n' || one == '\r' || separators.indexOf(one) >= 0) {
-                return true;
-            }
-        }
+        var text = new String(bytes, ISO_8859_1);
         // Without quotes, a blank field would look like an empty line or a null value.
-        return new String(bytes, ISO_8859_1).isBlank();
+        boolean quoted =
+                text.isBlank() || CharMatcher.anyOf("\"\r\n" + separators).matchesAnyOf(text);
+        out.writeBytes(quoted ? ('"' + text.replace("\"", "\"\"") + '"').getBytes(ISO_8859_1) : bytes);
     }
 
     /// Returns whether a spreadsheet may take a field, or a part of it, for a formula.
@@ -109,49 +108,32 @@ final class CsvSyntax {
                 .getBytes(ISO_8859_1);
     }
 
-    /// Splits a row, which may end in a carriage return.
+    /// Splits a row, which may end in a carriage return. Each byte passes as one character, so binary fields stay
+    /// whole.
     static List<Field> fields(byte[] row, char separator) throws MalformedInput {
         int end = row.length > 0 && row[row.length - 1] == '\r' ? row.length - 1 : row.length;
         var fields = new ArrayList<Field>();
-        int at = 0;
-        while (true) {
-            var field = new ByteArrayOutputStream();
-            int offset = at;
-            boolean quoted = at < end && row[at] == '"';
-            at = quoted ? quoted(row, at + 1, end, field) : plain(row, at, end, separator, field);
-            fields.add(new Field(quoted || field.size() > 0 ? field.toByteArray() : null, offset));
-            if (at == end) {
-                return fields;
-            }
-            if (fields.size() == COLUMNS_MAX) {
-                throw new MalformedInput("has more than " + Quantities.count(COLUMNS_MAX, "column"), "");
-            }
-            if (row[at] != separator) {
-                throw new MalformedInput("has text after a closing quote", "").at(Place.of(row, at));
-            }
-            at++;
-        }
-    }
-
-    private static int plain(byte[] row, int from, int end, char separator, ByteArrayOutputStream field) {
-        int at = from;
-        while (at < end && row[at] != separator) {
-            field.write(row[at++]);
-        }
-        return at;
-    }
-
-    private static int quoted(byte[] row, int from, int end, ByteArrayOutputStream field) throws MalformedInput {
-        for (int at = from; at < end; at++) {
-            if (row[at] == '"') {
-                if (at + 1 == end || row[at + 1] != '"') {
-                    return at + 1;
+        try (var parser = PARSERS.createParser(new String(row, 0, end, ISO_8859_1))) {
+            parser.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator));
+            parser.nextToken();
+            while (parser.nextToken().isScalarValue()) {
+                if (fields.size() == COLUMNS_MAX) {
+                    throw new MalformedInput("has more than " + Quantities.count(COLUMNS_MAX, "column"), "");
                 }
-                at++;
+                var text = parser.getValueAsString();
+                int offset = Math.clamp(parser.currentTokenLocation().getCharOffset(), 0, end);
+                fields.add(new Field(text == null ? null : text.getBytes(ISO_8859_1), offset));
             }
-            field.write(row[at]);
+            if (parser.nextToken() != null) {
+                throw new MalformedInput("has a carriage return outside of quotes", LineReader.TO_LINE_FEEDS);
+            }
+            return fields;
+        } catch (JsonProcessingException e) {
+            throw new MalformedInput("is not valid CSV", e.getOriginalMessage())
+                    .at(Place.of(row, Math.clamp(e.getLocation().getCharOffset(), 0, end)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        throw new MalformedInput("has a quote that is not closed", "").at(Place.of(row, from - 1));
     }
 
     /// Counts the separators of one kind outside quotes.

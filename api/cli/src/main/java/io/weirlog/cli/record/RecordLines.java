@@ -1,14 +1,20 @@
 package io.weirlog.cli.record;
 
+import com.fasterxml.jackson.core.JsonToken;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.LineReader;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.server.text.GivenRecord;
+import io.weirlog.server.text.JsonInput;
+import io.weirlog.server.text.JsonRecordReader;
 import io.weirlog.server.text.MalformedInput;
+import io.weirlog.server.text.TextFiles;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -19,6 +25,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.apache.commons.io.ByteOrderMark;
 import org.jspecify.annotations.Nullable;
 
 /// Converts input lines to records. Input that is skipped or doubtful gets a note, once for each kind.
@@ -26,7 +33,6 @@ public final class RecordLines {
     static final int LINE_BYTES_MAX = 32 * 1024 * 1024;
     static final String TO_UTF_8 = "if it is text, convert it first, for example with iconv -f WINDOWS-1252 -t UTF-8";
 
-    private static final byte[] BYTE_ORDER_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
     /// Matches Excel's `sep=` line.
     private static final Pattern SEPARATOR_LINE = Pattern.compile("\"?sep=(.)\"?\\r?");
     private static final Pattern BARE_LINE = Pattern.compile("[\\s" + CsvSyntax.SEPARATORS + "]*");
@@ -73,8 +79,8 @@ public final class RecordLines {
     }
 
     /// Cuts the input into lines. In CSV a line feed between quotes belongs to its line.
-    public LineReader lines(InputStream input) {
-        return new LineReader(keepsAllBytes() ? input : new Utf16Input(input), LINE_BYTES_MAX, flags.hasHeader());
+    public LineReader lines(InputStream input) throws IOException {
+        return new LineReader(keepsAllBytes() ? input : TextFiles.utf8(input), LINE_BYTES_MAX, flags.hasHeader());
     }
 
     /// Returns a line's record, or empty for a line without one, such as a header.
@@ -142,11 +148,24 @@ public final class RecordLines {
     }
 
     private GivenRecord json(byte[] line, long number) throws MalformedInput, CommandFailed {
-        var parsed = JsonLine.parse(line, flags.keepPartitions());
-        for (var doubt : parsed.doubts()) {
-            note(doubt.problem(), doubt.inLine(number));
+        try (var in = new JsonInput(line)) {
+            if (in.peek() != JsonToken.START_OBJECT || isOpeningBrace(line)) {
+                throw in.fault("is not a JSON object", "each line must be a complete object");
+            }
+            var doubts = new ArrayList<MalformedInput>();
+            var record = JsonRecordReader.ofFile(in, flags.keepPartitions(), doubts::add)
+                    .record();
+            in.end();
+            for (var doubt : doubts) {
+                note(doubt.problem(), doubt.inLine(number));
+            }
+            return record;
         }
-        return parsed.record();
+    }
+
+    /// Indented JSON begins with such a line.
+    private static boolean isOpeningBrace(byte[] line) {
+        return new String(line, StandardCharsets.ISO_8859_1).strip().equals("{");
     }
 
     private Optional<GivenRecord> row(byte[] line, long number) throws MalformedInput, CommandFailed {
@@ -219,7 +238,7 @@ public final class RecordLines {
         return new String(line, StandardCharsets.ISO_8859_1).isBlank();
     }
 
-    /// Strips a byte order mark or carriage return where the format allows that.
+    /// Strips a carriage return where the format allows that.
     private byte[] plain(byte[] line, long number) throws CommandFailed {
         if (keepsAllBytes()) {
             var unseen = number == 1 ? unseen(line) : Optional.<String>empty();
@@ -228,14 +247,7 @@ public final class RecordLines {
             }
             return line;
         }
-        int from = number == 1 && isMarked(line) ? BYTE_ORDER_MARK.length : 0;
-        int to = removesReturns() && endsWithReturn(line) ? line.length - 1 : line.length;
-        return from == 0 && to == line.length ? line : Arrays.copyOfRange(line, from, Math.max(from, to));
-    }
-
-    private static boolean isMarked(byte[] line) {
-        int length = BYTE_ORDER_MARK.length;
-        return line.length >= length && Arrays.equals(line, 0, length, BYTE_ORDER_MARK, 0, length);
+        return removesReturns() && endsWithReturn(line) ? Arrays.copyOf(line, line.length - 1) : line;
     }
 
     private static boolean endsWithReturn(byte[] line) {
@@ -249,10 +261,12 @@ public final class RecordLines {
 
     /// Returns a notice if the first line has an invisible byte order mark or carriage return.
     private static Optional<String> unseen(byte[] line) {
-        if (Utf16Input.isMarked(line)) {
+        var start =
+                new String(line, StandardCharsets.ISO_8859_1).chars().limit(3).toArray();
+        if (ByteOrderMark.UTF_16LE.matches(start) || ByteOrderMark.UTF_16BE.matches(start)) {
             return Optional.of("the input is UTF-16, and its bytes are kept; --crlf converts it to UTF-8");
         }
-        if (isMarked(line)) {
+        if (ByteOrderMark.UTF_8.matches(start)) {
             return Optional.of("the input begins with a byte order mark, which is kept; --crlf removes it");
         }
         if (!endsWithReturn(line)) {

@@ -5,15 +5,13 @@ import io.weirlog.client.WeirlogException;
 import io.weirlog.schemas.SchemaException;
 import io.weirlog.schemas.SchemaLimits;
 import io.weirlog.server.text.MalformedInput;
+import io.weirlog.server.text.TextFiles;
 import io.weirlog.v1.SchemaDefinition;
 import io.weirlog.v1.SchemaError;
 import io.weirlog.v1.SchemaReference;
 import io.weirlog.v1.SchemaType;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -166,24 +164,16 @@ final class SchemaFile {
         }
     }
 
-    /// Accepts UTF-8, and UTF-16 with its mark. Line endings are unified, because only a line feed ends a comment.
-    private static String text(byte[] bytes, String name) throws CommandFailed {
-        var start = new String(bytes, 0, Math.min(2, bytes.length), StandardCharsets.ISO_8859_1);
-        var isUtf16 = start.equals("\u00ff\u00fe") || start.equals("\u00fe\u00ff");
+    /// Line endings are unified, because only a line feed ends a comment.
+    private static String text(byte[] bytes, String name) throws IOException, CommandFailed {
         try {
-            if (!isUtf16) {
-                MalformedInput.requireUtf8(bytes, "save it as UTF-8");
-            }
-            var decoder = (isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).newDecoder();
-            var text = decoder.decode(ByteBuffer.wrap(bytes)).toString();
+            var text = TextFiles.text(bytes);
             if (text.indexOf(0) >= 0) {
                 throw new CommandFailed(name + " has zero bytes: it must be text, saved as UTF-8");
             }
-            return text.replaceFirst("^\ufeff", "").replaceAll("\r\n?", "\n");
+            return text.replaceAll("\r\n?", "\n");
         } catch (MalformedInput fault) {
             throw new CommandFailed(fault.in(name));
-        } catch (CharacterCodingException e) {
-            throw new CommandFailed(name + " is not valid UTF-16: save it as UTF-8", e);
         }
     }
 }

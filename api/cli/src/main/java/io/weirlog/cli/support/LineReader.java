@@ -3,6 +3,7 @@ package io.weirlog.cli.support;
 import io.weirlog.server.config.Units;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -77,11 +78,19 @@ public final class LineReader {
                 makeRoom();
                 searched = limit;
             }
-            int count = input.read(buffer, limit, buffer.length - limit);
+            int count = fill();
             if (count < 0) {
                 return lineStart == limit ? Optional.empty() : Optional.of(take(limit, limit));
             }
             limit += count;
+        }
+    }
+
+    private int fill() throws IOException {
+        try {
+            return input.read(buffer, limit, buffer.length - limit);
+        } catch (CharacterCodingException e) {
+            throw new IOException("line " + (lines + 1) + " or a later one is not valid UTF-16", e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.weirlog.cli.support;
 
+import io.weirlog.server.text.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -7,13 +8,11 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 
 /// Reads a password or token from the first line of a file or stream. Whitespace is kept, but the line terminator and a
 /// byte order mark are removed.
 public final class SecretLine {
     private static final int BYTES_MAX = 16 * 1024;
-    private static final byte[] BYTE_ORDER_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
 
     private SecretLine() {}
 
@@ -26,17 +25,13 @@ public final class SecretLine {
 
     /// @param what the secret's name, for error messages
     public static char[] read(InputStream input, String what) throws IOException {
-        byte[] line = new LineReader(input, BYTES_MAX).next().orElse(new byte[0]);
-        int start = line.length >= BYTE_ORDER_MARK.length
-                        && Arrays.equals(line, 0, BYTE_ORDER_MARK.length, BYTE_ORDER_MARK, 0, BYTE_ORDER_MARK.length)
-                ? BYTE_ORDER_MARK.length
-                : 0;
-        int end = line.length > start && line[line.length - 1] == '\r' ? line.length - 1 : line.length;
-        if (end == start) {
+        byte[] line = new LineReader(TextFiles.utf8(input), BYTES_MAX).next().orElse(new byte[0]);
+        int end = line.length > 0 && line[line.length - 1] == '\r' ? line.length - 1 : line.length;
+        if (end == 0) {
             throw new IOException(what + " is empty: only the first line is read");
         }
         try {
-            var decoded = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(line, start, end - start));
+            var decoded = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(line, 0, end));
             var secret = new char[decoded.remaining()];
             decoded.get(secret);
             return secret;

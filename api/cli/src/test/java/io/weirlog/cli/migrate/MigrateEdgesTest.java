@@ -217,8 +217,12 @@ class MigrateEdgesTest {
     void anyPropertiesFileOfKafkaIsRead(@TempDir Path folder) throws Exception {
         fill("configured");
         for (var line : List.of("request.timeout.ms=60000", "default.api.timeout.ms=15000", "# M\u00fcller")) {
-            var file = Files.writeString(folder.resolve("client.properties"), line, ISO_8859_1);
+            var file = Files.writeString(folder.resolve("client.properties"), line);
             migrate(0, "configured", "--dry-run", "--from-config", file.toString());
         }
+        var latin = Files.writeString(folder.resolve("latin.properties"), "# M\u00fcller", ISO_8859_1);
+        var refusal = migrate(1, "configured", "--dry-run", "--from-config", latin.toString())
+                .err();
+        assertTrue(refusal.contains("has invalid UTF-8 at line 1, column 4: save it as UTF-8"), refusal);
     }
 }

@@ -141,7 +141,7 @@ class InputFilesTest {
     void returnsEndLinesOnlyWhereTheFirstLineEndsSo() throws Exception {
         assertEquals(List.of("null=a\rb", "null=c"), read("value\r\"a\rb\"\rc\r", "csv"));
         sent.clear();
-        assertEquals(List.of("null=a\rb"), read("value\r\na\rb\r\n", "csv"));
+        assertRefused("line 2 has a carriage return outside of quotes", "value\r\na\rb\r\n", "csv");
     }
 
     @Test
@@ -231,7 +231,7 @@ class InputFilesTest {
     @Test
     void jsonThatIsNotByLinesIsToldSo() {
         assertTrue(refusal("{\r\n \"value\": \"a\"\r\n}\n", "json").contains("each line must be a complete object"));
-        assertTrue(refusal("[{\"value\":\"a\"}]\n", "json").contains("each line must be one"));
+        assertTrue(refusal("[{\"value\":\"a\"}]\n", "json").contains("each line must be a complete object"));
     }
 
     @Test
@@ -251,37 +251,49 @@ class InputFilesTest {
     /// `~` stands for a no-break space.
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            `// exported today`            | a comment at column 1: remove it
-            `  # it's the second part`     | a comment at column 3
-            `/* {"value":1} */`            | a comment at column 1
-            `{"value":"#\\\"//" # "key":1}` | a comment at column 18
-            `{"value":1,}`                 | a comma after the last field at column 11
             `~{"value":1}`                 | the character U+00A0 (no-break space) at column 1: replace it
             `{"key":"~",~"value":1}`       | the character U+00A0 (no-break space) at column 12
             `{"value":~"a"}`               | the character U+00A0 (no-break space) at column 10
             `{"value":12~}`                | the character U+00A0 (no-break space) at column 12
             `{"value":1}~`                 | the character U+00A0 (no-break space) at column 12
-            `{'value':{~'a':1}}`           | the character U+00A0 (no-break space) at column 11
             `{\u201cvalue\u201d:1}`        | the character U+201C (left double quotation mark) at column 2
             """)
     void refusedJsonNamesItsCause(String line, String cause) {
         assertRefused("line 2 has " + cause, "{\"value\":0}\n" + line.replace('~', '\u00a0'), "json");
     }
 
-    /// Version 0.4.0 stores these lines rightly, so scripts may rely on them.
-    @Test
-    void anInvisibleCharacterThatChangesNoDataGetsOnlyANote() throws Exception {
-        var line = "{\"topic\":\u00a0\"t\",\"offset\":\u00a05,\"partition\":\u00a01,\"value\":\"a\"}";
-        assertEquals(List.of("null=a"), read(line, "json"));
-        assertTrue(notes.getFirst().startsWith("line 1 has the character U+00A0"), notes::toString);
-        assertRefused("--strict stops at this note", line, "json --strict");
-        assertEquals(List.of("null=a\u200e"), read("{value:a\u200e}", "json"));
+    /// A lenient parser would change some of these, such as `None` into a string.
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            `// exported today`   | 1: Unexpected character ('/' (code 47)): maybe a (non-standard) comment?;
+            `{"value":1} // seen` | 13: Unexpected character ('/'
+            `{"value":1,}`        | 12: Unexpected character ('}'
+            `{'value':1}`         | 2: Unexpected character (''' (code 39)): was expecting double-quote
+            `{value:1}`           | 2: Unexpected character ('v'
+            `{"value":{"t":NaN}}` | 18: Non-standard token 'NaN';
+            `{"value":None}`      | 10: Unrecognized token 'None'
+            `{"value":[.5]}`      | 11: Unexpected character ('.'
+            `{"value":[1,]}`      | 13: Unexpected character (']'
+            `{"value":[1}`        | 12: Unexpected close marker '}': expected ']';
+            `{"value":1`          | 11: Unexpected end-of-input: expected close marker for Object;
+            `{"value":1}{}`       | 12: more follows after its end
+            """)
+    void onlyStrictJsonIsRead(String line, String cause) {
+        assertRefused("line 1 is not valid JSON at column " + cause, line, "json");
+        assertEquals(List.of(), sent);
     }
 
     @Test
-    void aCommentBesideAnObjectIsNamedInItsNote() throws Exception {
-        assertEquals(List.of("null=1"), read("{\"value\":1} // checked", "json"));
-        assertTrue(notes.getFirst().startsWith("line 1 has a comment at column 13"), notes::toString);
+    void nestingIsBoundedButLengthsAreNot() throws Exception {
+        var message = refusal("{\"value\":" + "[".repeat(100_000), "json");
+        assertTrue(message.contains("nesting depth (256) exceeds the maximum allowed;"), message);
+        var value = "{\"" + "n".repeat(60_000) + "\":" + "1".repeat(2_000) + "}";
+        assertEquals(List.of("null=" + value), read("\ufeff{\"value\":" + value + "}", "json"));
+    }
+
+    @Test
+    void filesThatWereJoinedMayHaveSeveralMarks() throws Exception {
+        assertEquals(List.of("null=1", "null=1"), read("\ufeff{\"value\":1}\n".repeat(2), "json"));
     }
 
     @Test
@@ -326,28 +338,21 @@ class InputFilesTest {
             assertEquals(List.of("null=a"), read("\ufeff{\"value\":\"a\"}\r\n".getBytes(charset), "json"));
             assertEquals(List.of("null=a"), read("\ufeffa\r\n".getBytes(charset), "text --crlf"));
             var cut = refusal(Arrays.copyOf(table, table.length - 1), "csv");
-            assertTrue(cut.startsWith("line 2 is not valid UTF-16"), cut);
+            assertTrue(cut.startsWith("line 2 or a later one is not valid UTF-16"), cut);
         }
     }
 
     @Test
     void jsonThatWouldChangeIsRefused() {
-        assertRefused("line 1 has the word NaN at column 15", "{\"value\":{\"t\":NaN}}", "json");
-        assertRefused("line 2 has the word None at column 10", "\n{'value':None}", "json");
-        assertRefused("line 1 has the word .5 at column 11", "{\"value\":[.5]}", "json");
-        assertRefused("line 1 has an empty element at column 13", "{\"value\":[1,]}", "json");
-        assertRefused("line 1 has half of a surrogate pair at column 17", "{\"value\":\"\\ud83d\"}", "json");
+        assertRefused("line 1 has half of a surrogate pair at column 10", "{\"value\":\"\\ud83d\"}", "json");
         assertRefused("line 1 has half of a surrogate pair", "{\"value\":[\"\\ud83d\"]}", "json");
-        assertRefused("line 1 has an unknown field at column 8: there is no field 'Value'", "{\"Value\":1}", "json");
+        assertRefused("line 1 has an unknown field at column 2: there is no field 'Value'", "{\"Value\":1}", "json");
         assertEquals(List.of(), sent);
     }
 
-    /// Scripts rely on these.
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "{'key':'ann','value':null}",
-                "{key:ann,value:null}",
                 "{\"key\":\"ann\"}",
                 "{\"key\":\"bob\",\"value\":null,\"key\":\"ann\"}",
                 "{\"key_base64\":\"YW5u\",\"key\":\"bob\",\"value\":null}",
@@ -373,11 +378,6 @@ class InputFilesTest {
     }
 
     @Test
-    void bareWordsWithoutADigitBeforeTheExponentAreText() throws Exception {
-        assertEquals(List.of("null=[\"e4\",\"-\",\".\"]"), read("{value:[e4,-,.]}", "json"));
-    }
-
-    @Test
     void valuesThatAreNoTextAreStoredAsJson() throws Exception {
         assertEquals(
                 List.of("12345678901234567890123={\"a\":1.10,\"a\":[true,null,\"None\"]}"),
@@ -385,7 +385,6 @@ class InputFilesTest {
                         "{\"key\":12345678901234567890123,\"value\":{\"a\": 1.10, \"a\": [true, null, \"None\"]}}",
                         "json"));
         assertEquals(List.of(), notes);
-        assertEquals(List.of("None=[null,\"NaN\"]"), read("{'key':'None','value':[null,'NaN']}", "json"));
     }
 
     @Test
@@ -442,6 +441,8 @@ class InputFilesTest {
     @Test
     void linesWithinQuotesCount() {
         assertRefused(
-                "line 5 has text after a closing quote at column 4", "key,value\na,\"b\nc\"\nd,\"e\n\u00e9f\"g", "csv");
+                "line 5 is not valid CSV at column 4: Unexpected character ('g'",
+                "key,value\na,\"b\nc\"\nd,\"e\n\u00e9f\"g",
+                "csv");
     }
 }

@@ -402,7 +402,7 @@ class RecordEdgesTest {
     void rowsThatAreNoneAreRefused() {
         assertTrue(run("name,price\n", "produce T --format csv").err().contains("line 1 has a column 'name'"));
         assertTrue(run("key,value\na\n", "produce T --format csv").err().contains("line 2 has 1 column"));
-        assertTrue(run("value\n\"a\n", "produce T --format csv").err().contains("quote that is not closed"));
+        assertTrue(run("value\n\"a\n", "produce T --format csv").err().contains("Missing closing quote"));
         assertEquals(List.of(), values());
     }
 

@@ -98,12 +98,14 @@ class KafkaKeysTest {
     @Test
     void encodingsAndLineEndsChangeNothing() throws IOException {
         var saved = "\uFEFF" + BROKER.replace("\n", " \r\n\r\n");
-        for (var file : List.of(
-                saved.getBytes(StandardCharsets.UTF_8),
-                saved.getBytes(StandardCharsets.UTF_16LE),
-                BROKER.getBytes(StandardCharsets.ISO_8859_1))) {
+        for (var file : List.of(saved.getBytes(StandardCharsets.UTF_8), saved.getBytes(StandardCharsets.UTF_16LE))) {
             assertEquals(convert(BROKER).yaml(), new KafkaConversion(file).yaml());
         }
+        var latin = ("# M\u00fcller\n" + BROKER).getBytes(StandardCharsets.ISO_8859_1);
+        assertEquals(
+                "it has invalid UTF-8 at line 1, column 4: save it as UTF-8",
+                assertThrows(IllegalArgumentException.class, () -> new KafkaConversion(latin))
+                        .getMessage());
     }
 
     @Test

@@ -1,9 +1,9 @@
 package io.weirlog.server.http;
 
+import com.fasterxml.jackson.core.JsonToken;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.stream.JsonToken;
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.weirlog.server.text.JsonInput;
@@ -53,9 +53,8 @@ record RequestBody(JsonElement fields, RecordList records) {
                         413,
                         "a request over HTTP has at most " + BYTES_MAX + " bytes: send less at once, or use gRPC"));
         memory.take((long) COPIES * body.size() + (hasRecords ? RECORD_VALUE_BYTES : TREE_VALUE_BYTES) * values(body));
-        try {
-            var in = JsonInput.of(body.toByteArray());
-            var read = hasRecords && in.peek() == JsonToken.BEGIN_OBJECT
+        try (var in = new JsonInput(body.toByteArray())) {
+            var read = hasRecords && in.peek() == JsonToken.START_OBJECT
                     ? fieldsAndRecords(in)
                     : new RequestBody(in.tree(), RecordList.getDefaultInstance());
             in.end();
@@ -89,7 +88,7 @@ record RequestBody(JsonElement fields, RecordList records) {
             if (name.equals(RECORDS) && fields.has(name)) {
                 throw in.fault("has 'records' twice", "one of them would be lost");
             }
-            if (name.equals(RECORDS) && in.peek() == JsonToken.BEGIN_ARRAY) {
+            if (name.equals(RECORDS) && in.peek() == JsonToken.START_ARRAY) {
                 in.array(() -> records.addRecords(RecordsJson.message(reader.record())));
                 fields.add(name, new JsonArray());
             } else {

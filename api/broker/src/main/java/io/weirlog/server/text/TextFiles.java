@@ -1,0 +1,43 @@
+package io.weirlog.server.text;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
+import org.apache.commons.io.input.ReaderInputStream;
+
+/// Reads text as editors and shells save it: in UTF-8, or in UTF-16 with a byte order mark.
+public final class TextFiles {
+    private TextFiles() {}
+
+    /// Returns the input without its mark, and converts UTF-16 to UTF-8. Other bytes pass unchanged. Reading invalid
+    /// UTF-16 throws a [CharacterCodingException].
+    public static InputStream utf8(InputStream input) throws IOException {
+        var marked = BOMInputStream.builder()
+                .setInputStream(input)
+                .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+                .get();
+        if (!marked.hasBOM() || marked.hasBOM(ByteOrderMark.UTF_8)) {
+            return marked;
+        }
+        var reader = new InputStreamReader(
+                marked, Charset.forName(marked.getBOMCharsetName()).newDecoder());
+        return ReaderInputStream.builder().setReader(reader).setCharset(UTF_8).get();
+    }
+
+    public static String text(byte[] file) throws IOException, MalformedInput {
+        try {
+            var bytes = utf8(new ByteArrayInputStream(file)).readAllBytes();
+            MalformedInput.requireUtf8(bytes, "save it as UTF-8");
+            return new String(bytes, UTF_8);
+        } catch (CharacterCodingException _) {
+            throw new MalformedInput("is not valid UTF-16", "save it as UTF-8");
+        }
+    }
+}
