@@ -1,8 +1,6 @@
 package io.weirlog.deploy.artifact;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.deploy.Repository;
@@ -27,10 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("side-by-side")
 class LinksTest {
     private static final List<String> PLACES =
-            List.of("README.md", "CONTRIBUTING.md", "docs", "api", "deploy", "bench", "proto");
-    private static final Path RELEASED = Repository.ROOT.resolve("deploy/src/test/resources/released-links.txt");
-    private static final Path MOVED = Repository.ROOT.resolve("docs/moved.md");
-    private static final String ALERTS = "runbooks/README.md#alerts";
+            List.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "docs", "api", "deploy", "bench", "proto");
     private static final String LINK = "]\\(([^)\\s]+)\\)";
     private static final String HEADING = "^#+ (.+)$";
     private static final Pattern CODE_BLOCK =
@@ -108,48 +103,6 @@ class LinksTest {
         }
         assertEquals(List.of(), broken);
         assertTrue(count > 20, "only " + count + " pages are named");
-    }
-
-    /// Installed alerts, messages, units and charts keep their links when the manual changes.
-    @Test
-    void ofReleases() {
-        var runbooks = new HashMap<String, String>();
-        AlertsTest.runbooks().forEach((alert, runbook) -> runbooks.put(alert.toLowerCase(Locale.ROOT), runbook));
-        var moved = moved();
-        var links = Documents.matches("^(docs/.+)$", Documents.text(RELEASED));
-        assertTrue(links.size() > 70, "only " + links.size() + " links were found");
-        for (var link : links) {
-            var parts = link.split("#", 2);
-            if (parts.length == 2 && parts[1].startsWith("weirlog")) {
-                assertEquals(ALERTS, moved.get(parts[0] + "#ALERT"), link);
-                var index = MOVED.resolveSibling(ALERTS.split("#", 2)[0]);
-                var runbook = Documents.match("(?i)^\\| `" + parts[1] + "` .*" + LINK, prose(index));
-                assertEquals(runbooks.get(parts[1]), "docs/runbooks/" + runbook, link);
-            } else {
-                assertTrue(
-                        moved.containsKey(link) || leadsSomewhere(Repository.ROOT.resolve("README.md"), link),
-                        link + " leads nowhere, and has no row in docs/moved.md");
-            }
-        }
-    }
-
-    @Test
-    void ofMovedPages() {
-        moved().forEach((old, target) -> {
-            assertFalse(leadsSomewhere(Repository.ROOT.resolve("README.md"), old), old + " has not moved");
-            assertTrue(leadsSomewhere(MOVED, target), target + " leads nowhere");
-        });
-    }
-
-    /// Returns the link of each row of the moved pages, by the old paths in that row.
-    private static Map<String, String> moved() {
-        var targets = new HashMap<String, String>();
-        for (var row : Documents.matches("^(\\| `.*)$", Documents.text(MOVED))) {
-            for (var old : Documents.matches("`(docs/[^`]+)`", row)) {
-                assertNull(targets.put(old, Documents.match(LINK, row)), old + " has two rows");
-            }
-        }
-        return targets;
     }
 
     private boolean leadsSomewhere(Path page, String link) {

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The manual describes today's product. Feature levels and older versions belong on the page about upgrading and in
-/// the internals.
+/// The manual describes today's product. Feature levels and older versions belong in the changelog, on the page about
+/// upgrading, and in the internals.
 @Tag("side-by-side")
 class OlderVersionsTest {
     private static final int MOST_SENTENCES = 10;
@@ -31,9 +31,9 @@ class OlderVersionsTest {
     private static final Pattern LEVEL = Pattern.compile("(?i)\\bfeature levels?\\b|(?<!compression )\\blevels? \\d");
 
     /// A number with only two parts is a version if a word before it says so, and no unit follows it.
-    private static final Pattern RELEASE = Pattern.compile("(?i)(?<![\\d.])0\\.[1-4]\\.0(?!\\.?\\d)"
-            + "|\\bbefore 0\\.5\\.0"
-            + "|\\b(weirlog|version|release|chart|image|node|broker|client|pod)s? (of |before )?0\\.[1-4]"
+    private static final Pattern RELEASE = Pattern.compile("(?i)(?<![\\d.])0\\.[1-6]\\.0(?!\\.?\\d)"
+            + "|\\bbefore 0\\.7\\.0"
+            + "|\\b(weirlog|version|release|chart|image|node|broker|client|pod)s? (of |before )?0\\.[1-6]"
             + "(?!\\.?\\d| ?(m?s|%|[KMG]i?B)(?!\\w))");
 
     private static final Pattern OLDER = Pattern.compile(
@@ -62,7 +62,7 @@ class OlderVersionsTest {
         assertTrue(
                 found.size() <= MOST_SENTENCES,
                 () -> found.size() + " sentences name a feature level or an older version. Move their facts to"
-                        + " docs/guides/upgrading.md:\n" + String.join("\n", found));
+                        + " CHANGELOG.md:\n" + String.join("\n", found));
     }
 
     @Test
@@ -76,7 +76,7 @@ class OlderVersionsTest {
                         "Older brokers ignore it.")
                 .forEach(sentence -> assertTrue(namesLevelOrVersion(sentence), sentence));
         List.of(
-                        "Install weirlog-0.5.0.tgz.",
+                        "Install weirlog-0.7.0.tgz.",
                         "It listens on 10.0.1.0.",
                         "That costs a client 0.3 s.",
                         "Set the log level or the compatibility level.",
