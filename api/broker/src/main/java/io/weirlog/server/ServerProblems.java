@@ -352,11 +352,15 @@ public final class ServerProblems {
     /// Returns the error of a broker that does not serve yet. It has the reason of a stopping broker, because released
     /// clients know that one as a cause to try another broker.
     public static Problem starting() {
+        return starting("it waits for a majority of the controllers, or recovers its partitions;"
+                + " try again, and if this lasts, its log says which");
+    }
+
+    public static Problem starting(String why) {
         return retryable(Problems.problem(
                 Status.Code.UNAVAILABLE,
                 ErrorReason.ERROR_REASON_SHUTTING_DOWN,
-                "the broker is starting: it waits for a majority of the controllers, or recovers its partitions;"
-                        + " try again, and if this lasts, its log says which",
+                "the broker is starting: " + why,
                 Map.of(Problems.OUTCOME_KEY, "NOT_APPENDED")));
     }
 

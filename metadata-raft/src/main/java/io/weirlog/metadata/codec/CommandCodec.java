@@ -87,6 +87,9 @@ public final class CommandCodec {
             case MetadataCommand.RegisterRoom(var _, var node, var room) ->
                 record.setRegisterRoom(NodeCodec.encoded(node, room));
             case UnregisterController unregister -> record.setUnregisterController(NodeCodec.encoded(unregister));
+            case MetadataCommand.FinalizeWithRenames level ->
+                record.setFinalizeWithRenames(
+                        FinalizeFeatureLevelRecord.newBuilder().setLevel(level.level()));
             case FinalizeFeatureLevel level ->
                 record.setFinalizeFeatureLevel(
                         FinalizeFeatureLevelRecord.newBuilder().setLevel(level.level()));
@@ -141,6 +144,9 @@ public final class CommandCodec {
             case REGISTER_CONTROLLER -> NodeCodec.decoded(requestId, record.getRegisterController());
             case REGISTER_ROOM -> NodeCodec.decoded(requestId, record.getRegisterRoom());
             case UNREGISTER_CONTROLLER -> NodeCodec.decoded(requestId, record.getUnregisterController());
+            case FINALIZE_WITH_RENAMES ->
+                new MetadataCommand.FinalizeWithRenames(
+                        requestId, record.getFinalizeWithRenames().getLevel());
             case FINALIZE_FEATURE_LEVEL ->
                 new FinalizeFeatureLevel(
                         requestId, record.getFinalizeFeatureLevel().getLevel());

@@ -15,6 +15,7 @@ import io.weirlog.storage.v1.PartitionsCreatedEventRecord;
 import io.weirlog.storage.v1.ProducerIdsAllocatedEventRecord;
 import io.weirlog.storage.v1.TopicConfigsChangedEventRecord;
 import io.weirlog.storage.v1.TopicDeletedEventRecord;
+import io.weirlog.storage.v1.TopicRenamedEventRecord;
 import java.util.ArrayList;
 import java.util.Optional;
 
@@ -31,6 +32,10 @@ public final class EventCodec {
             case MetadataEvent.TopicCreated(var topic) -> record.setTopicCreated(ImageCodec.record(topic));
             case MetadataEvent.TopicDeleted(var id, var name) ->
                 record.setTopicDeleted(TopicDeletedEventRecord.newBuilder()
+                        .setTopicId(Fields.bytes(id.value()))
+                        .setName(name));
+            case MetadataEvent.TopicRenamed(var id, var name) ->
+                record.setTopicRenamed(TopicRenamedEventRecord.newBuilder()
                         .setTopicId(Fields.bytes(id.value()))
                         .setName(name));
             case MetadataEvent.PartitionsCreated created -> record.setPartitionsCreated(encoded(created));
@@ -120,6 +125,10 @@ public final class EventCodec {
             case PRODUCER_IDS_ALLOCATED ->
                 new MetadataEvent.ProducerIdsAllocated(
                         record.getProducerIdsAllocated().getNextProducerId());
+            case TOPIC_RENAMED ->
+                new MetadataEvent.TopicRenamed(
+                        Fields.topicId(record.getTopicRenamed().getTopicId()),
+                        record.getTopicRenamed().getName());
             case PARTITION_CHANGED -> decoded(record.getPartitionChanged());
             case PARTITIONS_CREATED -> decoded(record.getPartitionsCreated());
             case TOPIC_CONFIGS_CHANGED ->

@@ -314,6 +314,9 @@ public sealed interface MetadataCommand {
     /// Raises the cluster's feature level irreversibly. All nodes must support the new level.
     record FinalizeFeatureLevel(RequestId requestId, int level) implements MetadataCommand {}
 
+    /// As [FinalizeFeatureLevel], and renames the clients' topics whose names the new level reserves.
+    record FinalizeWithRenames(RequestId requestId, int level) implements MetadataCommand {}
+
     /// Changes a user, a token, access rules or a quota.
     record AlterAccess(RequestId requestId, AccessRequest request) implements MetadataCommand {}
 

@@ -28,6 +28,9 @@ public sealed interface MetadataEvent {
 
     record TopicDeleted(TopicId id, String name) implements MetadataEvent {}
 
+    /// Happens only below the floor, where no broker has opened a log.
+    record TopicRenamed(TopicId id, String name) implements MetadataEvent {}
+
     /// @param added the new partitions, whose numbers continue the existing ones
     record PartitionsCreated(TopicId topicId, String topic, List<PartitionImage> added) implements MetadataEvent {
         public PartitionsCreated {

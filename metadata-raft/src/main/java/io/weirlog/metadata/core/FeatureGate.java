@@ -88,6 +88,7 @@ public final class FeatureGate {
                     RegisterController _,
                     UnregisterController _,
                     FinalizeFeatureLevel _,
+                    MetadataCommand.FinalizeWithRenames _,
                     AlterAccess _,
                     CheckState _ -> Optional.empty();
         });
@@ -133,6 +134,7 @@ public final class FeatureGate {
                     RegisterController _,
                     UnregisterController _,
                     FinalizeFeatureLevel _,
+                    MetadataCommand.FinalizeWithRenames _,
                     CheckState _ -> FeatureRange.FIRST_LEVEL;
             case FenceBrokers _ -> 2;
             case AlterArchive(var _, ArchiveRequest.Move _), AlterArchive(var _, ArchiveRequest.TakeHeads _) ->

@@ -77,6 +77,7 @@ public final class MetadataMachine {
             case MetadataCommand.RegisterRoom register -> CapacityRules.register(state, register);
             case MetadataCommand.UnregisterController unregister -> ControllerRules.unregister(state, unregister);
             case MetadataCommand.FinalizeFeatureLevel level -> FeatureGate.finalizeLevel(state, level);
+            case MetadataCommand.FinalizeWithRenames level -> ReservedNames.finalizeLevel(state, level);
             case MetadataCommand.AlterAccess alter -> AccessChanges.alter(state, alter.request());
             case MetadataCommand.CheckState _ -> new Decision(List.of(), new MetadataReply.Done(state.index()));
         };

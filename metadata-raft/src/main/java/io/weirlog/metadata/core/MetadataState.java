@@ -241,6 +241,7 @@ public final class MetadataState {
                         .withArchives(archives().afterCreation(topic))
                         .withTrash(TrashRules.afterCreation(this, topic));
             case MetadataEvent.TopicDeleted deleted -> without(deleted.id());
+            case MetadataEvent.TopicRenamed(var id, var name) -> with(topics.renamed(id, name));
             case MetadataEvent.PartitionsCreated created -> with(topics.grown(created.topicId(), created.added()));
             case MetadataEvent.TopicConfigsChanged changed ->
                 with(topics.configured(changed.topicId(), changed.configs()))

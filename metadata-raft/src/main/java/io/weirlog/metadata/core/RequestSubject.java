@@ -76,6 +76,7 @@ final class RequestSubject {
             case MetadataCommand.UnregisterController unregister ->
                 "unregister controller " + unregister.controllerId();
             case MetadataCommand.FinalizeFeatureLevel level -> "feature level " + level.level();
+            case MetadataCommand.FinalizeWithRenames level -> "renames for feature level " + level.level();
             case MetadataCommand.AlterAccess alter -> text(alter.request());
             case MetadataCommand.CheckState _ -> "check";
         };

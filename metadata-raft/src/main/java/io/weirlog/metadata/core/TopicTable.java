@@ -156,6 +156,11 @@ public final class TopicTable {
                 textBytes + MetadataSize.ofTexts(topic));
     }
 
+    TopicTable renamed(TopicId id, String name) {
+        var topic = existing(id);
+        return minus(id).plus(new TopicImage(name, id, topic.partitions(), topic.configs(), topic.archive()));
+    }
+
     TopicTable minus(TopicId id) {
         var topic = existing(id);
         return new TopicTable(

@@ -78,6 +78,7 @@ class EventCodecTest {
                 new MetadataEvent.TopicCreated(
                         new TopicImage("topic", TOPIC, List.of(PARTITION), Map.of("retention.ms", "1"))),
                 new MetadataEvent.TopicDeleted(TOPIC, "topic"),
+                new MetadataEvent.TopicRenamed(TOPIC, "other"),
                 new MetadataEvent.BrokerRegistered(BROKER),
                 new MetadataEvent.BrokerChanged(BROKER.with(false, false)),
                 new MetadataEvent.BrokerUnregistered(new BrokerId(3)),

@@ -310,6 +310,7 @@ final class GoldenMessages {
                 new MetadataCommand.RegisterRoom(REQUEST, new BrokerId(300), new NodeRoom(5, 6, 7)),
                 REQUEST_HEX + "ca020908ac02100518062007");
         golden.put(new MetadataCommand.FinalizeFeatureLevel(REQUEST, 2), REQUEST_HEX + "9a01020802");
+        golden.put(new MetadataCommand.FinalizeWithRenames(REQUEST, 6), REQUEST_HEX + "9202020806");
         golden.put(
                 new MetadataCommand.CheckState(REQUEST, Optional.of(new StateHash(7, "ab"))),
                 REQUEST_HEX + "a201080a06080712026162");

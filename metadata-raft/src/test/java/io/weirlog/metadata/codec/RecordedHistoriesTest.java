@@ -83,6 +83,8 @@ class RecordedHistoriesTest {
         for (var kind : List.of(MetadataCommand.class, MetadataEvent.class)) {
             missing.addAll(List.of(kind.getPermittedSubclasses()));
         }
+        // These occur only on the way to the floor. `ReservedNamesTest` fixes their outcome.
+        missing.removeAll(List.of(MetadataCommand.FinalizeWithRenames.class, MetadataEvent.TopicRenamed.class));
         for (int seed = 0; seed < HISTORIES && !missing.isEmpty(); seed++) {
             var outcome = new Outcome();
             var _ = history(new RandomOperations(seed), FeatureRange.SUPPORTED.max(), true, outcome);

@@ -99,6 +99,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
             switch (event) {
                 case MetadataEvent.TopicCreated(var topic) -> assign(image, topic.id());
                 case MetadataEvent.TopicDeleted deleted -> former.deleted(image, deleted.id());
+                case MetadataEvent.TopicRenamed _ -> {} // It precedes the subscription.
                 case MetadataEvent.HistoryChanged _ -> LOG.debug("the history or its recovery changed");
                 case MetadataEvent.PartitionChanged changed -> partitionChanged(image, changed);
                 case MetadataEvent.ArchiveHeadChanged(var id, var _) ->

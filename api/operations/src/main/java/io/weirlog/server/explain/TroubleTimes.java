@@ -174,6 +174,7 @@ public final class TroubleTimes implements MetadataListener {
                 case MetadataEvent.TopicCreated(var topic) -> created(topic.id(), topic.partitions(), now);
                 case MetadataEvent.PartitionsCreated created -> created(created.topicId(), created.added(), now);
                 case MetadataEvent.TopicConfigsChanged _,
+                        MetadataEvent.TopicRenamed _,
                         MetadataEvent.ProducerIdsAllocated _,
                         MetadataEvent.SchemaIdsReserved _,
                         MetadataEvent.SchemaIdsLeaped _,

@@ -25,10 +25,12 @@ import io.weirlog.server.network.OutboundMessage;
 import io.weirlog.server.network.ReceiveWindows;
 import io.weirlog.server.network.RequestDecoder;
 import io.weirlog.server.request.ServiceBuilder;
+import io.weirlog.v1.Problem;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
@@ -52,6 +54,10 @@ public final class GrpcListener implements ClientListener {
     private final ShutdownInterceptor endless = new ShutdownInterceptor();
     private final OpenStreams streams;
     private volatile boolean serving;
+    private volatile Early early = new Early(Set.of(), ServerProblems.starting());
+
+    /// What the port does until it serves.
+    private record Early(Set<String> methods, Problem refusal) {}
 
     /// @param limiter limits inbound requests, if `security` gives it access to the connections
     /// @param filters give each connection the state that its calls share
@@ -119,15 +125,21 @@ public final class GrpcListener implements ClientListener {
         health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.SERVING);
     }
 
+    /// Accepts the calls of these methods before [#serve], and answers the others with `refusal`.
+    public void serveOnly(Set<String> methods, Problem refusal) {
+        early = new Early(methods, refusal);
+    }
+
     /// Turns calls away while the node is starting.
     private final class Gate implements ServerInterceptor {
         @Override
         public <Q, R> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-            if (serving) {
+            var now = early;
+            if (serving || now.methods().contains(call.getMethodDescriptor().getFullMethodName())) {
                 return next.startCall(call, headers);
             }
-            return ServiceBuilder.refuse(call, ServerProblems.starting());
+            return ServiceBuilder.refuse(call, now.refusal());
         }
     }
 

@@ -36,6 +36,7 @@ import io.weirlog.server.quota.ConnectionQuotas;
 import io.weirlog.server.quota.Quotas;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.tls.NodeTls;
+import io.weirlog.v1.Problem;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -239,6 +240,11 @@ final class ClientPorts implements AutoCloseable {
         return new Endpoint(
                 port.address().advertisedHost().orElseGet(() -> Node.advertisedHost(config)),
                 port.address().advertisedPort().orElseGet(listener::port));
+    }
+
+    /// See [GrpcListener#serveOnly].
+    void serveOnly(Set<String> methods, Problem refusal) {
+        grpc.serveOnly(methods, refusal);
     }
 
     void serve() {

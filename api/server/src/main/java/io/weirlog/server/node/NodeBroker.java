@@ -10,6 +10,7 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.controller.BrokerLifecycleManager;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -214,14 +216,23 @@ final class NodeBroker implements AutoCloseable {
             throws NodeStartException, InterruptedException, IOException {
         var cleanlyStopped = CleanShutdownFile.read(cleanStop);
         var registered = registration(internal).register(cleanlyStopped);
-        var floor = new FloorRaise(config, metadata.feed(), metadata.client(), stopping);
-        if (floor.isDue() && cleanlyStopped.isPresent()) {
+        var floor = new FloorRaise(config, metadata.feed(), metadata.client());
+        if (metadata.feed().image().isBelowFloor() && cleanlyStopped.isPresent()) {
             // The next registration counts only a clean stop of this epoch.
             CleanShutdownFile.write(cleanStop, registered.epoch());
         }
-        floor.await(reason -> floorWait = Optional.of(reason));
+        floor.await(stopping, reason -> {
+            floorWait = Optional.of(reason);
+            ports.serveOnly(FloorRaise.SERVED_CALLS, ServerProblems.starting(reason));
+        });
+        ports.serveOnly(Set.of(), ServerProblems.starting());
         floorWait = Optional.empty();
         CleanShutdownFile.remove(cleanStop);
+        try {
+            floor.renameLogs(partitions.disks().stored());
+        } catch (IOException e) {
+            throw new NodeStartException("cannot rename the logs of a renamed topic: " + e, e);
+        }
         return registered;
     }
 

@@ -271,7 +271,8 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         var join = new ControllerJoin(config, quorum.orElseThrow(), connections, client);
         join.awaitReady(raft);
         join.register(incarnation, Map.of(Controllers.INTERNAL_LISTENER, internal, "raft", raft));
-        new InitialFeatureLevel(config, feed, client).agree();
+        // A broker tries again and waits. A controller must go on, because the other nodes register through it.
+        var _ = new FloorRaise(config, feed, client).attempt();
         // A new cluster has the setting before its first topic.
         defaults.ifPresent(DefaultsProposer::check);
     }

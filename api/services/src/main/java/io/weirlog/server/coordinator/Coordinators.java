@@ -179,6 +179,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
         return switch (event) {
             case MetadataEvent.TopicCreated _,
                     MetadataEvent.TopicDeleted _,
+                    MetadataEvent.TopicRenamed _,
                     MetadataEvent.PartitionsCreated _,
                     MetadataEvent.FeatureLevelFinalized _,
                     MetadataEvent.HistoryChanged _ -> true;
