@@ -187,28 +187,22 @@ public final class AccessApi {
                         RevokeTokenResponse.newBuilder().setMetadataIndex(index).build());
     }
 
-    private void check(AccessRule rule) {
+    private static void check(AccessRule rule) {
         AccessChecks.problemWithSubjects(rule).ifPresent(problem -> {
             throw new IllegalArgumentException(problem);
         });
-        if (!Feature.SUBJECT_RIGHTS.isIn(metadata.image().featureLevel())) {
-            AccessChecks.problem(rule).ifPresent(problem -> {
-                throw new IllegalArgumentException(problem + ". A rule for a subject of that name needs feature level "
-                        + Feature.SUBJECT_RIGHTS.since());
-            });
         }
-    }
 
-    private CompletableFuture<AlterRulesResponse> alterRules(AlterRulesRequest request) {
+private CompletableFuture<AlterRulesResponse> alterRules(AlterRulesRequest request) {
         var removed = AccessTranslation.rules(request.getRemoveList());
         // The state machine ignores unknown rules, so the caller would wrongly believe that a role's rule was removed.
         if (removed.stream().anyMatch(rule -> rule.principal().isEmpty())) {
             throw new IllegalArgumentException(
-                    "a rule to remove names neither a user nor a role: the rules of roles need a client of version 0.3.0 or later");
+                    "a rule to remove names neither a user nor a role");
         }
         var change = new AccessRequest.AlterRules(removed, AccessTranslation.rules(request.getAddList()));
         if (!request.getLenient()) {
-            change.add().forEach(this::check);
+            change.add().forEach(AccessApi::check);
         }
         return proposals.propose(
                 request.getRequestId(),
