@@ -10,7 +10,6 @@ import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.core.AccessChecks;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.partition.TopicLookup;
@@ -191,14 +190,13 @@ public final class AccessApi {
         AccessChecks.problemWithSubjects(rule).ifPresent(problem -> {
             throw new IllegalArgumentException(problem);
         });
-        }
+    }
 
-private CompletableFuture<AlterRulesResponse> alterRules(AlterRulesRequest request) {
+    private CompletableFuture<AlterRulesResponse> alterRules(AlterRulesRequest request) {
         var removed = AccessTranslation.rules(request.getRemoveList());
         // The state machine ignores unknown rules, so the caller would wrongly believe that a role's rule was removed.
         if (removed.stream().anyMatch(rule -> rule.principal().isEmpty())) {
-            throw new IllegalArgumentException(
-                    "a rule to remove names neither a user nor a role");
+            throw new IllegalArgumentException("a rule to remove names neither a user nor a role");
         }
         var change = new AccessRequest.AlterRules(removed, AccessTranslation.rules(request.getAddList()));
         if (!request.getLenient()) {
