@@ -96,11 +96,6 @@ await browse(address, async (page, complaints) => {
   await row(/^pay-0@4 ready 0/).waitFor();
   assert.doesNotMatch(await page.content(), /bill 4/);
 
-  // A coordinator of 0.5.0 ignores the query.
-  await page.route('**/DescribeQueue', route => route.continue({postData: '{"queue":"pay"}'}));
-  await page.reload();
-  await page.getByText('runs an older version, which cannot list jobs').waitFor();
-
   assert.deepEqual(complaints, []);
 });
 console.log('jobs are listed');

@@ -117,8 +117,7 @@ final class SomeFindings {
                                 .build()),
                 new ArchiveFinding.Unverified(topic, Duration.ofDays(1), "partition 0: the store is too slow"),
                 new ArchiveFinding.CheckpointOverdue(BROKER, Duration.ofHours(1)),
-                new SetupFinding.Underused(BROKER, 0, 9, true),
-                new SetupFinding.Underused(BROKER, 0, 9, false),
+                new SetupFinding.Underused(BROKER, 0, 9),
                 new SetupFinding.ListenerMissing(BROKER, "kafka.port", List.of(BROKER)),
                 new ClusterFinding.DirectoryFailed(
                         BROKER, new FailedDirectory("/data", "broken", false), Optional.empty(), Optional.empty()),

@@ -6,11 +6,10 @@ import java.util.Set;
 
 /// What the coordinators know of the trash.
 ///
-/// @param isSupported whether the cluster's feature level has the trash
 /// @param deleted the deleted topics that can be restored
 /// @param restoring the topics that a restore from the trash still fills
-public record TrashedTopics(boolean isSupported, Map<TopicId, Deleted> deleted, Set<TopicId> restoring) {
-    public static final TrashedTopics NONE = new TrashedTopics(false, Map.of(), Set.of());
+public record TrashedTopics(Map<TopicId, Deleted> deleted, Set<TopicId> restoring) {
+    public static final TrashedTopics NONE = new TrashedTopics(Map.of(), Set.of());
 
     public record Deleted(String name, long metadataIndex) {}
 

@@ -36,7 +36,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /// Serves `weirlog.internal.v1.BrokerTrashService`: other brokers list and read the trash of this one.
@@ -50,18 +49,11 @@ public final class TrashHoldings {
     private final NodeIdentity identity;
     private final BrokerMetadataPublisher publisher;
     private final ReplicaManager partitions;
-    private final LongSupplier freeBytes;
 
-    /// @param freeBytes returns the bytes that producers may still write, counting the trash as free
-    public TrashHoldings(
-            NodeIdentity identity,
-            BrokerMetadataPublisher publisher,
-            ReplicaManager partitions,
-            LongSupplier freeBytes) {
+    public TrashHoldings(NodeIdentity identity, BrokerMetadataPublisher publisher, ReplicaManager partitions) {
         this.identity = identity;
         this.publisher = publisher;
         this.partitions = partitions;
-        this.freeBytes = freeBytes;
     }
 
     public ServerServiceDefinition definition() {
@@ -83,7 +75,6 @@ public final class TrashHoldings {
         var response = ListHoldingsResponse.newBuilder()
                 .setErasurePending(keeper.isErasing(concerned))
                 .setPartial(keeper.mayHoldMore(concerned))
-                .setFreeBytes(freeBytes.getAsLong())
                 .putAllRoomBytes(keeper.room().bytesByDisk())
                 .setSpareDisk(keeper.room().spareDisk());
         var ids = keeper.holdings().partitions();

@@ -8,7 +8,6 @@ import io.weirlog.coordinator.TrashedTopics;
 import io.weirlog.coordinator.pattern.TopicPattern;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,7 +24,6 @@ public final class Topics {
 
     private final long metadataIndex;
     private final boolean recovering;
-    private final Set<Feature> features;
     private final TrashedTopics trash;
     private final NavigableMap<String, Topic> byName;
     private final Map<TopicId, String> names;
@@ -33,12 +31,6 @@ public final class Topics {
     private final boolean hasGrowths;
 
     private final boolean hasForks;
-
-    /// The features of the cluster's level that coordinators ask for, named as in the metadata.
-    private enum Feature {
-        KAFKA_GROUPS,
-        STORED_MEMBERS
-    }
 
     /// @param growths the first added partition of each growth that groups must read whole, by its metadata index
     /// @param forks the forks of each partition that has some, oldest first
@@ -99,7 +91,6 @@ public final class Topics {
     public Topics(
             long metadataIndex, NavigableMap<String, Topic> byName, Map<TopicId, String> names, boolean recovering) {
         this.recovering = recovering;
-        this.features = Set.of();
         this.trash = TrashedTopics.NONE;
         this.metadataIndex = metadataIndex;
         this.byName = byName;
@@ -110,9 +101,8 @@ public final class Topics {
                 byName.values().stream().anyMatch(topic -> !topic.forks().isEmpty());
     }
 
-    private Topics(long metadataIndex, Topics same, Set<Feature> features, TrashedTopics trash) {
+    private Topics(long metadataIndex, Topics same, TrashedTopics trash) {
         this.trash = trash;
-        this.features = features;
         this.metadataIndex = metadataIndex;
         this.byName = same.byName;
         this.recovering = same.recovering;
@@ -123,36 +113,11 @@ public final class Topics {
 
     /// Returns a copy for a later metadata index at which no topic has changed.
     public Topics at(long laterIndex) {
-        return new Topics(laterIndex, this, features, trash);
+        return new Topics(laterIndex, this, trash);
     }
 
     public Topics withTrash(TrashedTopics other) {
-        return new Topics(metadataIndex, this, features, other);
-    }
-
-    public Topics withKafkaGroups(boolean enabled) {
-        return with(Feature.KAFKA_GROUPS, enabled);
-    }
-
-    public Topics withStoredMembers(boolean enabled) {
-        return with(Feature.STORED_MEMBERS, enabled);
-    }
-
-    private Topics with(Feature feature, boolean enabled) {
-        var next = EnumSet.of(feature);
-        next.addAll(features);
-        if (!enabled) {
-            next.remove(feature);
-        }
-        return new Topics(metadataIndex, this, next, trash);
-    }
-
-    boolean hasKafkaGroups() {
-        return features.contains(Feature.KAFKA_GROUPS);
-    }
-
-    boolean hasStoredMembers() {
-        return features.contains(Feature.STORED_MEMBERS);
+        return new Topics(metadataIndex, this, other);
     }
 
     /// @param former [#NONE] if the coordinator has followed no topics yet
@@ -239,10 +204,7 @@ public final class Topics {
         private final Map<String, Boolean> patterns = new HashMap<>();
 
         private Change(Topics former, Topics now) {
-            concernsAll = former.equals(Topics.NONE)
-                    || former.recovering != now.recovering
-                    || !former.features.equals(now.features)
-                    || former.trash.isSupported() != now.trash.isSupported();
+            concernsAll = former.equals(Topics.NONE) || former.recovering != now.recovering;
             if (!concernsAll) {
                 addChanged(former, now);
                 addChanged(now, former);

@@ -59,7 +59,7 @@ final class Losses {
 
     /// Notes that the log no longer has the offsets of unfinished jobs. It must precede the records that finish them.
     void deleted(WorkQueue queue, Source source, long from, long to, Changes changes) {
-        if (from < to && topics.trash().isSupported() && !source.ofDeadTopic()) {
+        if (from < to && !source.ofDeadTopic()) {
             var jobs = with(queue, source, new LostJobs.Range(from, to));
             if (kept.get(queue.name(), source.partition()).filter(jobs::equals).isEmpty()) {
                 store(queue, source, jobs, changes);

@@ -28,8 +28,7 @@ class KeptOffsetsTest {
             Map<String, Topics.Topic> live,
             Map<TopicId, TrashedTopics.Deleted> deleted,
             TopicId... restoring) {
-        bench.topicsBecome(
-                GroupBench.topics(index, live).withTrash(new TrashedTopics(true, deleted, Set.of(restoring))));
+        bench.topicsBecome(GroupBench.topics(index, live).withTrash(new TrashedTopics(deleted, Set.of(restoring))));
     }
 
     private static GroupRequest commit(TopicPartition partition, long offset) {

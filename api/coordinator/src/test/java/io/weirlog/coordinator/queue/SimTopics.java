@@ -31,7 +31,7 @@ final class SimTopics {
     }
 
     private void publish() {
-        history.add(new Topics(history.size(), byName, recovering).withTrash(new TrashedTopics(true, trash, Set.of())));
+        history.add(new Topics(history.size(), byName, recovering).withTrash(new TrashedTopics(trash, Set.of())));
     }
 
     Topics now() {

@@ -134,6 +134,16 @@ class FollowedTopicTest implements FollowedTopic.Context {
                 Map.of("orders", EXTENT));
     }
 
+    @Test
+    void aSourceOfAnEarlierReleaseBelowTheFloorIsRefused() {
+        var old = new ClusterView(
+                new ClusterView.Traits("east", 5, false, false), MirrorState.EMPTY, new TreeMap<>(), Map.of());
+        assertEquals(
+                new Admission.Refuse(
+                        "the source has feature level 5, and a mirror needs 6: run weirlog cluster upgrade there"),
+                Admission.of(old, cluster("west", 1, Map.of())));
+    }
+
     private static MirroredPartition at(long end) {
         return MirroredPartition.newBuilder().setCheckedOffset(end).build();
     }

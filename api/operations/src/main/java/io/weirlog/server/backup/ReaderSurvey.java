@@ -212,10 +212,7 @@ public final class ReaderSurvey {
                 .setName(name)
                 .setQueueSettings(queue.getSettings())
                 .addAllQueueTopics(queue.getSummary().getTopicsList());
-        // Only a coordinator at feature level 4 reports `gone_by` and supports this request.
-        if (purpose == Purpose.BACKUP
-                && queue.getSummary().getFigures().hasGoneBy()
-                && !queue.getSettings().getDeadTopic().isEmpty()) {
+        if (purpose == Purpose.BACKUP && !queue.getSettings().getDeadTopic().isEmpty()) {
             var request = ChangeQueueRequest.newBuilder()
                     .setQueue(name)
                     .setRequestId(Uuids.bytes(UUID.randomUUID()))

@@ -45,7 +45,7 @@ final class StoredHistory {
                 && position.map(at -> image.relationTo(at).isPast()).orElse(true);
     }
 
-    /// Returns whether `image` continues `stored`. Below feature level 4 there is no history position, so heads are
+    /// Returns whether `image` continues `stored`. A checkpoint below level 4 has no history position, so heads are
     /// compared. They reveal another history even after the index has caught up, as no upload commits meanwhile.
     private static boolean continues(MetadataImage image, MetadataImage stored) {
         return stored.position()

@@ -4,7 +4,6 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.balance.HealPlan;
 import io.weirlog.metadata.balance.Obstacle;
 import io.weirlog.metadata.balance.ReplicaId;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.config.LiveConfig;
 import java.time.Instant;
 import java.util.Map;
@@ -41,7 +40,7 @@ public final class HealObstacles {
     public synchronized CompletableFuture<Map<ReplicaId, Obstacle>> find(
             MetadataImage image, Supplier<BiPredicate<ReplicaId, Instant>> times) {
         var settings = Rebalancer.settings(config);
-        if (!settings.auto() || !image.state().has(Feature.REBALANCING)) {
+        if (!settings.auto()) {
             return CompletableFuture.completedFuture(Map.of());
         }
         var outOfSyncSince = times.get();

@@ -259,10 +259,7 @@ public final class Explanations {
                         .isPresent();
         return "Broker " + id + (broker.get().draining() ? " is draining" : " is online") + ", leads "
                 + FindingTexts.count(led, "partition")
-                + (canStop ? ", and can be stopped now." : ", and should not be stopped now.")
-                + (snapshot.answers().of(id).isPresent() || snapshot.isSilent(id)
-                        ? ""
-                        : " It did not report the state of its disks and replicas: it may run an older version.");
+                + (canStop ? ", and can be stopped now." : ", and should not be stopped now.");
     }
 
     private static Stream<PartitionFinding.OutOfSync> outOfSync(Snapshot snapshot, Collection<TopicPartition> ids) {

@@ -5,7 +5,6 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.metadata.controller.RecoveryStatus;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.server.explain.finding.PartitionFinding;
@@ -108,45 +107,7 @@ public final class LeaderlessPartitions {
                                             logs.stream().map(LogEnd::broker).noneMatch(replica::equals))
                                     .toList(),
                             logs,
-                            elected(snapshot.image(), partition, logs));
+                            logs.stream().map(LogEnd::broker).findFirst());
                 }));
-    }
-
-    /// Returns the winner of an unclean election. At feature level 1 that is the first replica in service.
-    private static Optional<BrokerId> elected(MetadataImage image, PartitionImage partition, List<LogEnd> logs) {
-        return Feature.ELECTIONS_NAME_CANDIDATES.isIn(image.featureLevel())
-                ? logs.stream().map(LogEnd::broker).findFirst()
-                : firstInService(image, partition);
-    }
-
-    private static Optional<BrokerId> firstInService(MetadataImage image, PartitionImage partition) {
-        return partition.replicas().stream()
-                .filter(replica ->
-                        image.broker(replica).filter(broker -> !broker.fenced()).isPresent())
-                .findFirst();
-    }
-
-    /// Returns a warning if an election at feature level 1, which picks the first replica in service, would lose
-    /// records that another replica has.
-    public static Optional<String> avoidableLoss(
-            MetadataImage image, Collection<TopicPartition> partitions, BrokerReports.Answers answers) {
-        for (var id : partitions) {
-            var partition = image.partition(id).filter(found -> found.leader().isEmpty());
-            var logs =
-                    partition.map(found -> answers.logs(id, found.replicas())).orElse(List.of());
-            var elected = partition.flatMap(found -> firstInService(image, found));
-            var lacking = logs.stream()
-                    .filter(log -> elected.equals(Optional.of(log.broker())))
-                    .mapToLong(log -> log.lacksOf(logs.getFirst()))
-                    .sum();
-            if (lacking > 0) {
-                var name = image.topicName(id.topicId()) + "-" + id.partition();
-                var fullest = logs.getFirst().broker();
-                return Optional.of(
-                        "%s: at feature level 1 broker %s would be elected, without %d records that broker %s has. Raise the level with: weirlog cluster upgrade. Or stop broker %s until broker %s leads"
-                                .formatted(name, elected.get(), lacking, fullest, elected.get(), fullest));
-            }
-        }
-        return Optional.empty();
     }
 }

@@ -174,10 +174,7 @@ public final class ProductionChecks {
     private ProductionCheck logins() {
         return ofSettings("logins", brokers)
                 .failFor(
-                        nodesWith(
-                                brokers,
-                                node -> !node.authMode().isEmpty()
-                                        && !node.authMode().equals("on")),
+                        nodesWith(brokers, node -> !node.authMode().equals("on")),
                         "Brokers that let every client do everything",
                         "Create users and rules, then set auth.mode=on: see docs/guides/security.md.")
                 .failFor(
@@ -278,7 +275,6 @@ public final class ProductionChecks {
                                         + " of the other topics."));
     }
 
-    /// A node of 0.4.0 does not prevent a pass, so a script that runs the checklist can finish a rolling upgrade.
     private ProductionCheck ofSetup(String name, List<SetupChecks.Mistake> mistakes, String passed) {
         var result = ofSettings(name, allNodes());
         mistakes.forEach(one -> result.failIf(seesSettings && !one.isHarmless(), one.what(), one.remedy()));
@@ -288,11 +284,7 @@ public final class ProductionChecks {
                 : mistakes.stream()
                         .map(one -> one.what() + " This does no harm to a running cluster.")
                         .collect(Collectors.joining(" "));
-        var older = nodesWith(allNodes(), node -> node.setup().isEmpty());
-        return result.orPass(
-                older.isEmpty()
-                        ? message
-                        : message + " This leaves out versions before 0.5.0, on " + FindingTexts.nodes(older) + ".");
+        return result.orPass(message);
     }
 
     private CheckResult ofTopics(String name) {
@@ -328,10 +320,9 @@ public final class ProductionChecks {
 
     private CheckResult withNodes(CheckResult result, Collection<BrokerId> nodes) {
         var unreported = nodes.stream()
-                .filter(id -> report(id).map(NodeReport::authMode).orElse("").isEmpty()
+                .filter(id -> report(id).isEmpty()
                         || (brokers.contains(id) && snapshot.answers().of(id).isEmpty()));
-        return result.unknownFor(
-                unreported.toList(), "Nodes that are absent or older than 0.4.0", "Start or upgrade these nodes.");
+        return result.unknownFor(unreported.toList(), "Nodes that are absent", "Start these nodes.");
     }
 
     private Optional<NodeReport> report(BrokerId node) {

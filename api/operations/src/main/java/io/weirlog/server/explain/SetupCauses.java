@@ -2,7 +2,6 @@ package io.weirlog.server.explain;
 
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.balance.Imbalance;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.server.ListenerNames;
@@ -18,11 +17,7 @@ final class SetupCauses {
 
     static List<SetupFinding> of(MetadataImage image) {
         var underused = Imbalance.of(image)
-                .map(found -> new SetupFinding.Underused(
-                        found.emptiest(),
-                        found.replicas(),
-                        found.evenReplicas(),
-                        Feature.REBALANCING.isIn(image.featureLevel())));
+                .map(found -> new SetupFinding.Underused(found.emptiest(), found.replicas(), found.evenReplicas()));
         return Stream.concat(missingListeners(image), underused.stream()).toList();
     }
 

@@ -34,7 +34,6 @@ public record Voters(List<Integer> all, List<Integer> silent, List<Contact> cont
         var voters = quorum.getControllersList().stream()
                 .filter(controller -> !controller.getJoining())
                 .toList();
-        // A controller of an older version does not report this field.
         var silent = voters.stream()
                 .filter(controller -> controller.hasInSync() && !controller.getInSync())
                 .toList();

@@ -1,11 +1,8 @@
 package io.weirlog.server.restore;
 
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.RestoreStep;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.ClusterRestore;
-import io.weirlog.server.Uuids;
 import io.weirlog.server.backup.ClusterCalls;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.AlterSettingsRequest;
@@ -15,8 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Gatherers;
 
-/// Adds the [MissingEntries] of a whole backup. From feature level 4 on, the command that adds an entry also records
-/// it.
+/// Adds the [MissingEntries] of a whole backup. The command that adds an entry also records it.
 record EntryRestore(ClusterCalls calls, RestoreSource source, MetadataImage cluster, MissingEntries entries) {
     private static final int FINGERPRINTS_PER_COMMAND = 10_000;
 
@@ -68,23 +64,14 @@ record EntryRestore(ClusterCalls calls, RestoreSource source, MetadataImage clus
     }
 
     private void add(MissingEntries.Change change) {
-        calls.propose(
-                isRecorded()
-                        ? ClusterCalls.recording(step(change.fingerprints(), false), Optional.of(change.request()))
-                        : new MetadataCommand.AlterAccess(Uuids.newRequestId(), change.request()));
+        calls.propose(ClusterCalls.recording(step(change.fingerprints(), false), Optional.of(change.request())));
     }
 
     private void record(RestoreStep step) {
-        if (isRecorded()) {
-            calls.propose(ClusterCalls.recording(step, Optional.empty()));
-        }
+        calls.propose(ClusterCalls.recording(step, Optional.empty()));
     }
 
     private RestoreStep step(List<Long> fingerprints, boolean last) {
         return new RestoreStep.Entries(source.backup().name(), fingerprints, last);
-    }
-
-    private boolean isRecorded() {
-        return cluster.state().has(Feature.RECORDED_RESTORES);
     }
 }

@@ -3,7 +3,6 @@ package io.weirlog.server.restore;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
-import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.core.TopicNames;
 import io.weirlog.metadata.image.CheckpointId;
@@ -17,7 +16,6 @@ import io.weirlog.server.backup.BackupFolder;
 import io.weirlog.server.backup.BackupTopics;
 import io.weirlog.server.backup.Checkpoint;
 import io.weirlog.server.backup.CheckpointKey;
-import io.weirlog.server.backup.ClusterCalls;
 import io.weirlog.server.backup.PartitionEnds;
 import io.weirlog.server.backup.RestoreProblems;
 import io.weirlog.server.partition.RestoredTopics;
@@ -53,7 +51,7 @@ record RestoreSource(
             BackupFolder backup, MetadataImage cluster, RestoreRequest request, Consumer<String> notes)
             throws IOException {
         boolean own = cluster.archivePrefix().equals(Optional.of(backup.name()));
-        validate(request, own, cluster);
+        validate(request, own);
         var keys = backup.checkpoints();
         var begun = begunWith(backup, cluster, request);
         var candidates = begun.map(id -> candidates(keys, id, at(request))).orElse(keys);
@@ -69,15 +67,6 @@ record RestoreSource(
         }
         var chosen = choose(backup, candidates, at(request), begun, notes);
         var image = chosen.image();
-        // A lower feature level would not record which objects the topics share, so sweeps would delete them.
-        if (image.state().has(Feature.RECORDED_RESTORES)) {
-            requireRecording(cluster);
-        }
-        // Its schemas, rules and quotas may be such that a node could no longer go back to version 0.4.0.
-        if (image.state().has(Feature.SCHEMA_METADATA)) {
-            FeatureGate.refusal(cluster.featureLevel(), Feature.SCHEMA_METADATA, "this backup")
-                    .ifPresent(ClusterCalls::requireAccepted);
-        }
         return new RestoreSource(
                 request,
                 backup,
@@ -186,7 +175,7 @@ record RestoreSource(
         return request.hasAt() ? Optional.of(ProtoTimes.instant(request.getAt())) : Optional.empty();
     }
 
-    private static void validate(RestoreRequest request, boolean own, MetadataImage cluster) {
+    private static void validate(RestoreRequest request, boolean own) {
         if (request.getTopic().isEmpty() && own) {
             throw ProblemException.invalid(
                     "a restore needs a deleted topic, a topic and a time, or the backup of another cluster");
@@ -217,18 +206,6 @@ record RestoreSource(
         if (request.getTakeNewerHeads() && (own || request.hasAt())) {
             throw ProblemException.invalid("newer heads need the backup of another cluster, and no time");
         }
-        if (request.hasAt()
-                || request.getConfigsCount() > 0
-                || request.getAcceptLoss()
-                || request.getSkipReading()
-                || request.getTakeNewerHeads()) {
-            requireRecording(cluster);
-        }
-    }
-
-    private static void requireRecording(MetadataImage cluster) {
-        FeatureGate.refusal(cluster.state().featureLevel(), Feature.RECORDED_RESTORES)
-                .ifPresent(ClusterCalls::requireAccepted);
     }
 
     boolean isWhole() {

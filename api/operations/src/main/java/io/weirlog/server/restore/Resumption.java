@@ -4,8 +4,6 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.core.Feature;
-import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.Positions;
@@ -51,7 +49,6 @@ final class Resumption {
 
     ResumeArchiveResponse run(ResumeArchiveRequest request) throws IOException {
         var image = context.newestImage();
-        FeatureGate.refusal(image.featureLevel(), Feature.ARCHIVE_OWNERS).ifPresent(ClusterCalls::requireAccepted);
         var old = new BackupFolder(ownership.unguardedStore(), context.own().name());
         ownership.refresh();
         boolean isTaken = ownership.conflict().isPresent() || isTakenForAnyBroker();

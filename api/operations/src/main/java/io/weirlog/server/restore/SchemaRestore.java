@@ -5,7 +5,6 @@ import io.weirlog.internal.v1.RestoreSchemasRequest;
 import io.weirlog.internal.v1.RestoreSchemasResponse;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.IdRules;
 import io.weirlog.metadata.image.ClusterRestore;
 import io.weirlog.server.ServerProblems;
@@ -49,10 +48,7 @@ record SchemaRestore(
                 .setRevive(source.isRegistry())
                 .setAllSettings(source.isRegistry() || (source.isWhole() && !hasEnded))
                 .setAcceptDamage(asked.getAcceptLoss());
-        // The backup's cluster may have raised its feature level after its last checkpoint.
-        var former = !source.isOwn() && cluster.state().has(Feature.SCHEMAS)
-                ? Optional.of(former(source))
-                : Optional.<Former>empty();
+        var former = source.isOwn() ? Optional.<Former>empty() : Optional.of(former(source));
         boolean adds = !asked.getWithoutSchemas() && (source.isRegistry() || former.isPresent());
         var restore = planned(context, adds ? withBackup(request, source.backup()) : request, former);
         if (!(source.isRegistry() && asked.getAcceptLoss())) {

@@ -10,7 +10,6 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.RestoreStep;
 import io.weirlog.metadata.command.TopicRef;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.core.SwitchOffRules;
 import io.weirlog.metadata.core.TopicConfigs;
@@ -71,10 +70,6 @@ record TopicPlan(
         return source.withConfigs(configs);
     }
 
-    boolean isRecorded() {
-        return cluster.state().has(Feature.RECORDED_RESTORES);
-    }
-
     /// A topic from the trash has its source's fingerprint too, but lacks the records that only the archive has.
     private boolean hasBegun() {
         return existing.filter(topic -> (from.undeletes() && id.equals(source.id()))
@@ -120,9 +115,6 @@ record TopicPlan(
                             ? "the topic still exists: restore it under a new name"
                             : "another topic has this name: delete it, or restore under a new name");
         }
-        if (!isRecorded() && deletedSuccessor().isPresent()) {
-            return Optional.of("a deleted topic has continued this one: restore that, or raise the feature level to 4");
-        }
         return origin().filter(origin -> !from.repeats(origin.checkpoint()))
                 .map(origin -> "it was restored from the checkpoint of "
                         + Instant.ofEpochMilli(origin.checkpoint().millis())
@@ -148,9 +140,8 @@ record TopicPlan(
                 && RestoredTopics.origin(source).isEmpty();
     }
 
-    /// Below feature level 4 no range can be given up, so a tiered topic opens with its damage.
     boolean acceptsLoss() {
-        return from.request().getAcceptLoss() || (!isRecorded() && !isCopied());
+        return from.request().getAcceptLoss();
     }
 
     int replicationFactor() {
@@ -182,11 +173,6 @@ record TopicPlan(
             }
             configs.remove(queue);
             configs.remove(TopicConfigs.MIGRATION);
-        }
-        if (!isRecorded()) {
-            // Below feature level 4 the controllers refuse these configs.
-            configs.remove(TopicConfigs.MIGRATION);
-            configs.remove(TopicConfigs.ONCE_COMPACTED);
         }
         configs.putAll(from.request().getConfigsMap());
         if (from.request().containsConfigs(TopicConfigs.COMPRESSION_TYPE)) {
@@ -233,21 +219,16 @@ record TopicPlan(
                 continued,
                 new LeaderEpoch(Math.addExact(lastEpoch, EPOCH_GAP)),
                 from.isOwn() ? 0 : from.image().state().nextProducerId() + PRODUCER_ID_GAP,
-                Optional.of(origin).filter(_ -> isRecorded()));
+                Optional.of(origin));
     }
 
     /// Returns the command that finishes the topic.
     Optional<MetadataCommand> completion() {
         if (!staysClosed()) {
             return Optional.of(completion(
-                    id,
-                    Feature.MIRRORS.isIn(cluster.featureLevel())
-                            ? TopicConfigs.mirrorAfterRestore(
-                                    source.configs(), from.isOwn() && name.equals(source.name()))
-                            : Map.of()));
+                    id, TopicConfigs.mirrorAfterRestore(source.configs(), from.isOwn() && name.equals(source.name()))));
         }
-        return Optional.of(ClusterCalls.recording(new RestoreStep.TopicFinished(id), Optional.empty()))
-                .filter(_ -> isRecorded());
+        return Optional.of(ClusterCalls.recording(new RestoreStep.TopicFinished(id), Optional.empty()));
     }
 
     /// @param marks see [TopicConfigs#mirrorAfterRestore]

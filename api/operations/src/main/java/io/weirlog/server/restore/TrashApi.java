@@ -13,8 +13,6 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.TrashRequest;
-import io.weirlog.metadata.core.Feature;
-import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.metadata.core.TrashRules;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.TopicImage;
@@ -138,7 +136,7 @@ public final class TrashApi {
             if (request.getTopic().isEmpty()) {
                 throw ProblemException.invalid("`topic` is empty: give a topic's name or id");
             }
-            var image = imageWithTrash();
+            var image = parts.newestImage();
             var entries = parts.survey(image, request.getTopic(), _ -> true, request.getRoutine());
             var source = TrashedTopic.choose(entries.entries())
                     .filter(_ -> image.trash().isOn())
@@ -171,12 +169,6 @@ public final class TrashApi {
         return new ClusterCalls(parts.services(), parts.metadata(), parts.work(), Context.current()::isCancelled);
     }
 
-    private MetadataImage imageWithTrash() {
-        var image = parts.newestImage();
-        FeatureGate.refusal(image.featureLevel(), Feature.TRASH).ifPresent(ClusterCalls::requireAccepted);
-        return image;
-    }
-
     private CompletableFuture<EmptyTrashResponse> empty(EmptyTrashRequest request) {
         if (request.getTopic().isEmpty() && !request.getAll()) {
             throw ProblemException.invalid("give a topic's name or id as `topic`, or set `all`");
@@ -188,7 +180,7 @@ public final class TrashApi {
                 .orElse(CONFIRM_MAX.toNanos());
         long endNanos = System.nanoTime() + waitNanos;
         return work.later(() -> {
-            var image = imageWithTrash();
+            var image = parts.newestImage();
             var survey = parts.survey(image, request.getTopic(), name -> rights.may(Operation.DELETE, name), false);
             var compacted = survey.topics().stream()
                     .filter(one -> !request.getTopic().isEmpty() && !one.isDeleted())

@@ -7,7 +7,6 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.command.TrashRequest;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.core.TopicRules;
 import io.weirlog.metadata.image.TopicImage;
@@ -20,7 +19,6 @@ import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.security.CallRights;
 import io.weirlog.server.trash.CopyLayout;
-import io.weirlog.server.trash.Holdings;
 import io.weirlog.server.trash.RestoreRights;
 import io.weirlog.server.trash.TrashedPartition;
 import io.weirlog.server.trash.TrashedTopic;
@@ -289,10 +287,7 @@ final class TrashPlan {
 
     /// Chooses the brokers of the copy.
     private Optional<CopyLayout.Shortage> place() {
-        var holdings = source.holdings().rooms().values().stream().allMatch(Holdings.Room::isReported)
-                ? source.holdings()
-                : parts.holders().list(source.image(), Optional.empty());
-        var layout = new CopyLayout(source, holdings, topic.partitions(), topic.replicationFactor(), this::position);
+        var layout = new CopyLayout(source, topic.partitions(), topic.replicationFactor(), this::position);
         var placed = layout.place(mayFree());
         freesSource = mayFree() && layout.shortage(placed.replicas(), false).isPresent();
         if (source.target().isEmpty()) {
@@ -313,9 +308,6 @@ final class TrashPlan {
     }
 
     private String whyWhole() {
-        if (!Feature.COPIES_FREE_THE_TRASH.isIn(source.image().featureLevel())) {
-            return ". Below feature level 6 a restore needs room for a whole copy";
-        }
         return mayFree() ? "" : ". It needs room for a whole copy, because the entry stays in the trash";
     }
 

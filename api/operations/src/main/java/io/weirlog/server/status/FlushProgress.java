@@ -13,8 +13,7 @@ import java.util.OptionalLong;
 /// Follows a flush of several partitions, and decides when each is finished or given up. Pure; not thread-safe.
 final class FlushProgress {
     private static final String SLOW = "its upload did not finish in time";
-    private static final String SILENT =
-            "it is importing, or its leader is absent, lacks archive.url or is older than 0.4.0";
+    private static final String SILENT = "it is importing, or its leader is absent or lacks archive.url";
 
     private final long patienceMillis;
     private final Map<TopicPartition, Wait> waiting = new LinkedHashMap<>();

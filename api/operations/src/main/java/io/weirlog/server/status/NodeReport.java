@@ -12,16 +12,16 @@ import java.util.OptionalLong;
 
 /// The facts that every node reports about itself, whatever its roles.
 ///
-/// @param tlsMode empty for versions before 0.3.0, which have no transitional modes
+/// @param tlsMode empty if this version does not know the mode
 /// @param plaintextConnections the number of connections without TLS in a transitional mode, by listener
 /// @param consoleUrl empty without a console
-/// @param authMode the value of `auth.mode`; empty for versions before 0.4.0
+/// @param authMode the value of `auth.mode`
 /// @param plaintextHttp whether `http.port` is open without `http.tls`
 /// @param plaintextListener whether a Kafka listener switches off the TLS of its node
 /// @param unrestrictedListeners the Kafka listeners with their own authority for logins, but no rules for its names
-/// @param clockOffsetMillis the node's wall time minus the asking node's monotonic time; empty for versions before
-///     0.5.0, and if the answer took too long
-/// @param setup empty for versions before 0.5.0
+/// @param clockOffsetMillis the node's wall time minus the asking node's monotonic time; empty if the answer took
+///     too long
+/// @param setup empty unless it was asked for
 public record NodeReport(
         String version,
         Optional<TlsMode> tlsMode,

@@ -1,16 +1,12 @@
 package io.weirlog.server.status;
 
-import com.google.common.collect.Iterables;
 import io.grpc.Context;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.internal.v1.DescribeBrokerRequest;
-import io.weirlog.internal.v1.DescribeBrokerResponse;
 import io.weirlog.internal.v1.DescribeDownloadsRequest;
 import io.weirlog.internal.v1.DescribeDownloadsResponse;
-import io.weirlog.internal.v1.LogRef;
 import io.weirlog.log.LocalRetention;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.TopicConfigs;
@@ -21,17 +17,11 @@ import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeIdentity;
-import io.weirlog.server.replication.RepairMessages;
 import io.weirlog.server.request.ProblemException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +63,6 @@ public record ReplicaDownloads(
                             .build()))));
             var obstacle = brokers.stream()
                     .sorted(Comparator.comparing(broker -> !answers.containsKey(broker)))
-                    .filter(broker -> answers.containsKey(broker) || !hasWholeLogs(broker, image, topic, polling))
                     .flatMap(broker -> obstacle(broker, answers.get(broker)).stream())
                     .findFirst();
             if (obstacle.isEmpty() || !repeats || !polling.pause()) {
@@ -90,50 +79,13 @@ public record ReplicaDownloads(
                                 .isPresent()));
     }
 
-    /// A broker before version 0.4.0 knows no downloads, but it reports where its logs begin and end.
-    private boolean hasWholeLogs(BrokerId broker, MetadataImage image, TopicId topic, Polling polling) {
-        var heads = withArchivedRecords(image, topic)
-                .filter(partition -> partition.replicas().contains(broker))
-                .map(partition -> new TopicPartition(topic, partition.partition()))
-                .collect(Collectors.toMap(
-                        RepairMessages::log, id -> image.archiveHead(id).orElseThrow()));
-        return coverHeads(heads, logs -> {
-            var request = DescribeBrokerRequest.newBuilder()
-                    .setCaller(identity.callerTo(broker))
-                    .addAllLogs(logs)
-                    .build();
-            return polling.await(fanOut.ask(image, broker::equals, (service, _) -> service.describeBroker(request)))
-                    .getOrDefault(broker, DescribeBrokerResponse.getDefaultInstance());
-        });
-    }
-
-    /// Returns whether the broker's logs have all offsets of their heads.
-    static boolean coverHeads(Map<LogRef, ArchiveHead> heads, Function<List<LogRef>, DescribeBrokerResponse> broker) {
-        for (var asked : Iterables.partition(heads.keySet(), BrokerReports.LOGS_MAX)) {
-            var lacking = new HashSet<>(asked);
-            for (var log : broker.apply(asked).getLogsList()) {
-                var head = heads.get(log.getLog());
-                if (head != null
-                        && log.getStartOffset() <= head.start().value()
-                        && log.getEndOffset() >= head.end().value()) {
-                    lacking.remove(log.getLog());
-                }
-            }
-            if (!lacking.isEmpty()) {
-                return false;
-            }
-        }
-        return true;
-    }
-
     private static boolean isComplete(DescribeDownloadsResponse answer) {
         return answer.getMissingRecords() == 0 && answer.getProblem().isEmpty();
     }
 
     private static Optional<String> obstacle(BrokerId broker, @Nullable DescribeDownloadsResponse answer) {
         if (answer == null) {
-            return Optional.of(
-                    "broker " + broker + " may lack archived records: it is absent, or too old to download them");
+            return Optional.of("broker " + broker + " may lack archived records: it does not answer");
         }
         var count = answer.getMissingRecords() == 0 ? "" : "up to " + answer.getMissingRecords() + " ";
         var cause = answer.getProblem().isEmpty() ? "" : " (" + answer.getProblem() + ")";

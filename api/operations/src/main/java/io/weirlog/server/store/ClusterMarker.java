@@ -6,7 +6,6 @@ import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.Uuids;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -88,8 +87,7 @@ public final class ClusterMarker {
     /// Claims a folder or looks for the marker, if that is due. It blocks, and one thread calls it.
     public void tick() {
         var interval = found ? PROBE_INTERVAL : RETRY_INTERVAL;
-        if (!Feature.ARCHIVE.isIn(image.get().featureLevel())
-                || Duration.between(probed, clock.instant()).abs().compareTo(interval) < 0) {
+        if (Duration.between(probed, clock.instant()).abs().compareTo(interval) < 0) {
             return;
         }
         try {

@@ -32,7 +32,7 @@ public record OwnerNotes(List<Writer> writers, List<Successor> successors) {
 
     /// A broker that writes to the folder.
     ///
-    /// @param position empty below feature level 4
+    /// @param position empty in a note from below feature level 4
     public record Writer(String key, BrokerId broker, long keepMillis, Optional<HistoryPosition> position) {
         public static Writer of(String folder, BrokerId broker, long keepMillis, Optional<HistoryPosition> position) {
             long millis = Math.min(keepMillis, KEEP_MILLIS_MAX);

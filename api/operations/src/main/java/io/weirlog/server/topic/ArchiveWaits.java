@@ -6,7 +6,6 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.SwitchOffRules;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
@@ -54,7 +53,6 @@ public record ArchiveWaits(
                 && !configs.containsKey(TopicConfigs.REMOTE_STORAGE_ENABLE)
                 && image.dryRun(command) instanceof MetadataReply.Rejected rejected
                 && rejected.reason() == RejectReason.INVALID_CONFIG
-                && Feature.ARCHIVE.isIn(image.featureLevel())
                 && TopicConfigs.effective(configs).isArchived()) {
             throw new ProblemException(ServerProblems.unavailable(
                     ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,

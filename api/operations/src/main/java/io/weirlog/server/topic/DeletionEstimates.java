@@ -53,7 +53,7 @@ public record DeletionEstimates(NodeIdentity identity, BrokerFanOut fanOut, Expi
         return Futures.all(answers)
                 .thenApply(all -> risk.estimate(
                         all.stream().reduce(NOTHING, ExpiringRecords::sum),
-                        "a leader is absent, slow or of an older version, or cannot read its log or the archive"));
+                        "a leader is absent or slow, or cannot read its log or the archive"));
     }
 
     private CompletableFuture<CountExpiringResponse> ask(

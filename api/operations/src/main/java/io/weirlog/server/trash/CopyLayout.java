@@ -21,10 +21,8 @@ import java.util.stream.IntStream;
 /// The copy goes to the source's brokers, because each can free the segments that its own copy has passed. To find the
 /// most room that a disk ever needs, the check replays the copy: one partition after another, segment by segment.
 ///
-/// @param holdings what the brokers hold, and their room
 /// @param positions gives the log end of each partition of the copy
-public record CopyLayout(
-        TrashedTopic source, Holdings holdings, int partitions, int replicationFactor, IntToLongFunction positions) {
+public record CopyLayout(TrashedTopic source, int partitions, int replicationFactor, IntToLongFunction positions) {
     /// About the small files of a log.
     private static final long LOG_BYTES = 32 << 10;
 
@@ -87,7 +85,7 @@ public record CopyLayout(
         var order = Comparator.comparing(
                         (BrokerImage one) -> !source.image().state().acceptsReplicas(one.id()))
                 .thenComparing(one -> full.contains(one.id()))
-                .thenComparing(one -> !holdings.rooms().containsKey(one.id()))
+                .thenComparing(one -> !source.holdings().rooms().containsKey(one.id()))
                 .thenComparingInt(one -> former.contains(one.id()) ? former.indexOf(one.id()) : former.size())
                 .thenComparing(
                         one -> chosen.stream().anyMatch(other -> other.rack().equals(one.rack())))
@@ -104,7 +102,7 @@ public record CopyLayout(
 
     /// Returns the first disk that is too small for the copy on these replicas.
     public Optional<Shortage> shortage(List<List<BrokerId>> replicas, boolean frees) {
-        return holdings.rooms().entrySet().stream()
+        return source.holdings().rooms().entrySet().stream()
                 .sorted(Comparator.comparingInt(room -> room.getKey().value()))
                 .flatMap(room -> {
                     var broker = room.getKey();
@@ -112,8 +110,8 @@ public record CopyLayout(
                     IntStream.range(0, replicas.size())
                             .filter(number -> replicas.get(number).contains(broker))
                             .forEach(number -> {
-                                var held = holdings.of(new TopicPartition(
-                                                source.topic().id(), number))
+                                var held = source.holdings()
+                                        .of(new TopicPartition(source.topic().id(), number))
                                         .getOrDefault(broker, Holding.getDefaultInstance());
                                 int disk = held.hasCopyDisk()
                                         ? held.getCopyDisk()

@@ -3,7 +3,6 @@ package io.weirlog.server.trash;
 import com.google.common.collect.Maps;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.internal.v1.HeldRange;
 import io.weirlog.internal.v1.Holding;
 import io.weirlog.internal.v1.ListHoldingsResponse;
 import io.weirlog.metadata.MetadataImage;
@@ -27,25 +26,10 @@ public record Holdings(
         Set<BrokerId> erased,
         Map<BrokerId, Room> rooms,
         long nowMillis) {
-    /// A broker of version 0.5.0 keeps at least this much free beyond its reserve.
-    private static final long HEADROOM_BYTES_MIN = 64L << 20;
-
     /// The bytes that a copy can take without an eviction.
     ///
     /// @param spareDisk the disk for a copy whose holding names none
-    /// @param isReported false for a broker of version 0.5.0, whose room follows from its holdings of all topics
-    public record Room(Map<Integer, Long> bytesByDisk, int spareDisk, boolean isReported) {
-        static Room of(ListHoldingsResponse answer) {
-            if (answer.getRoomBytesCount() > 0) {
-                return new Room(answer.getRoomBytesMap(), answer.getSpareDisk(), true);
-            }
-            long trashBytes = answer.getHoldingsList().stream()
-                    .flatMap(holding -> holding.getRangesList().stream())
-                    .mapToLong(HeldRange::getSizeBytes)
-                    .sum();
-            return new Room(Map.of(0, answer.getFreeBytes() - trashBytes - HEADROOM_BYTES_MIN), 0, false);
-        }
-
+    public record Room(Map<Integer, Long> bytesByDisk, int spareDisk) {
         long bytesOn(int disk) {
             return bytesByDisk.getOrDefault(disk, 0L);
         }
@@ -70,7 +54,8 @@ public record Holdings(
             }
         });
         var rooms = new TreeMap<BrokerId, Room>();
-        answers.forEach((broker, answer) -> rooms.put(broker, Room.of(answer)));
+        answers.forEach(
+                (broker, answer) -> rooms.put(broker, new Room(answer.getRoomBytesMap(), answer.getSpareDisk())));
         return new Holdings(byPartition, absent, erased, rooms, nowMillis);
     }
 

@@ -24,13 +24,12 @@ import java.util.stream.IntStream;
 /// The transactions that have records in a deleted topic's logs, but no marker there (ADR 107). The markers in the
 /// trash's entry decide about them.
 ///
-/// @param unchecked the partitions whose holders cannot tell, because their logs are damaged or they run version 0.5.0
+/// @param unchecked the partitions whose holders cannot tell, because their logs are damaged
 /// @param waits whether the missing markers are still to come
 public record UnendedTransactions(TopicId topic, List<Part> parts, List<Integer> unchecked, boolean waits) {
     private static final int CALLS_AT_ONCE = 16;
     private static final int NAMED_MAX = 10;
-    private static final Set<Status.Code> LASTING_FAILURES =
-            Set.of(Status.Code.UNIMPLEMENTED, Status.Code.DATA_LOSS, Status.Code.NOT_FOUND);
+    private static final Set<Status.Code> LASTING_FAILURES = Set.of(Status.Code.DATA_LOSS, Status.Code.NOT_FOUND);
 
     /// The records of one transaction in one partition.
     ///
@@ -180,7 +179,7 @@ public record UnendedTransactions(TopicId topic, List<Part> parts, List<Integer>
         if (!unchecked.isEmpty()) {
             notes.add("the copy omits any transactions that were open at the topic's deletion in partitions %s. Their"
                             .formatted(named(unchecked))
-                    + " logs are damaged, or only brokers of version 0.5.0 have them");
+                    + " logs are damaged");
         }
         return notes;
     }

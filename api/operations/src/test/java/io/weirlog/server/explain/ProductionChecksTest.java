@@ -213,13 +213,6 @@ class ProductionChecksTest {
         assertEquals("You may not see the nodes' settings.", check("secrets").getMessage());
     }
 
-    @Test
-    void aRollingUpgradeStillPassesAndNamesTheOlderNodes() {
-        setup(1);
-        assertEquals(Map.of(), unmet());
-        assertTrue(check("secrets").getMessage().endsWith("before 0.5.0, on nodes 2, 3."));
-    }
-
     private SetupReport.Builder setup(int id) {
         return setups.computeIfAbsent(id, _ -> SetupReport.newBuilder());
     }

@@ -101,16 +101,6 @@ class ReplicaTroubleTest {
                         .toList());
     }
 
-    /// It neither answers nor is it silent.
-    @Test
-    void aBrokerOfTheFormerVersionIsNotSaidToBeWell() {
-        scene.says(TWO, out(End.OPENING, "its log is being opened"));
-        var former = Explanations.broker(scene.snapshot(), ONE, List.of(), 0, LATER);
-        assertTrue(former.summary().endsWith("it may run an older version."), former::summary);
-        var newer = Explanations.broker(scene.snapshot(), TWO, List.of(), 0, LATER);
-        assertTrue(newer.summary().endsWith("can be stopped now."), newer::summary);
-    }
-
     /// The controllers leave the leadership where the records are.
     @Test
     void theOnlyReplicaIsOnALostDisk() {

@@ -132,22 +132,6 @@ class ClusterHealthTest {
     }
 
     @Test
-    void theFirstFeatureLevelElectsNobodyWhoLacksWhatAnotherHas() {
-        for (var id : List.of(ONE, TWO)) {
-            follow(new MetadataEvent.BrokerRegistered(broker(id, false)));
-        }
-        var nobody = new PartitionImage(0, List.of(ONE, TWO), List.of(), Optional.empty(), new LeaderEpoch(0), 0);
-        follow(new MetadataEvent.TopicCreated(new TopicImage("t", TOPIC, List.of(nobody), Map.of())));
-        var partition = new TopicPartition(TOPIC, 0);
-        assertEquals(
-                Optional.of("t-0: at feature level 1 broker 1 would be elected, without 70 records that broker 2 has."
-                        + " Raise the level with: weirlog cluster upgrade. Or stop broker 1 until broker 2 leads"),
-                loss(partition, 30, 100));
-        assertEquals(Optional.empty(), loss(partition, 100, 30));
-        assertEquals(Optional.empty(), loss(partition, 30, 30));
-    }
-
-    @Test
     void aReplicaThatIsBeingAddedIsRankedByItsLogAndAdviceNamesTheAbsent() {
         for (var id : List.of(ONE, TWO)) {
             follow(new MetadataEvent.BrokerRegistered(broker(id, false)));
@@ -172,12 +156,6 @@ class ClusterHealthTest {
         assertTrue(messages(answers).getFirst().contains("No replica is missing."));
         var partial = new BrokerReports.Answers(List.of(report(TWO, id, 0)), List.of());
         assertTrue(messages(partial).getFirst().contains("Bring back the replicas on broker 1."));
-    }
-
-    private Optional<String> loss(TopicPartition partition, long endOfOne, long endOfTwo) {
-        var answers = new BrokerReports.Answers(
-                List.of(report(ONE, partition, endOfOne), report(TWO, partition, endOfTwo)), List.of());
-        return LeaderlessPartitions.avoidableLoss(MetadataImage.of(state), List.of(partition), answers);
     }
 
     private static BrokerReport report(BrokerId broker, TopicPartition partition, long end) {

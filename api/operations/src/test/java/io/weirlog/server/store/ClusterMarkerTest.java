@@ -61,12 +61,8 @@ class ClusterMarkerTest {
     }
 
     @Test
-    void aClaimWaitsForTheFeatureLevelAndTheStore() {
+    void aClaimWaitsForTheStore() {
         var marker = broker(shared);
-        state = MetadataState.EMPTY;
-        marker.tick();
-        assertEquals(0, shared.calls(Call.PUT));
-        state = NEW_CLUSTER;
         shared.inject((_, _) -> Fault.LATE);
         marker.tick();
         assertTrue(marker.failure().isPresent());

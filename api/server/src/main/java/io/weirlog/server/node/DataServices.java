@@ -126,7 +126,7 @@ final class DataServices implements BrokerPart {
 
     @Override
     public List<ServerServiceDefinition> forNodes() {
-        var trash = new TrashHoldings(broker.identity, broker.publisher, broker.partitions, broker.storage::freeBytes);
+        var trash = new TrashHoldings(broker.identity, broker.publisher, broker.partitions);
         return List.of(trash.definition());
     }
 

@@ -10,7 +10,6 @@ import static io.weirlog.server.restore.RestoreScene.restore;
 import static io.weirlog.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.ProducerRecord;
@@ -18,17 +17,12 @@ import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.RestoreSettings;
 import io.weirlog.log.archive.ArchiveKey;
 import io.weirlog.log.archive.ManifestCodec;
-import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.command.MetadataEvent;
-import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.backup.BackupFolder;
 import io.weirlog.server.backup.CheckpointKey;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.server.request.ProblemException;
-import io.weirlog.v1.RestoreRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -246,17 +240,6 @@ class RestoreRemainsTest {
             scene.awaitBackup(client);
             var own = scene.backupOf(client);
             assertEquals(2, exported(own, "former"));
-
-            for (int level : List.of(3, 4)) {
-                var older =
-                        MetadataImage.of(MetadataState.EMPTY.evolve(new MetadataEvent.FeatureLevelFinalized(level)));
-                var refusal = assertThrows(
-                        ProblemException.class,
-                        () -> RestoreSource.find(own, older, RestoreRequest.getDefaultInstance(), _ -> {}));
-                assertTrue(
-                        refusal.problem().getMessage().contains("needs feature level " + (level + 1)),
-                        refusal::toString);
-            }
         }
     }
 }

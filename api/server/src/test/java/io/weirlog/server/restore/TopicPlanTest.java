@@ -184,9 +184,6 @@ class TopicPlanTest {
                     TopicPlan.of(whole, upgraded, own).conflict());
             assertEquals(
                     Optional.empty(),
-                    TopicPlan.of(whole, MetadataImage.of(atLevel(3)), own).conflict());
-            assertEquals(
-                    Optional.empty(),
                     TopicPlan.of(source(store, renaming.build(), own), upgraded, own)
                             .conflict());
         }

@@ -6,7 +6,6 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.TrashedTopics;
 import io.weirlog.coordinator.group.Topics;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
@@ -100,10 +99,7 @@ public final class FollowedTopics {
                 names = names.plus(topic.id(), topic.name());
             }
         });
-        return new Topics(image.index(), byName, names, image.isRecovering())
-                .withTrash(trash(image))
-                .withKafkaGroups(Feature.KAFKA_GROUPS.isIn(image.featureLevel()))
-                .withStoredMembers(Feature.STORED_MEMBERS.isIn(image.featureLevel()));
+        return new Topics(image.index(), byName, names, image.isRecovering()).withTrash(trash(image));
     }
 
     private static TrashedTopics trash(MetadataImage image) {
@@ -117,6 +113,6 @@ public final class FollowedTopics {
                                         deletion.topic().name(),
                                         deletion.stamp().index()))));
         var restoring = Set.copyOf(image.trash().sources().keySet());
-        return new TrashedTopics(Feature.TRASH.isIn(image.featureLevel()), deleted, restoring);
+        return new TrashedTopics(deleted, restoring);
     }
 }

@@ -7,7 +7,6 @@ import static io.weirlog.server.fixture.SomeRequests.partitionsRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualTime;
@@ -66,16 +65,6 @@ class MirrorGuardTest extends MarkedTopic {
         assertEquals(
                 copied.getMessage(),
                 problemOf(() -> node.admin().alterTopic(removal)).getMessage());
-    }
-
-    @Test
-    void aLowerLevelRefusesTheMarkAndTheGuard() {
-        start(new VirtualCluster(1, 1).withFeatureLevel(5));
-        node.createTopic(TOPIC, 1, Map.of());
-        var marked = problemOf(() -> node.admin().alterTopic(configRequest(TOPIC, "mirror", COPY)));
-        assertEquals(ErrorReason.ERROR_REASON_INVALID_CONFIG, marked.getReason());
-        var guarded = problemOf(() -> grow(2, ""));
-        assertTrue(guarded.getMessage().contains("feature level 6"), guarded::toString);
     }
 
     /// One of the two nodes forwards each request.

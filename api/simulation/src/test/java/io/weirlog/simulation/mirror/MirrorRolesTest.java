@@ -286,9 +286,6 @@ class MirrorRolesTest {
         sites.a.node(1).create("moving", 1, Map.of("importing", "true"));
         assertFails("a migration or a restore is filling moving", () -> sites.demote(sites.a));
         assertEquals(MirrorState.EMPTY, state(sites.a));
-
-        var old = new VirtualCluster(1, 1).withFeatureLevel(5).startAll();
-        assertFails("weirlog cluster upgrade", () -> sites.demote(old));
     }
 
     /// The mirror is gone before it can notice the loss, so only the promotion's own comparison finds it.

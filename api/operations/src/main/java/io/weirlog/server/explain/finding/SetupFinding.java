@@ -20,6 +20,5 @@ public sealed interface SetupFinding extends Finding {
     /// A broker has less than half of its share of the replicas.
     ///
     /// @param mean the replicas of an average broker
-    /// @param canRebalance whether the feature level allows a rebalance
-    public record Underused(BrokerId broker, int replicas, int mean, boolean canRebalance) implements SetupFinding {}
+    public record Underused(BrokerId broker, int replicas, int mean) implements SetupFinding {}
 }

@@ -38,8 +38,7 @@ public final class DamageTexts {
         var unanswered = one.damage().unanswered();
         var askFirst = unanswered.isEmpty()
                 ? ""
-                : "First start " + FindingTexts.brokers(unanswered)
-                        + " with version 0.3.0 or later: a good copy may be there. ";
+                : "First start " + FindingTexts.brokers(unanswered) + ": a good copy may be there. ";
         var text = new FindingText(
                 FindingKind.FINDING_KIND_REPLICA_DAMAGED,
                 "The replica of " + partition + " on broker " + one.replica() + " is damaged at offsets "

@@ -21,16 +21,14 @@ final class SetupTexts {
                         "Set " + key + " on broker " + broker + ", and restart it.",
                         List.of(Commands.weirlog("broker describe", broker)),
                         about);
-            case SetupFinding.Underused(var broker, var replicas, var mean, var canRebalance) ->
+            case SetupFinding.Underused(var broker, var replicas, var mean) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_BROKER_EMPTY,
                         "Broker " + broker + " has " + FindingTexts.count(replicas, "replica") + ", and the average is "
                                 + mean + ".",
                         "Existing partitions stay where they are when a broker joins.",
-                        (canRebalance ? "Look at the plan" : "Raise the feature level")
-                                + ", then run `weirlog cluster rebalance`. If the broker is to stay empty, cordon it.",
-                        List.of(Commands.weirlog(
-                                canRebalance ? "cluster rebalance --dry-run" : "cluster upgrade --dry-run")),
+                        "Look at the plan, then run `weirlog cluster rebalance`. If the broker is to stay empty, cordon it.",
+                        List.of(Commands.weirlog("cluster rebalance --dry-run")),
                         about);
         };
     }

@@ -1,6 +1,6 @@
 // The jobs of a queue, one page at a time. The queue knows their states, and their records come from a search, so the
 // rights and masks of records apply.
-import {Component, a, button, code, div, h, h2, header, option, p, section, select, span} from '../js/dom.js';
+import {Component, a, button, div, h, h2, header, option, p, section, select, span} from '../js/dom.js';
 import {decoding, rpc, search, serves, servesRecords} from '../js/api.js';
 import {count, number, plural, time, word} from '../js/format.js';
 import {Live, nothing} from '../js/live.js';
@@ -22,9 +22,6 @@ const PARTITIONS_MAX = 1000;
 
 /** @type {Record<string, string[]>} The choices are those of the page's figures. */
 const STATES = {unfinished: [], ready: ['READY'], leased: ['LEASED', 'PENDING'], waiting: ['WAITING', 'BLOCKED'], dying: ['DYING']};
-
-const OLD_COORDINATOR = ['The queue’s coordinator runs an older version, which cannot list jobs. To drop a job, use ',
-  code('weirlog queue drop'), '.'];
 
 /** @type {(listed: {position: Position, state: string, attempts?: number, worker?: string, retry_time?: string}) => Job} */
 const unfinished = ({position, state, attempts = 0, worker, retry_time: due}) => ({position, attempts,
@@ -64,10 +61,10 @@ export class Jobs extends Component {
     const listed = await this.list({topics: this.props.topics, states: STATES[shown].map(state => 'JOB_STATE_' + state),
       from: starts.at(-1), max_jobs: PAGE + 1});
     /** @type {Job[]} */
-    const all = (listed?.jobs ?? []).map(unfinished);
+    const all = (listed.jobs ?? []).map(unfinished);
     const jobs = all.slice(0, PAGE);
     const failure = await this.read(jobs.filter(job => this.reads(job.position.topic))).catch(error => error.message);
-    return {jobs, next: all[PAGE]?.position, note: listed ? failure && `Some records could not be read: ${failure}` : OLD_COORDINATOR};
+    return {jobs, next: all[PAGE]?.position, note: failure && `Some records could not be read: ${failure}`};
   }
 
   /**
@@ -104,10 +101,10 @@ export class Jobs extends Component {
   async letters() {
     const {name, settings: {dead_topic: topic}} = this.props;
     const listed = await this.list({topics: [topic], max_jobs: 1});
-    const offsets = Object.entries(listed?.letter_offsets ?? {});
+    const offsets = Object.entries(listed.letter_offsets ?? {});
     const next = this.state.starts.at(-1) ?? offsets.slice(0, PARTITIONS_MAX).map(place => place.join(':')).join();
     if (!next) {
-      return {jobs: [], note: !listed && OLD_COORDINATOR};
+      return {jobs: []};
     }
     /** @type {{records: Found[], next: string, at_end: boolean, errors?: Record<string, {message: string}>}} */
     const answer = await search(topic,

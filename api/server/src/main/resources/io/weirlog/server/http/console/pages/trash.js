@@ -9,7 +9,6 @@ import {rightsTo} from '../js/rights.js';
 import {table} from '../js/table.js';
 
 const ROWS_MAX = 500;
-const TRASH_LEVEL = 5;
 
 const brokers = ids => `${ids.length === 1 ? 'broker' : 'brokers'} ${ids.join(', ')}`;
 const isTopic = entry => entry.kind === 'TRASH_KIND_TOPIC';
@@ -133,11 +132,9 @@ const columns = (may, routine) => [
     button({type: 'button', 'aria-label': `Erase ${one.topic}`, onClick: () => empty(one)}, 'Erase')]},
 ];
 
-const none = ({keep, feature_level: level}) => level < TRASH_LEVEL
-  ? nothing('The trash is off.', span(`It needs feature level ${TRASH_LEVEL}: see `, code('weirlog cluster upgrade'), '.'))
-  : seconds(keep) > 0
-    ? nothing('The trash is empty.', span(`It keeps deleted topics and records for ${duration(seconds(keep))}.`))
-    : nothing('The trash is off.', span('The setting ', code('trash.keep.ms'), ' switches it on for later deletions.'));
+const none = ({keep}) => seconds(keep) > 0
+  ? nothing('The trash is empty.', span(`It keeps deleted topics and records for ${duration(seconds(keep))}.`))
+  : nothing('The trash is off.', span('The setting ', code('trash.keep.ms'), ' switches it on for later deletions.'));
 
 function show(list) {
   const {entries = [], absent_brokers: absent = [], omitted_topics: omitted = 0, may, routine} = list;
