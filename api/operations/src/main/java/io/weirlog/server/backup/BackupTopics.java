@@ -2,6 +2,7 @@ package io.weirlog.server.backup;
 
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ServerProblems;
@@ -21,10 +22,18 @@ public final class BackupTopics {
                 .findFirst();
     }
 
+    /// Returns whether the name was reserved at the backup's level. Of all such names only the registry's is younger
+    /// than backups.
+    public static boolean isInternal(MetadataImage backup, String name) {
+        return name.equals(InternalTopics.SCHEMAS)
+                ? backup.state().has(Feature.SCHEMAS)
+                : InternalTopics.isInternal(name);
+    }
+
     /// Prefers an existing topic to a deleted one.
     public static TopicImage require(MetadataImage image, String nameOrId) {
         return image.topic(nameOrId)
-                .filter(topic -> !InternalTopics.isInternal(topic.name()))
+                .filter(topic -> !isInternal(image, topic.name()))
                 .or(() -> findDeleted(image, nameOrId))
                 .orElseThrow(() -> unknown(nameOrId, "the backup has no topic '%s'"));
     }

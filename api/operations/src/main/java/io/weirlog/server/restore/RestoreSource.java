@@ -2,7 +2,6 @@ package io.weirlog.server.restore;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.core.TopicNames;
 import io.weirlog.metadata.image.CheckpointId;
@@ -216,7 +215,7 @@ record RestoreSource(
     /// deleted to raise the feature level.
     boolean isRegistry() {
         return request.getTopic().equals(InternalTopics.SCHEMAS)
-                && image.state().has(Feature.SCHEMAS)
+                && BackupTopics.isInternal(image, InternalTopics.SCHEMAS)
                 && (request.getNewName().isEmpty()
                         || BackupTopics.findDeleted(image, InternalTopics.SCHEMAS)
                                 .isEmpty());
@@ -264,7 +263,7 @@ record RestoreSource(
         }
         var names = former.stream().map(TopicImage::name).collect(Collectors.toSet());
         var others = image.topics().stream()
-                .filter(topic -> !InternalTopics.isInternal(topic.name()) && !names.contains(topic.name()));
+                .filter(topic -> !BackupTopics.isInternal(image, topic.name()) && !names.contains(topic.name()));
         return Stream.concat(former.stream(), others).toList();
     }
 

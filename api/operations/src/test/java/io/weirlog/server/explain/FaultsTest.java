@@ -81,6 +81,7 @@ class FaultsTest {
     @Test
     void aPartitionIsOfflineSinceItsLastCompleteReplicaIsAway() {
         scene.becomes(Optional.of(TWO), TWO).becomes(Optional.empty(), TWO).outOfService(TWO);
+        scene.holds(ONE, 5).says(ONE, WELL);
         var told = first(Explanations.partition(scene.snapshot(), ORDERS), FindingKind.FINDING_KIND_NO_LEADER);
         assertSays("Only broker 2 has all records, and it is down.", told.cause());
         assertEquals(

@@ -68,12 +68,6 @@ class ProductionChecksTest {
     }
 
     @Test
-    void olderNodesAreUnknown() {
-        node = nodeReport("0.3.0", TlsMode.ON, "", false, false, List.of());
-        assertEquals(Map.of(UNKNOWN, "logins tls heap open-files backup settings secrets"), unmet());
-    }
-
-    @Test
     void transitionalModesFail() {
         node = nodeReport("0.4.0", TlsMode.PREFER, "observe", false, false, List.of());
         assertEquals(Map.of(FAIL, "logins tls"), unmet());

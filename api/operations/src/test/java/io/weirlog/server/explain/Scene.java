@@ -8,6 +8,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.ClientTroubles;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Cordon;
@@ -44,6 +45,7 @@ final class Scene {
     static final Instant LATER = BEGIN.plusSeconds(60);
 
     private final List<BrokerReport> reports = new ArrayList<>();
+    private final Map<BrokerId, Map<TopicPartition, LogEnd>> logs = new HashMap<>();
     private final List<BrokerId> silent = new ArrayList<>();
     private Instant now = BEGIN;
     private final TroubleTimes times = new TroubleTimes(() -> now);
@@ -180,6 +182,12 @@ final class Scene {
         return says(id, List.of(), List.of(), replica);
     }
 
+    /// Lets the broker report a log of the partition when it speaks.
+    Scene holds(BrokerId id, long end) {
+        logs.put(id, Map.of(ORDERS, new LogEnd(id, 0, end, end, List.of(new LogEnd.EpochEnd(0, end)))));
+        return this;
+    }
+
     /// What a broker says of its disks, too. All of them have been as they are since [#LATER].
     Scene says(BrokerId id, List<String> full, List<String> failed, ReplicaReport replica) {
         var since = new HashMap<String, Instant>();
@@ -187,7 +195,7 @@ final class Scene {
         failed.forEach(text -> since.put(text, LATER));
         reports.add(new BrokerReport(
                 id,
-                Map.of(),
+                logs.getOrDefault(id, Map.of()),
                 full,
                 failed.stream().map(ReportedWords::directory).toList(),
                 0,
