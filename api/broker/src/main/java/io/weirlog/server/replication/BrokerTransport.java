@@ -8,14 +8,12 @@ import io.weirlog.log.DelayedTasks;
 import io.weirlog.log.RepairAnswer;
 import io.weirlog.log.RepairRequest;
 import io.weirlog.metadata.MetadataFeed;
-import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.replication.link.Outbound;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.link.ToLeader;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.tls.NodeTls;
-import io.weirlog.wire.BufferSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -25,45 +23,27 @@ import java.util.function.Function;
 
 /// The followers' end of the streams between brokers.
 ///
-/// ```
-/// tls.mode    the leader's broker   the stream
-/// prefer, on  before 0.3.0          a gRPC call
-/// off, allow  of version 0.1.0      a gRPC call
-/// any         later                 in frames; a gRPC call once it did not understand these, as behind
-///                                   something that lets only HTTP through, or if BoringSSL lacks a node's type of key
-/// ```
+/// BoringSSL lacks some types of keys, and neither end knows the other's type before the handshake. So after a stream
+/// that ended without an answer, the next one uses the JDK's engine at both ends.
 public final class BrokerTransport implements ReplicaTransport, AutoCloseable {
-    /// The first feature level whose brokers support framed streams.
-    private static final int FRAMES_SINCE = 2;
-
-    private static final int FRAMES_OVER_TLS_SINCE = 3;
-
     private final NodeIdentity identity;
-    private final Function<BrokerId, Optional<BrokerImage>> brokers;
-    private final Function<BrokerImage, Optional<Endpoint>> addresses;
+    private final Function<BrokerId, Optional<Endpoint>> addresses;
     private final StreamThreads threads;
-    private final int framesSince;
-    private final GrpcStreams calls;
     private final FrameStreams frames;
     private final RepairCalls repairs;
-    private final Set<BrokerId> onlyCalls = ConcurrentHashMap.newKeySet();
+    private final Set<BrokerId> unanswering = ConcurrentHashMap.newKeySet();
 
-    /// @param brokers looks up a broker in the metadata
+    /// @param addresses looks up a broker's internal port in the metadata
     /// @param messageBytesMax the largest message from a leader: a batch of the largest size and its envelope
     public BrokerTransport(
             NodeIdentity identity,
             NodeTls tls,
-            Function<BrokerId, Optional<BrokerImage>> brokers,
-            Function<BrokerImage, Optional<Endpoint>> addresses,
+            Function<BrokerId, Optional<Endpoint>> addresses,
             StreamThreads threads,
-            int messageBytesMax,
-            BufferSource buffers) {
+            int messageBytesMax) {
         this.identity = identity;
-        this.brokers = brokers;
         this.addresses = addresses;
         this.threads = threads;
-        this.framesSince = tls.mode().connectsWithTls() ? FRAMES_OVER_TLS_SINCE : FRAMES_SINCE;
-        this.calls = new GrpcStreams(tls, messageBytesMax, buffers);
         this.repairs = new RepairCalls(identity, tls, messageBytesMax);
         this.frames = new FrameStreams(tls, threads, messageBytesMax);
     }
@@ -85,8 +65,7 @@ public final class BrokerTransport implements ReplicaTransport, AutoCloseable {
 
     @Override
     public Outbound<ToLeader> connect(BrokerId leader, Listener listener) {
-        var broker = brokers.apply(leader);
-        var address = broker.flatMap(addresses);
+        var address = addresses.apply(leader);
         if (address.isEmpty()) {
             listener.ended("the metadata has no address for broker " + leader);
             return new Nowhere();
@@ -94,16 +73,14 @@ public final class BrokerTransport implements ReplicaTransport, AutoCloseable {
         var initial = FollowRequest.newBuilder()
                 .setInitial(FollowInitial.newBuilder().setCaller(identity.callerTo(leader)))
                 .build();
-        boolean inFrames = broker.get().features().max() >= framesSince && !onlyCalls.remove(leader);
-        return inFrames
-                ? frames.connect(address.get(), initial, listener, () -> onlyCalls.add(leader))
-                : calls.connect(address.get(), initial, listener);
+        boolean needsJdk = unanswering.remove(leader);
+        return frames.connect(address.get(), needsJdk, initial, listener, () -> unanswering.add(leader));
     }
 
     @Override
     public CompletableFuture<RepairAnswer> fetch(BrokerId replica, TopicPartition id, RepairRequest request) {
-        return brokers.apply(replica)
-                .flatMap(addresses)
+        return addresses
+                .apply(replica)
                 .map(address -> repairs.fetch(replica, address, id, request))
                 .orElseGet(() -> CompletableFuture.completedFuture(new RepairAnswer.Unavailable()));
     }
@@ -111,7 +88,6 @@ public final class BrokerTransport implements ReplicaTransport, AutoCloseable {
     @Override
     public void close() {
         repairs.close();
-        calls.close();
     }
 
     /// A stream that could not be opened.

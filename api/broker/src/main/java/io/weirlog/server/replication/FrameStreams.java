@@ -21,6 +21,9 @@ import java.net.UnknownHostException;
 import java.util.List;
 
 /// Streams to leaders' brokers in frames ([FrameChannel]), each over a connection of its own.
+///
+/// Records on their way to followers thus hold up no heartbeats. And the next stream connects anew, to the address that
+/// the leader has by then: TCP keeps the connection to a vanished machine for up to a quarter of an hour.
 final class FrameStreams {
     private static final int CONNECT_MILLIS_MAX = 5_000;
 
@@ -37,18 +40,23 @@ final class FrameStreams {
 
     /// Opens a stream to the broker at that address.
     ///
+    /// @param needsJdk see [NodeTls#secure]
     /// @param initial the first message to send
-    /// @param misunderstood runs if the peer accepts the connection but does not support frames
+    /// @param unanswered runs if the peer accepts the connection, and ends it without a frame
     Outbound<ToLeader> connect(
-            Endpoint address, FollowRequest initial, ReplicaTransport.Listener listener, Runnable misunderstood) {
-        var stream = new Stream(listener, misunderstood);
+            Endpoint address,
+            boolean needsJdk,
+            FollowRequest initial,
+            ReplicaTransport.Listener listener,
+            Runnable unanswered) {
+        var stream = new Stream(listener, unanswered);
         stream.send(List.of(initial));
         // A DNS lookup may block.
-        Thread.startVirtualThread(() -> connect(address, stream));
+        Thread.startVirtualThread(() -> connect(address, needsJdk, stream));
         return stream.session;
     }
 
-    private void connect(Endpoint address, Stream stream) {
+    private void connect(Endpoint address, boolean needsJdk, Stream stream) {
         try {
             var bootstrap = new Bootstrap()
                     .group(threads.following())
@@ -57,7 +65,7 @@ final class FrameStreams {
                     .handler(new ChannelInitializer<Channel>() {
                         @Override
                         protected void initChannel(Channel channel) {
-                            tls.secure(channel, address);
+                            tls.secure(channel, address, needsJdk);
                             stream.frames.use(channel, messageBytesMax);
                         }
                     });
@@ -76,11 +84,11 @@ final class FrameStreams {
     private static final class Stream implements FrameChannel.Peer, LeaderSession.Line {
         private final FrameChannel frames = new FrameChannel(this);
         private final LeaderSession session;
-        private final Runnable misunderstood;
+        private final Runnable unanswered;
 
-        Stream(ReplicaTransport.Listener listener, Runnable misunderstood) {
+        Stream(ReplicaTransport.Listener listener, Runnable unanswered) {
             this.session = new LeaderSession(listener, this);
-            this.misunderstood = misunderstood;
+            this.unanswered = unanswered;
         }
 
         @Override
@@ -103,16 +111,13 @@ final class FrameStreams {
 
         @Override
         public void nonsense(String what) {
-            if (frames.isUnanswered()) {
-                misunderstood.run();
-            }
             session.nonsense(what);
         }
 
         @Override
         public void ended(String why) {
             if (frames.isUnanswered()) {
-                misunderstood.run();
+                unanswered.run();
             }
             session.ended(why);
         }

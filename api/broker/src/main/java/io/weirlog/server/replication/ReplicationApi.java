@@ -65,7 +65,7 @@ public final class ReplicationApi {
         return new RawStreams(FrameChannel.FIRST_BYTE, FollowerFrames::turnAway);
     }
 
-    /// A stream that is a gRPC call.
+    /// A stream that is a gRPC call. A follower of 0.6.0 makes one after a framed stream that ended without an answer.
     private final class Call implements StreamObserver<FollowRequest>, FollowerSession.Line {
         private final ServerCallStreamObserver<Framed<FollowResponse>> call;
         private final FollowerSession session;

@@ -9,6 +9,8 @@ import io.weirlog.metadata.PortAdmission;
 import io.weirlog.tls.TlsContext;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
 
 /// Chooses a connection's engine by the first message of its handshake (RFC 8446, section 4.1.2).
 ///
@@ -26,6 +28,8 @@ public final class ClientHello {
     private static final Set<Integer> TLS_1_3 = Set.of(0x0304);
     /// P-256, P-384 and X25519.
     private static final Set<Integer> NATIVE_GROUPS = Set.of(23, 24, 29);
+
+    private static final Set<String> JDK_GROUPS = Set.of("x448", "secp521r1");
 
     private ClientHello() {}
 
@@ -56,6 +60,19 @@ public final class ClientHello {
     /// Returns the port's context, or its JDK variant if the client needs that. Consumes no bytes.
     public static SslContext choose(SslContext port, ByteBuf first) {
         return port instanceof TlsContext both && !suitsBoringSsl(first) ? both.jdk() : port;
+    }
+
+    /// Makes a client offer only groups that BoringSSL lacks, so that [#choose] gives it the JDK. A client whose JDK
+    /// allows none of them keeps its groups.
+    static void askForJdk(SSLEngine client) {
+        var parameters = client.getSSLParameters();
+        var groups = Stream.of(parameters.getNamedGroups())
+                .filter(JDK_GROUPS::contains)
+                .toArray(String[]::new);
+        if (groups.length > 0) {
+            parameters.setNamedGroups(groups);
+            client.setSSLParameters(parameters);
+        }
     }
 
     static boolean suitsBoringSsl(ByteBuf first) {

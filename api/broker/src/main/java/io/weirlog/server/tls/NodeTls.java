@@ -69,7 +69,7 @@ public final class NodeTls implements AutoCloseable {
             SslContext otherClients,
             TlsContext nodes,
             SslContext outgoing,
-            SslContext outgoingRaw,
+            TlsContext outgoingRaw,
             CertificateReloader watch) {}
 
     /// The address at which the node connects to itself, and the host name in its certificate.
@@ -297,13 +297,18 @@ public final class NodeTls implements AutoCloseable {
     }
 
     /// Secures a new connection to another node's [RawStreams], if the mode connects with TLS.
-    public void secure(Channel connection, Endpoint node) {
+    ///
+    /// @param needsJdk whether both ends must use the JDK's engine, which knows all types of keys
+    public void secure(Channel connection, Endpoint node, boolean needsJdk) {
         if (active.isPresent() && mode.connectsWithTls()) {
             var own = active.get().own();
             var name = node.host().equals(own.address()) ? own.name() : node.host();
-            connection
-                    .pipeline()
-                    .addFirst(active.get().outgoingRaw().newHandler(connection.alloc(), name, node.port()));
+            var raw = active.get().outgoingRaw();
+            var handler = (needsJdk ? raw.jdk() : raw).newHandler(connection.alloc(), name, node.port());
+            if (needsJdk) {
+                ClientHello.askForJdk(handler.engine());
+            }
+            connection.pipeline().addFirst(handler);
         }
     }
 

@@ -1,27 +1,22 @@
 package io.weirlog.server.replication;
 
-import static io.weirlog.server.SomeBrokers.brokerImage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.replication.link.FromLeader;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.testing.Await;
-import io.weirlog.wire.BufferSource;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -30,8 +25,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// A machine that vanishes closes no connection: sockets that take bytes and never answer stand for it.
 class VanishedLeaderTest {
@@ -79,32 +72,21 @@ class VanishedLeaderTest {
         return Optional.of(new Endpoint(socket.getInetAddress().getHostAddress(), socket.getLocalPort()));
     }
 
-    static Optional<BrokerImage> leader(FeatureRange features) {
-        return Optional.of(brokerImage(LEADER, 7, false, Optional.empty(), features));
-    }
-
-    private BrokerTransport transport(FeatureRange features, Supplier<Optional<Endpoint>> address) {
+    private BrokerTransport transport(Supplier<Optional<Endpoint>> address) {
         return new BrokerTransport(
                 new NodeIdentity("test-cluster", new BrokerId(1)),
                 NodeTls.off(new SimpleMeterRegistry()),
-                broker -> leader(features),
-                image -> address.get(),
+                _ -> address.get(),
                 threads,
-                1 << 20,
-                BufferSource.HEAP);
+                1 << 20);
     }
 
-    static List<FeatureRange> versions() {
-        return List.of(FeatureRange.FIRST, FeatureRange.SUPPORTED);
-    }
-
-    @ParameterizedTest
-    @MethodSource("versions")
-    void theNextStreamConnectsAnewAndToTheNewAddress(FeatureRange features) throws Exception {
+    @Test
+    void theNextStreamConnectsAnewAndToTheNewAddress() throws Exception {
         try (var before = listening();
                 var moved = listening()) {
             var address = new AtomicReference<>(addressOf(before));
-            try (var transport = transport(features, address::get)) {
+            try (var transport = transport(address::get)) {
                 var first = transport.connect(LEADER, DEAF);
                 try (var connection = before.accept()) {
                     assertEquals(4, beginningOf(connection).length());
@@ -133,7 +115,7 @@ class VanishedLeaderTest {
     void thePartOfAFrameIsASignOfLife() throws Exception {
         var arrived = new CountDownLatch(1);
         try (var leader = listening();
-                var transport = transport(FeatureRange.SUPPORTED, () -> addressOf(leader))) {
+                var transport = transport(() -> addressOf(leader))) {
             transport.connect(LEADER, new Deaf(new CompletableFuture<>(), arrived));
             try (var connection = leader.accept()) {
                 connection.getOutputStream().write(new byte[] {0, 1, 0, 0, 0, 42});
@@ -155,7 +137,7 @@ class VanishedLeaderTest {
                     }
                 }));
         try (var leader = listening();
-                var transport = transport(FeatureRange.SUPPORTED, () -> addressOf(leader))) {
+                var transport = transport(() -> addressOf(leader))) {
             transport.connect(LEADER, DEAF);
             try (var connection = leader.accept()) {
                 assertEquals(4, beginningOf(connection).length());
@@ -175,26 +157,5 @@ class VanishedLeaderTest {
             waits.countDown();
         }
         Await.await("the reader is free", () -> !threads.isFollowingBlocked());
-    }
-
-    /// Between the brokers is something that lets only HTTP through.
-    @Test
-    void whoDoesNotUnderstandFramesIsCalledByGrpc() throws Exception {
-        try (var proxy = listening();
-                var transport = transport(FeatureRange.SUPPORTED, () -> addressOf(proxy))) {
-            var ended = new CompletableFuture<String>();
-            transport.connect(LEADER, new Deaf(ended));
-            try (var connection = proxy.accept()) {
-                assertEquals("\0\0\0", beginningOf(connection).substring(0, 3));
-                connection
-                        .getOutputStream()
-                        .write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-                ended.get(WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS);
-            }
-            transport.connect(LEADER, DEAF);
-            try (var connection = proxy.accept()) {
-                assertEquals("PRI ", beginningOf(connection));
-            }
-        }
     }
 }

@@ -74,11 +74,12 @@ final class SystemDevices implements BrokerDevices, AutoCloseable {
             transport = resources.opened(new BrokerTransport(
                     identity,
                     metadata.tls(),
-                    id -> metadata.feed().image().broker(id),
-                    broker -> Optional.ofNullable(broker.endpoints().get(ListenerNames.INTERNAL)),
+                    id -> metadata.feed()
+                            .image()
+                            .broker(id)
+                            .map(broker -> broker.endpoints().get(ListenerNames.INTERNAL)),
                     streamThreads,
-                    NodeBroker.STORED_MESSAGE_BYTES_MAX,
-                    buffers));
+                    NodeBroker.STORED_MESSAGE_BYTES_MAX));
             resources.opened(transport.follow(metadata.feed()));
         } catch (NodeStartException | RuntimeException | Error e) {
             resources.close();

@@ -10,7 +10,6 @@ import io.netty.handler.ssl.OpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.server.config.IdentityPattern;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.TlsMode;
@@ -24,7 +23,6 @@ import io.weirlog.server.tls.RawStreams;
 import io.weirlog.tls.TlsContext;
 import io.weirlog.tls.TlsFiles;
 import io.weirlog.tls.TlsVersion;
-import io.weirlog.wire.BufferSource;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -45,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Followers with TLS at a port that serves no replication yet. Its answer shows which protocol has reached it.
+/// Followers with TLS at a port that serves no replication yet. Its answer shows that a frame has reached it.
 @ParameterizedClass
 @CsvSource({"auto, ON", "auto, ALLOW", "jdk, ON"})
 class SecuredFramesTest {
@@ -76,16 +74,13 @@ class SecuredFramesTest {
     }
 
     @Test
-    void theLeadersVersionChoosesBetweenFramesAndGrpc() throws Exception {
-        var leader = leader(authority.node());
-        assertEquals(IN_FRAMES, follow(leader, authority.node(), FeatureRange.SUPPORTED));
-        var older = follow(leader, authority.node(), new FeatureRange(1, 2));
-        assertTrue(older.contains("UNIMPLEMENTED"), older);
+    void aFollowerReachesThePortInFrames() throws Exception {
+        assertEquals(IN_FRAMES, follow(leader(authority.node()), authority.node()));
     }
 
     @Test
     void aClientsCertificateDoesNotReachTheStreams() throws Exception {
-        var why = follow(leader(authority.node()), authority.client("alice"), FeatureRange.SUPPORTED);
+        var why = follow(leader(authority.node()), authority.client("alice"));
         // The follower's first frame may meet the closed connection before the alert is read.
         assertTrue(why.matches("(?s).*(refuses the certificate|reset|Broken pipe|closed).*"), why);
     }
@@ -99,7 +94,7 @@ class SecuredFramesTest {
         Files.writeString(files.own().orElseThrow().key(), other.keyPem());
         assertEquals(
                 "the certificate of CN=other is for the hosts [broker.example.org] and not for " + HOST,
-                follow(leader(files), authority.node(), FeatureRange.SUPPORTED));
+                follow(leader(files), authority.node()));
     }
 
     @Test
@@ -110,10 +105,8 @@ class SecuredFramesTest {
         var common = authority.node();
         for (var ends : List.of(List.of(rare, common), List.of(common, rare))) {
             var leader = leader(ends.getFirst());
-            var second = follow(leader, ends.getLast(), FeatureRange.SUPPORTED, 2);
-            assertTrue(second.contains(engine.equals("jdk") ? IN_FRAMES : "UNIMPLEMENTED"), second);
-            var older = follow(leader, ends.getLast(), new FeatureRange(1, 2));
-            assertTrue(older.contains("UNIMPLEMENTED"), older);
+            var second = follow(leader, ends.getLast(), 2);
+            assertEquals(IN_FRAMES, second);
         }
     }
 
@@ -126,7 +119,7 @@ class SecuredFramesTest {
             used.complete(connection.pipeline().get(SslHandler.class).engine());
             var _ = connection.close();
         });
-        follow(leader(authority.node()), authority.node(), FeatureRange.SUPPORTED);
+        follow(leader(authority.node()), authority.node());
         assertEquals(engine.equals("auto"), used.resultNow() instanceof OpenSslEngine);
     }
 
@@ -154,19 +147,17 @@ class SecuredFramesTest {
     }
 
     /// Returns why the stream has ended.
-    private String follow(Server leader, TlsFiles files, FeatureRange features) throws Exception {
-        return follow(leader, files, features, 1);
+    private String follow(Server leader, TlsFiles files) throws Exception {
+        return follow(leader, files, 1);
     }
 
-    private String follow(Server leader, TlsFiles files, FeatureRange features, int attempts) throws Exception {
+    private String follow(Server leader, TlsFiles files, int attempts) throws Exception {
         try (var transport = new BrokerTransport(
                 new NodeIdentity("test-cluster", new BrokerId(1)),
                 tls(TlsMode.PREFER, files, "cn:*"),
-                _ -> VanishedLeaderTest.leader(features),
                 _ -> Optional.of(new Endpoint(HOST, leader.getPort())),
                 threads,
-                1 << 20,
-                BufferSource.HEAP)) {
+                1 << 20)) {
             var why = "";
             for (int i = 0; i < attempts; i++) {
                 var ended = new CompletableFuture<String>();
