@@ -1,31 +1,28 @@
 import { randomBytes } from 'node:crypto';
 import { ignoring } from './admin';
 import type { Cluster } from './cluster';
-import { failure } from './errors';
 import { noOthers, whole } from './options';
 import { toStart } from './records';
 import { fromMillis } from './wire';
 
-const CRASH_LIMIT_LEVEL = 4;
-
 export interface QueueOptions {
-  /** The existing topics from which the queue takes jobs. Default: the topic with the queue's name. */
+  /** The existing topics from which the queue takes jobs. Default: the topic with the queue's name, created if missing. */
   topics?: readonly string[];
   /** Default: `earliest`. */
   from?: 'earliest' | 'latest' | Date;
   /** How long a job stays with a worker that has vanished. Default: 30 s. */
   leaseMs?: number;
-  /** Default: 300, and 5 with `backoffMs` or below feature level 4. */
+  /** Default: 300. */
   maxAttempts?: number;
-  /** A job is dead after this many expired leases in a row, at least 2. Default: 5 without `maxAttempts`. */
+  /** A job is dead after this many expired leases in a row, at least 2. Default: 5. */
   maxCrashes?: number;
   /** The wait after the first failed attempt, which doubles with each further one. Default: 1 s. */
   backoffMs?: number;
   /** Runs the jobs of one key in order. */
   orderByKey?: boolean;
   /**
-   * An existing topic for the jobs that were buried or have used all attempts. Without one they are only counted,
-   * and the process emits a warning, which `''` prevents.
+   * Receives the jobs that were buried or have used all attempts, and is created if it is missing. Default:
+   * `NAME.dead`. With `''` they are only counted.
    */
   deadTopic?: string;
   /** Whether retention keeps the unfinished jobs. Default: true, which needs the right to alter or create topics. */
@@ -48,10 +45,6 @@ export async function createQueue(cluster: Cluster, queue: string, options: Queu
     deadTopic,
     hold,
   };
-  // An older broker would ignore the setting.
-  if (maxCrashes !== undefined && (await cluster.call('ClusterService/DescribeCluster', {})).featureLevel < CRASH_LIMIT_LEVEL) {
-    throw failure('UNSUPPORTED', `maxCrashes needs feature level ${CRASH_LIMIT_LEVEL}`);
-  }
   const request = { queue, topics: topics.map((topic) => ({ topic })), settings, requestId: randomBytes(16) };
   await cluster.call('QueueService/CreateQueue', request).then(({ warnings }) => {
     if (deadTopic === '') return; // The program has chosen to keep no dead jobs.

@@ -4,12 +4,11 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Literal, get_args
 
-from ._admin import create_topic, new_request_id
+from ._admin import new_request_id
 from ._cluster import Cluster
-from ._errors import AlreadyExistsError, NotFoundError, WeirlogError
+from ._errors import AlreadyExistsError
 from ._failure import of_problem
 from ._handover import log
-from ._proto import cluster_pb2
 from ._proto import queue_pb2 as pb
 from ._records import Data, NewRecord, Record, decode, duration, encode_all
 from ._tracing import send_spans
@@ -17,7 +16,6 @@ from ._tracing import send_spans
 JobOutcome = Literal["done", "retry", "bury", "extend", "release"]
 
 _REASON_CHARACTERS_MAX = 1_000
-_CRASH_LIMIT_LEVEL = 4
 
 
 @dataclass(frozen=True)
@@ -78,8 +76,7 @@ async def create_queue(
 
     Retention keeps the unfinished jobs unless `hold` is False. A hold needs the right to alter or create the topics.
     """
-    if max_crashes is not None:
-        await _require_crash_limits(cluster)
+    # A broker of version 0.6.0 has no default, and would create a queue that drops its dead jobs.
     dead_topic = f"{name}.dead" if dead_topic is None else dead_topic
     settings = pb.QueueSettings(
         lease=duration(lease),
@@ -94,28 +91,14 @@ async def create_queue(
     for topic in [topics] if isinstance(topics, str) else topics:
         request.topics.add(topic=topic)
     try:
-        try:
-            # The broker comes first, because with safe defaults it gives the topics their configs.
-            created = await cluster.call(
-                "QueueService/CreateQueue", request, pb.CreateQueueResponse, expected="UNKNOWN_TOPIC"
-            )
-        except NotFoundError:
-            for own in filter(None, ("" if topics else name, dead_topic)):
-                await create_topic(cluster, own, exist_ok=True)
-            created = await cluster.call("QueueService/CreateQueue", request, pb.CreateQueueResponse)
+        created = await cluster.call(
+            "QueueService/CreateQueue", request, pb.CreateQueueResponse, expected="UNKNOWN_TOPIC"
+        )
         for warning in created.warnings:
             log.info("%s", warning)
     except AlreadyExistsError:
         if not exist_ok:
             raise
-
-
-async def _require_crash_limits(cluster: Cluster) -> None:
-    """An older broker would ignore the setting."""
-    request = cluster_pb2.DescribeClusterRequest()
-    described = await cluster.call("ClusterService/DescribeCluster", request, cluster_pb2.DescribeClusterResponse)
-    if described.feature_level < _CRASH_LIMIT_LEVEL:
-        raise WeirlogError("UNSUPPORTED", f"max_crashes needs feature level {_CRASH_LIMIT_LEVEL}")
 
 
 async def delete_queue(cluster: Cluster, name: str) -> None:

@@ -1,10 +1,8 @@
 package io.weirlog.client;
 
-import io.grpc.Status;
 import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.ControlQueueRequest;
 import io.weirlog.v1.CreateQueueRequest;
-import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListQueuesRequest;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.QueuePosition;
@@ -15,7 +13,6 @@ import io.weirlog.v1.SeekQueueRequest;
 import io.weirlog.v1.SeekQueueResponse;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,26 +20,22 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /// Makes the administrative calls of [Queues].
 final class QueueAdmin {
     private static final String DEAD_SUFFIX = ".dead";
-    private static final int CRASH_LIMIT_LEVEL = 4;
 
     private final UnaryCalls calls;
-    private final Admin admin;
     private final Duration timeout;
 
-    QueueAdmin(UnaryCalls calls, Admin admin) {
+    QueueAdmin(UnaryCalls calls) {
         this.calls = calls;
-        this.admin = admin;
         this.timeout = calls.connections().config().requestTimeout();
     }
 
     /// Returns the broker's warnings.
     List<String> create(String queue, Map<String, Integer> topics, QueueSettings settings) {
-        requireSupport(settings);
+        // A broker of version 0.6.0 has no default, and would create a queue that drops its dead jobs.
         var dead = settings.proto().hasDeadTopic() ? settings.proto().getDeadTopic() : queue + DEAD_SUFFIX;
         var request = CreateQueueRequest.newBuilder()
                 .setQueue(queue)
@@ -50,62 +43,20 @@ final class QueueAdmin {
                 .setSettings(settings.proto().toBuilder().setDeadTopic(dead))
                 .setRequestId(ToProto.newRequestId())
                 .build();
-        return creatingTopics(
-                topics.isEmpty() ? List.of(queue, dead) : List.of(dead),
-                () -> calls.call(QueueServiceGrpc.getCreateQueueMethod(), request, timeout)
-                        .getWarningsList());
+        return calls.call(QueueServiceGrpc.getCreateQueueMethod(), request, timeout)
+                .getWarningsList();
     }
 
     /// Returns the broker's warnings.
     List<String> alter(String queue, Map<String, Integer> topics, Set<String> removedTopics, QueueSettings settings) {
-        requireSupport(settings);
         var request = AlterQueueRequest.newBuilder()
                 .setQueue(queue)
                 .addAllSetTopics(QueueProtos.topics(topics))
                 .addAllRemoveTopics(removedTopics)
                 .setSettings(settings.proto())
                 .build();
-        return creatingTopics(
-                List.of(settings.proto().getDeadTopic()),
-                () -> calls.call(QueueServiceGrpc.getAlterQueueMethod(), request, timeout)
-                        .getWarningsList());
-    }
-
-    /// Rejects a crash limit below feature level 4, because an older broker would silently ignore it.
-    private void requireSupport(QueueSettings settings) {
-        if (settings.proto().hasMaxCrashes() && admin.describeCluster().featureLevel() < CRASH_LIMIT_LEVEL) {
-            throw WeirlogException.local(
-                    Status.Code.UNIMPLEMENTED,
-                    ErrorReason.ERROR_REASON_UNSUPPORTED,
-                    "a crash limit needs feature level " + CRASH_LIMIT_LEVEL + ": run weirlog cluster upgrade");
-        }
-    }
-
-    /// Creates a topic only if the broker reports it missing, so that users of existing topics need no right to create
-    /// one.
-    private <R> R creatingTopics(List<String> topics, Supplier<R> call) {
-        var creatable = new HashSet<>(topics);
-        while (true) {
-            try {
-                return call.get();
-            } catch (WeirlogException e) {
-                var topic = e.metadata().get("topic");
-                if (e.reason() != ErrorReason.ERROR_REASON_UNKNOWN_TOPIC || topic == null || !creatable.remove(topic)) {
-                    throw e;
-                }
-                createTopic(topic);
-            }
-        }
-    }
-
-    private void createTopic(String topic) {
-        try {
-            admin.createTopic(NewTopic.named(topic));
-        } catch (WeirlogException e) {
-            if (e.reason() != ErrorReason.ERROR_REASON_TOPIC_EXISTS) {
-                throw e;
-            }
-        }
+        return calls.call(QueueServiceGrpc.getAlterQueueMethod(), request, timeout)
+                .getWarningsList();
     }
 
     /// Passes on the queues of all pages, and returns the errors of unreachable coordinators.

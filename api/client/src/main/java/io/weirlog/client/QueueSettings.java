@@ -45,30 +45,34 @@ public final class QueueSettings {
             return this;
         }
 
-        /// Sets the number of failed deliveries after which a job is dead. The default is 300, and 5 with an explicit
-        /// backoff or below feature level 4.
+        /// Sets the number of failed deliveries after which a job is dead. The default is 300.
         public Builder maxAttempts(int attempts) {
             proto.setMaxAttempts(attempts);
             return this;
         }
 
         /// Sets the number of deliveries in a row that may end without a settlement before a job is dead. The default
-        /// is 5 if [#maxAttempts] is not set. The least limit is 2, and 0 removes it. Needs feature level 4.
+        /// is 5. The least limit is 2, and 0 removes it.
         public Builder maxCrashes(int crashes) {
             proto.setMaxCrashes(crashes);
             return this;
         }
 
-        /// The wait after the first failed attempt; default 1 s. It doubles with each further one.
+        /// The wait after the first failed attempt; default 1 s. It doubles with each further one. See [#jitter].
         public Builder backoff(Duration wait) {
             proto.setBackoff(ToProto.duration(wait));
             return this;
         }
 
-        /// Sets the longest wait between attempts. The default is 1 minute. It is 5 minutes if [#maxAttempts]
-        /// or [#backoff] is set, or below feature level 4.
+        /// Sets the longest wait between attempts. The default is 1 minute.
         public Builder maxBackoff(Duration wait) {
             proto.setMaxBackoff(ToProto.duration(wait));
+            return this;
+        }
+
+        /// Whether each wait is shortened at random by up to a half, so that retries spread out; default true.
+        public Builder jitter(boolean jitter) {
+            proto.setJitter(jitter);
             return this;
         }
 

@@ -41,9 +41,9 @@ public final class Queues {
     private final QueueAdmin admin;
     private final Duration timeout;
 
-    Queues(UnaryCalls calls, Admin admin) {
+    Queues(UnaryCalls calls) {
         this.calls = calls;
-        this.admin = new QueueAdmin(calls, admin);
+        this.admin = new QueueAdmin(calls);
         this.timeout = calls.connections().config().requestTimeout();
     }
 

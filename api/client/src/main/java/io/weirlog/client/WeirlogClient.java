@@ -44,7 +44,7 @@ public final class WeirlogClient implements AutoCloseable {
         groups = new Groups(calls);
         disks = new Disks(calls, metadata);
         transactions = new Transactions(calls);
-        queues = new Queues(calls, admin);
+        queues = new Queues(calls);
     }
 
     /// Creates a client with default settings. It takes addresses as [Builder#bootstrap(String...)] does, and one

@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
         description = {
             "Create a queue.",
             "Without --topic, the queue takes its jobs from the topic with the same name as the queue."
-                    + " The command creates that topic if it is missing."
+                    + " The broker creates that topic and the dead topic if they are missing."
         })
 final class QueueCreateCommand extends NamedQueueCommand {
     @Mixin

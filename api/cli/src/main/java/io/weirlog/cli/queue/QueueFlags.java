@@ -35,16 +35,14 @@ final class QueueFlags {
     @Option(
             names = "--max-attempts",
             paramLabel = "N",
-            description = "A job is dead after this many failures. The default is 300, or 5 if you give --backoff or"
-                    + " --max-backoff.")
+            description = "A job is dead after this many failures. The default is 300.")
     private Optional<Integer> maxAttempts = Optional.empty();
 
     @Option(
             names = "--max-crashes",
             paramLabel = "N",
             description = "A job is dead after its lease (see --lease) has expired this many times in a row. Give at"
-                    + " least 2, or 0 for no limit. The default is 5, or no limit if you give"
-                    + " --max-attempts.")
+                    + " least 2, or 0 for no limit. The default is 5.")
     private Optional<Integer> maxCrashes = Optional.empty();
 
     @Option(
@@ -57,9 +55,14 @@ final class QueueFlags {
     @Option(
             names = "--max-backoff",
             paramLabel = "DURATION",
-            description = "The longest wait between attempts. The default is 1m, or 5m if you give --max-attempts or"
-                    + " --backoff.")
+            description = "The longest wait between attempts. The default is 1m.")
     private Optional<Duration> maxBackoff = Optional.empty();
+
+    @Option(
+            names = "--jitter",
+            negatable = true,
+            description = "Shorten each wait at random by up to a half, so that retries spread out; default yes.")
+    private Optional<Boolean> jitter = Optional.empty();
 
     @Option(
             names = "--max-open-jobs",
@@ -100,6 +103,7 @@ final class QueueFlags {
         maxCrashes.ifPresent(settings::maxCrashes);
         backoff.ifPresent(settings::backoff);
         maxBackoff.ifPresent(settings::maxBackoff);
+        jitter.ifPresent(settings::jitter);
         maxOpenJobs.ifPresent(settings::maxOpenJobs);
         orderByKey.ifPresent(settings::orderByKey);
         deadTopic.ifPresent(settings::deadTopic);

@@ -32,7 +32,7 @@ class OutageTest {
     private final QueueBench bench = new QueueBench();
 
     private void createWithDefaults() {
-        bench.create(QueueSettings.PATIENT.toBuilder().topics(Map.of("mail", 0)));
+        bench.create(QueueSettings.DEFAULT.toBuilder().topics(Map.of("mail", 0)));
     }
 
     /// The workers manage one take in each second, whatever its size.
@@ -124,9 +124,9 @@ class OutageTest {
         var waits = new TreeSet<Long>();
         for (int takes = 0; takes < 100; takes++) {
             var take = bench.id();
-            waits.add(Attempts.backoffMillis(QueueSettings.PATIENT, 20, take, 0));
+            waits.add(Attempts.backoffMillis(QueueSettings.DEFAULT, 20, take, 0));
             long dueTimes = LongStream.range(0, BATCH)
-                    .map(now -> now + Attempts.backoffMillis(QueueSettings.PATIENT, 20, take, now))
+                    .map(now -> now + Attempts.backoffMillis(QueueSettings.DEFAULT, 20, take, now))
                     .distinct()
                     .count();
             assertTrue(dueTimes <= 2);
@@ -144,7 +144,7 @@ class OutageTest {
         for (var taken = bench.take(17); !taken.isEmpty(); taken = bench.take(17)) {
             if (taken.getFirst().start().equals(Offset.ZERO)) {
                 assertEquals(crashes++ > 0, taken.getFirst().suspect());
-                bench.pass(QueueSettings.PATIENT.leaseMillis());
+                bench.pass(QueueSettings.DEFAULT.leaseMillis());
                 bench.reload();
             } else {
                 taken.forEach(range -> bench.settle(range.settle(LeaseVerdict.DONE)));
@@ -180,7 +180,7 @@ class OutageTest {
             bench.reload();
             assertEquals(expected, bench.settle(extension));
         }
-        bench.pass(QueueSettings.PATIENT.leaseMillis());
+        bench.pass(QueueSettings.DEFAULT.leaseMillis());
         assertEquals(2, bench.take(1).getFirst().attempt());
     }
 }

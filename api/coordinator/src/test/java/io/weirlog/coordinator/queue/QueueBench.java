@@ -130,8 +130,13 @@ final class QueueBench {
         return assertInstanceOf(QueueReply.Refused.class, ask(request)).error();
     }
 
+    /// Few attempts and exact waits keep the tests short.
     static QueueSettings.Builder settings() {
-        return QueueSettings.DEFAULT.toBuilder().topics(Map.of("mail", 0));
+        return QueueSettings.DEFAULT.toBuilder()
+                .topics(Map.of("mail", 0))
+                .attemptsMax(5)
+                .crashesMax(0)
+                .jitter(false);
     }
 
     QueueRequest.Create creation(String queue, String user, QueueSettings.Builder settings) {

@@ -5,6 +5,7 @@ import io.weirlog.mirror.site.Site;
 import io.weirlog.server.Positions;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.queue.ConfigQueues;
+import io.weirlog.server.queue.routing.SettingsMessages;
 import io.weirlog.storage.v1.CheckpointPosition;
 import io.weirlog.storage.v1.CheckpointReader;
 import io.weirlog.v1.AlterQueueRequest;
@@ -106,10 +107,7 @@ final class QueueSetup {
         var rest = stored.getQueueSettings().toBuilder().clearDeadTopic().clearPaused();
         site.call(
                 QueueServiceGrpc.getAlterQueueMethod(),
-                AlterQueueRequest.newBuilder()
-                        .setQueue(name)
-                        .setSettings(rest.setJitter(stored.getQueueSettings().getJitter()))
-                        .build());
+                AlterQueueRequest.newBuilder().setQueue(name).setSettings(rest).build());
         if (stored.getKickedJobs() > 0) {
             warnings.add(
                     "queue '%s' had %d unfinished jobs from a kick, which are dead letters again. Repeat it: weirlog queue kick %s"
@@ -138,10 +136,7 @@ final class QueueSetup {
     /// Added topics are read from their start until the seek, so that a repetition finds no position that skips jobs.
     private AlterQueueRequest.Builder change(DescribeQueueResponse before) {
         var wanted = stored.getQueueSettings();
-        // An absent setting would stay unchanged.
-        var settings = wanted.toBuilder()
-                .setMaxCrashes(wanted.getMaxCrashes())
-                .setJitter(wanted.getJitter())
+        var settings = SettingsMessages.explicit(wanted)
                 .setPaused(wanted.getPaused() || stored.getQueueTopicsCount() > 0)
                 .clearOrderByKey()
                 .clearStartAgo()

@@ -11,6 +11,7 @@ import io.weirlog.server.backup.ReaderSurvey;
 import io.weirlog.server.backup.RestoreProblems;
 import io.weirlog.server.backup.ServiceCalls;
 import io.weirlog.server.queue.ConfigQueues;
+import io.weirlog.server.queue.routing.SettingsMessages;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.CheckpointPosition;
 import io.weirlog.storage.v1.CheckpointReader;
@@ -230,7 +231,7 @@ public final class ReaderRestore {
                             .build());
             return;
         }
-        var settings = reader.getQueueSettings().toBuilder();
+        var settings = SettingsMessages.explicit(reader.getQueueSettings());
         if (!settings.getDeadTopic().isEmpty()
                 && image.topic(settings.getDeadTopic()).isEmpty()) {
             // A repeated restore would bring the dead topic, but the queue would go on dropping its dead jobs.

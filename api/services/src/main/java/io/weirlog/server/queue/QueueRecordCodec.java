@@ -156,7 +156,7 @@ final class QueueRecordCodec {
     }
 
     private static QueueSettingsRecord value(QueueSettings settings) {
-        return QueueSettingsRecord.newBuilder()
+        var record = QueueSettingsRecord.newBuilder()
                 .putAllTopics(settings.topics())
                 .setStart(value(settings.start()))
                 .setLeaseMillis(settings.leaseMillis())
@@ -166,14 +166,16 @@ final class QueueRecordCodec {
                 .setMaxOpen(settings.openMax())
                 .setOrdered(settings.ordered())
                 .setCommittedOnly(settings.committedOnly())
-                .setDeadTopic(settings.deadTopic().orElse(""))
                 .setPaused(settings.paused())
                 .setMaxCrashes(settings.crashesMax())
                 .setJitter(settings.jitter())
                 .setNoHold(!settings.hold())
                 .addAllConfigurers(LetterCodec.values(settings.configurers()))
-                .putAllLabels(settings.labels())
-                .build();
+                .putAllLabels(settings.labels());
+        if (settings.deadTopic().isPresent() || settings.declinesDeadTopic()) {
+            record.setDeadTopic(settings.deadTopic().orElse(""));
+        }
+        return record.build();
     }
 
     private static QueueStartRecord.Builder value(Start start) {
@@ -243,7 +245,8 @@ final class QueueRecordCodec {
                 record.getMaxCrashes(),
                 record.getJitter(),
                 !record.getNoHold(),
-                LetterCodec.configurers(record.getConfigurersList()));
+                LetterCodec.configurers(record.getConfigurersList()),
+                record.hasDeadTopic() && record.getDeadTopic().isEmpty());
     }
 
     private static Start start(QueueStartRecord record) throws MalformedRecordException {

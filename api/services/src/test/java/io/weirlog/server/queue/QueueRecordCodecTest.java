@@ -85,7 +85,8 @@ class QueueRecordCodecTest {
                 0,
                 false,
                 true,
-                Map.of());
+                Map.of(),
+                false);
         var records = new ArrayList<QueueRecord>();
         records.add(new QueueRecord.QueueChanged(
                 "q",

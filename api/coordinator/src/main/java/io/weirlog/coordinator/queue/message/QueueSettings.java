@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 /// @param jitter whether each backoff is shortened by up to a half
 /// @param hold whether retention and compaction of its topics wait for the queue; see [#holds]
 /// @param configurers the users whose rights authorize the dead letters of each topic
+/// @param declinesDeadTopic whether the queue has no dead topic by choice. Version 0.6.0 did not store that choice.
 public record QueueSettings(
         Map<String, Integer> topics,
         Start start,
@@ -41,39 +42,33 @@ public record QueueSettings(
         int crashesMax,
         boolean jitter,
         boolean hold,
-        Map<String, Configurer> configurers) {
+        Map<String, Configurer> configurers,
+        boolean declinesDeadTopic) {
     /// The label of the queues that the Kafka port has created, and its value for those that only store configs.
     public static final String KAFKA_LABEL = "kafka.resource";
 
     public static final String KAFKA_CONFIGS = "configs";
     public static final String KAFKA_GROUP = "group";
 
+    /// A reported failure is retried for about four hours, and each job is due within a minute of an outage's end.
     public static final QueueSettings DEFAULT = new QueueSettings(
             Map.of(),
             Start.EARLIEST,
             30_000,
-            5,
+            300,
             1000,
-            300_000,
+            60_000,
             100_000,
             false,
             true,
             Optional.empty(),
             Map.of(),
             false,
-            0,
-            false,
+            5,
             true,
-            Map.of());
-
-    /// The defaults from feature level 4 on. A reported failure is retried for about four hours, and each
-    /// job is due within a minute of an outage's end.
-    public static final QueueSettings PATIENT = DEFAULT.toBuilder()
-            .attemptsMax(300)
-            .backoffMillisMax(60_000)
-            .crashesMax(5)
-            .jitter(true)
-            .build();
+            true,
+            Map.of(),
+            false);
 
     public QueueSettings {
         topics = Collections.unmodifiableMap(new TreeMap<>(topics));
@@ -130,6 +125,7 @@ public record QueueSettings(
         private boolean jitter;
         private boolean hold;
         private Map<String, Configurer> configurers;
+        private boolean declinesDeadTopic;
 
         private Builder(QueueSettings from) {
             topics = from.topics;
@@ -148,6 +144,7 @@ public record QueueSettings(
             jitter = from.jitter;
             hold = from.hold;
             configurers = from.configurers;
+            declinesDeadTopic = from.declinesDeadTopic;
         }
 
         public Builder topics(Map<String, Integer> value) {
@@ -230,6 +227,11 @@ public record QueueSettings(
             return this;
         }
 
+        public Builder declinesDeadTopic(boolean value) {
+            declinesDeadTopic = value;
+            return this;
+        }
+
         public QueueSettings build() {
             return new QueueSettings(
                     topics,
@@ -247,7 +249,8 @@ public record QueueSettings(
                     crashesMax,
                     jitter,
                     hold,
-                    configurers);
+                    configurers,
+                    declinesDeadTopic);
         }
     }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.TextFormat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.server.ProtoTimes;
@@ -33,6 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// An operator's actions, the defaults and the books, over gRPC on one node.
 @Timeout(120)
@@ -154,14 +157,14 @@ class QueueControlsTest {
     }
 
     @Test
-    void aPlainQueueRetriesForHoursAndWarnsThatItDropsDeadJobs() {
+    void aQueueThatDropsItsDeadJobsIsNamed() {
         // A notice names the first queues in alphabetical order, and other tests share the node.
         var topic = withFourJobs("plain").name();
         var queue = new TestQueue(node.channel, "0-" + topic);
         var request = CreateQueueRequest.newBuilder().setQueue(queue.name());
         request.addTopicsBuilder().setTopic(topic);
+        request.getSettingsBuilder().setDeadTopic("");
         assertTrue(queue.stub().createQueue(request.build()).getWarnings(0).contains("no dead topic"));
-        assertEquals("300 attempts, 5 crashes, up to 60 s, jitter true", retries(queue));
         await(() -> healthNames("without a dead topic", queue));
         queue.alter(AlterQueueRequest.newBuilder()
                 .setSettings(QueueSettings.newBuilder()
@@ -169,29 +172,21 @@ class QueueControlsTest {
         assertFalse(healthNames("without a dead topic", queue));
     }
 
-    @Test
-    void explicitSettingsKeepTheirMeaning() {
-        assertEquals(
-                "7 attempts, 0 crashes, up to 300 s, jitter false",
-                retries(withFourJobs("seven").create(QueueSettings.newBuilder().setMaxAttempts(7))));
-        assertEquals("5 attempts, 5 crashes, up to 3600 s, jitter false", retries(withThreeWaiting("hourly")));
-    }
-
-    @Test
-    void attemptsThatAreSetLaterMeanTheSameAsAtCreation() {
-        var twenty = AlterQueueRequest.newBuilder()
-                .setSettings(QueueSettings.newBuilder().setMaxAttempts(20));
-        var queues = List.of(
-                withFourJobs("later").create(QueueSettings.newBuilder()),
-                withThreeWaiting("slow"),
-                withFourJobs("wary").create(QueueSettings.newBuilder().setMaxCrashes(3)));
-        queues.forEach(queue -> queue.alter(twenty));
-        assertEquals(
-                List.of(
-                        "20 attempts, 0 crashes, up to 300 s, jitter false",
-                        "20 attempts, 0 crashes, up to 3600 s, jitter false",
-                        "20 attempts, 3 crashes, up to 60 s, jitter true"),
-                queues.stream().map(QueueControlsTest::retries).toList());
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                           | 300 attempts, 5 crashes, up to 60 s, jitter true
+            backoff {seconds: 2}         | 300 attempts, 5 crashes, up to 60 s, jitter true
+            backoff {seconds: 3600}      | 300 attempts, 5 crashes, up to 3600 s, jitter true
+            max_backoff {seconds: 9}     | 300 attempts, 5 crashes, up to 9 s, jitter true
+            max_attempts: 7              | 7 attempts, 5 crashes, up to 60 s, jitter true
+            max_crashes: 0 jitter: false | 300 attempts, 0 crashes, up to 60 s, jitter false
+            """)
+    void aSettingChangesNoOtherDefault(String text, String expected) throws Exception {
+        var given = TextFormat.parse(text, QueueSettings.class);
+        assertEquals(expected, retries(withFourJobs("created" + text.hashCode()).create(given.toBuilder())));
+        var altered = withFourJobs("altered" + text.hashCode()).create(QueueSettings.newBuilder());
+        altered.alter(AlterQueueRequest.newBuilder().setSettings(given));
+        assertEquals(expected, retries(altered));
     }
 
     private static String retries(TestQueue queue) {

@@ -1,16 +1,20 @@
 package io.weirlog.server.grpc.queue;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Metadata;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
+import io.weirlog.client.JobResult;
 import io.weirlog.client.NewTopic;
+import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.QueueSettings;
 import io.weirlog.client.ResourceType;
 import io.weirlog.client.TopicConfig;
@@ -21,6 +25,7 @@ import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.QueueTopic;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,7 +70,7 @@ class SafeQueuesTest {
     @Test
     void theTopicsOfANewQueueKeepJobsAndLetters() {
         node.client().queues().create("mail");
-        assertTrue(has("mail", "retention.queue", "mail"));
+        assertFalse(has("mail", "retention.queue", "mail"));
         assertTrue(has("mail.dead", "retention.ms", "-1"));
         assertTrue(has("mail.dead", "cleanup.policy", "delete"), "a cluster's default must not compact the letters");
 
@@ -88,6 +93,38 @@ class SafeQueuesTest {
     }
 
     @Test
+    void tenJobsThatThePlainCallsQueueBuriesLeaveTenLetters() {
+        assertEquals(List.of(), create(CreateQueueRequest.newBuilder().setQueue("ten")));
+        var queues = node.client().queues();
+        queues.put(Collections.nCopies(10, ProducerRecord.of("ten", "job")));
+        try (var _ = node.client().worker("ten", _ -> JobResult.bury("bad"))) {
+            await(() -> queues.status("ten").description().summary().figures().deadLetters() == 10);
+        }
+        assertTrue(has("ten.dead", "retention.ms", "-1"));
+    }
+
+    @Test
+    void anExistingDeadTopicKeepsItsLettersUnlessItHasItsOwnRetention() {
+        node.client().admin().createTopic(NewTopic.named("old.dead"));
+        node.client().admin().createTopic(NewTopic.named("brief.dead").withConfig("retention.ms", "3600000"));
+        node.client().queues().create("old");
+        node.client().queues().create("brief");
+        assertTrue(has("old.dead", "retention.ms", "-1"));
+        assertTrue(has("brief.dead", "retention.ms", "3600000"));
+    }
+
+    @Test
+    void aQueueWhoseNameFitsNoTopicMustChoose() {
+        node.client().admin().createTopic(NewTopic.named("odd"));
+        var request = CreateQueueRequest.newBuilder().setQueue("odd jobs");
+        request.addTopicsBuilder().setTopic("odd");
+        var refusal = assertThrows(StatusRuntimeException.class, () -> create(request));
+        assertTrue(refusal.toString().contains("Name another one"), refusal::toString);
+        request.getSettingsBuilder().setDeadTopic("odd.dead");
+        assertEquals(List.of(), create(request));
+    }
+
+    @Test
     void aQueueCanDeclineItsDeadTopicForGood() {
         var request = CreateQueueRequest.newBuilder().setQueue("plain");
         request.getSettingsBuilder().setDeadTopic("");
@@ -107,7 +144,7 @@ class SafeQueuesTest {
     }
 
     @Test
-    void aUserWhoMayCreateNoTopicGetsAWarningInstead() {
+    void aUserWhoMayNotCreateTheDeadTopicIsRefused() {
         node.client().admin().createTopic(NewTopic.named("anns"));
         var access = node.client().admin().access();
         access.createUser("ann", "pencil-and-ink".toCharArray());
@@ -116,13 +153,18 @@ class SafeQueuesTest {
                 List.of(
                         AccessRule.allow("ann", AccessOperation.ALTER_CONFIGS, ResourceType.GROUP, "anns"),
                         AccessRule.allow("ann", AccessOperation.READ, ResourceType.TOPIC, "anns"),
+                        AccessRule.allow("ann", AccessOperation.ALTER_CONFIGS, ResourceType.TOPIC, "anns"),
                         AccessRule.allow("ann", AccessOperation.WRITE, ResourceType.TOPIC, "anns.dead")),
                 false);
         var token = access.createToken("ann", Duration.ofHours(1), "").text();
-        assertEquals(
-                1,
-                create(CreateQueueRequest.newBuilder().setQueue("anns"), token).size());
-        assertEquals(Optional.empty(), deadTopic("anns"));
+        var request = CreateQueueRequest.newBuilder().setQueue("anns");
+        var refusal = assertThrows(StatusRuntimeException.class, () -> create(request, token));
+        assertEquals(Status.Code.PERMISSION_DENIED, refusal.getStatus().getCode());
+        assertTrue(refusal.toString().contains("anns.dead"), refusal::toString);
         assertFalse(exists("anns.dead"));
+
+        node.client().admin().createTopic(NewTopic.named("anns.dead"));
+        assertTrue(create(request, token).getFirst().startsWith("The letters in topic 'anns.dead' expire"));
+        assertEquals(Optional.of("anns.dead"), deadTopic("anns"));
     }
 }

@@ -39,6 +39,7 @@ public final class QueueResponses {
                 .setHolds(queue.settings().holds())
                 .setDropsDeadJobs(queue.settings().deadTopic().isEmpty()
                         && !queue.settings().topics().isEmpty())
+                .setDeclinesDeadTopic(queue.settings().declinesDeadTopic())
                 .setIdleWorkers(queue.waitingTakes())
                 .setCoordinator(coordinator);
         queue.settings()

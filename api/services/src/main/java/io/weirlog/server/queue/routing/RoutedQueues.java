@@ -135,9 +135,9 @@ public final class RoutedQueues implements Queues {
                     if (request.hasRequestId()) {
                         message.setRequestId(Uuids.bytes(LeaseMessages.requestId(request.getRequestId())));
                     }
-                    var change = SettingsMessages.withPatience(held.storable(given));
-                    message.setCreate(change);
+                    var change = held.storable(given);
                     var settings = changed(change, QueueSettings.DEFAULT);
+                    message.setCreate(SettingsMessages.withRetries(change, settings));
                     var isConfigs = ConfigQueues.storesOnlyConfigs(request.getSettings(), request.getTopicsList());
                     return (isConfigs ? CompletableFuture.<Void>completedFuture(null) : refuseGroup(queue))
                             .thenRun(check)

@@ -69,11 +69,8 @@ public final class SettingsMessages {
                 .build();
     }
 
-    static QueueSettings apply(AlterQueueRequest change, QueueSettings stored) {
+    static QueueSettings apply(AlterQueueRequest change, QueueSettings before) {
         var given = change.getSettings();
-        var before = given.hasMaxAttempts() && given.getMaxAttempts() != stored.attemptsMax()
-                ? withoutPatience(stored)
-                : stored;
         var topics = new TreeMap<>(before.topics());
         change.getRemoveTopicsList().forEach(topics::remove);
         change.getSetTopicsList().forEach(topic -> topics.put(topic.getTopic(), topic.getPriority()));
@@ -86,7 +83,7 @@ public final class SettingsMessages {
                 .labels(labels)
                 .paused(given.hasPaused() ? given.getPaused() : before.paused())
                 .crashesMax(given.hasMaxCrashes() ? given.getMaxCrashes() : before.crashesMax())
-                .jitter(given.hasJitter() ? given.getJitter() : before.jitter() && !namesBackoff(given))
+                .jitter(given.hasJitter() ? given.getJitter() : before.jitter())
                 .hold(given.hasHold() ? given.getHold() : before.hold())
                 .start(start(given).orElse(before.start()))
                 .leaseMillis(given.hasLease() ? ProtoTimes.millis(given.getLease()) : before.leaseMillis())
@@ -106,46 +103,24 @@ public final class SettingsMessages {
                         given.hasDeadTopic()
                                 ? Optional.of(given.getDeadTopic()).filter(name -> !name.isEmpty())
                                 : before.deadTopic())
+                .declinesDeadTopic(given.hasDeadTopic() ? given.getDeadTopic().isEmpty() : before.declinesDeadTopic())
                 .build();
     }
 
-    private static boolean namesBackoff(io.weirlog.v1.QueueSettings given) {
-        return given.hasBackoff() || given.hasMaxBackoff();
+    /// Names a new queue's settings for retries, because a coordinator of version 0.6.0 has other defaults for them.
+    static AlterQueueRequest withRetries(AlterQueueRequest creation, QueueSettings settings) {
+        var complete = creation.toBuilder();
+        complete.getSettingsBuilder()
+                .setMaxAttempts(settings.attemptsMax())
+                .setMaxBackoff(ProtoTimes.duration(settings.backoffMillisMax()))
+                .setMaxCrashes(settings.crashesMax())
+                .setJitter(settings.jitter());
+        return complete.build();
     }
 
-    /// Adds the defaults of feature level 4 to the settings of a new queue. A request that limits the attempts itself,
-    /// as Kafka's port and a restore do, keeps the earlier defaults.
-    static AlterQueueRequest withPatience(AlterQueueRequest creation) {
-        var given = creation.getSettings();
-        if (given.hasMaxAttempts()) {
-            return creation;
-        }
-        var patient = QueueSettings.PATIENT;
-        var settings = io.weirlog.v1.QueueSettings.newBuilder().setMaxCrashes(patient.crashesMax());
-
-        if (!namesBackoff(given)) {
-            // Programs written for earlier releases expect five attempts if they set their own backoff.
-            settings.setMaxAttempts(patient.attemptsMax())
-                    .setMaxBackoff(ProtoTimes.duration(patient.backoffMillisMax()))
-                    .setJitter(patient.jitter());
-        }
-        return creation.toBuilder().setSettings(settings.mergeFrom(given)).build();
-    }
-
-    /// Reverts the unchanged defaults of [#withPatience]. A program written for an earlier release that later sets the
-    /// attempts expects to get them all, even if leases expire, and with that release's backoff.
-    private static QueueSettings withoutPatience(QueueSettings settings) {
-        var patient = QueueSettings.PATIENT;
-        var released = QueueSettings.DEFAULT;
-        if (settings.crashesMax() != patient.crashesMax()
-                || !List.of(patient.attemptsMax(), released.attemptsMax()).contains(settings.attemptsMax())) {
-            return settings;
-        }
-        var plain = settings.toBuilder().crashesMax(released.crashesMax());
-        if (settings.jitter() && settings.backoffMillisMax() == patient.backoffMillisMax()) {
-            plain.jitter(released.jitter()).backoffMillisMax(released.backoffMillisMax());
-        }
-        return plain.build();
+    /// Turns the settings of a description into those of a request. A description leaves out what is switched off.
+    public static io.weirlog.v1.QueueSettings.Builder explicit(io.weirlog.v1.QueueSettings described) {
+        return described.toBuilder().setMaxCrashes(described.getMaxCrashes()).setJitter(described.getJitter());
     }
 
     private static Optional<Start> start(io.weirlog.v1.QueueSettings given) {
@@ -165,7 +140,7 @@ public final class SettingsMessages {
         return apply(
                 AlterQueueRequest.newBuilder()
                         .addAllSetTopics(queue.getSummary().getTopicsList())
-                        .setSettings(queue.getSettings())
+                        .setSettings(explicit(queue.getSettings()))
                         .build(),
                 QueueSettings.DEFAULT);
     }

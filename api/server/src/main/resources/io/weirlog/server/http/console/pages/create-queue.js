@@ -1,4 +1,4 @@
-// Creates a queue, and the topics that it lacks.
+// Creates a queue. The broker creates the topics that it lacks.
 import {div, p, strong} from '../js/dom.js';
 import {rpc} from '../js/api.js';
 import {act, choice, durationField, field} from '../js/action.js';
@@ -56,29 +56,14 @@ async function plan(entries) {
     letters ? p(`Jobs that fail too often go to ${letters}.`) : p({class: 'notice warn'}, 'Jobs that fail too often are only counted.'));
 }
 
-/**
- * With the safe defaults the broker creates missing topics itself, with a retention that keeps unfinished jobs.
- *
- * @param {object} request
- * @param {string[]} creatable
- * @returns {Promise<{warnings?: string[]}>}
- */
-const create = (request, creatable) => rpc('QueueService/CreateQueue', request).catch(async error => {
-  const name = error.metadata?.topic;
-  if (error.reason !== 'UNKNOWN_TOPIC' || !creatable.includes(name)) {
-    throw error;
-  }
-  await rpc('AdminService/CreateTopic', {name});
-  return create(request, creatable.filter(other => other !== name));
-});
-
 /** @param {typeof NEW_QUEUE} entries */
 async function apply(entries) {
   const {queue, source, letters} = names(entries);
-  const {warnings = []} = await create({queue, topics: source === queue ? [] : [{topic: source}], settings: {
+  /** @type {{warnings?: string[]}} */
+  const {warnings = []} = await rpc('QueueService/CreateQueue', {queue, topics: source === queue ? [] : [{topic: source}], settings: {
     start: {[entries.start]: {}}, dead_topic: letters, lease: entries.lease || undefined,
     max_attempts: entries.attempts || undefined, order_by_key: entries.order === 'key',
-  }}, [queue, letters]);
+  }});
   return [p(`Queue ${queue} was created.`), warnings.map(text => p({class: 'notice warn'}, sentence(text)))];
 }
 
