@@ -61,7 +61,7 @@ export class Cluster {
   constructor(addresses: string | readonly string[], options: ClientOptions) {
     const {
       clientId = 'weirlog-node', timeoutMs = 30_000, metadataMaxAgeMs = 60_000, tls, token, user, password, onWarning,
-      bootstrapOnly = false, sameCluster, tracing, traceBaggage = true, ...rest
+      bootstrapOnly = false, sameCluster, tracing, traceBaggage = false, ...rest
     } = options;
     noOthers(rest);
     demand(/^[ -~]+$/.test(clientId), 'clientId must be printable ASCII');

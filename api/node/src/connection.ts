@@ -207,8 +207,8 @@ export class Connection {
     if (this.#life.signal.aborted) this.#channel.close();
     if (user === undefined || this.#session !== undefined) return;
     const stream = this.#stream('AccessService/Login', await this.#headers(addresses.expectedAt(this.address), this.#step));
-    const exchange = (text: string) => this.#within(
-      stream.exchange({ mechanism: 'PASSWORD_MECHANISM_SCRAM_SHA_256', message: Buffer.from(text) }), this.#step);
+    const kind = { mechanism: 'PASSWORD_MECHANISM_SCRAM_SHA_256', provesPassword: false } as const;
+    const exchange = (text: string) => this.#within(stream.exchange({ ...kind, message: Buffer.from(text) }), this.#step);
     this.#session = await scram(user, password, exchange).finally(() => stream.cancel());
   }
 

@@ -30,7 +30,7 @@ export interface ClientOptions {
   sameCluster?: boolean;
   /** Creates spans, and carries their context in the records' headers. It needs `@opentelemetry/api`. */
   tracing?: boolean;
-  /** With `tracing`, lets the global propagator store the caller's baggage in the records too. Default: true. */
+  /** With `tracing`, lets the global propagator store the caller's baggage in the records too. Default: false. */
   traceBaggage?: boolean;
   tls?: boolean | TlsOptions;
   /** A token, or a function that returns the current one. The function is called for each request, and retried. */

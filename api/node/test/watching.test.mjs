@@ -92,9 +92,9 @@ brokerTest('spans name the failures of sends and handlers', {}, async ({ t, topi
   assert.deepEqual(failed.map(({ attributes }) => attributes['error.type']), ['UNKNOWN_PARTITION', 'RECORD_TOO_LARGE', 'TypeError']);
 });
 
-brokerTest("records store the caller's baggage unless traceBaggage is off", {}, async ({ t, client, topic }) => {
+brokerTest("records store the caller's baggage only with traceBaggage", {}, async ({ t, client, topic }) => {
   const request = propagation.setBaggage(context.active(), propagation.createBaggage({ user: { value: 'ann' } }));
-  for (const options of [{}, { traceBaggage: false }]) {
+  for (const options of [{ traceBaggage: true }, {}]) {
     const sender = connect(t, process.env.WEIRLOG_TEST_ADDRESS, { tracing: true, ...options });
     await context.with(request, () => sender.producer().send(topic, { value: 'v' }));
   }

@@ -45,7 +45,7 @@ class Scram:
 
 
 class Login:
-    """Gives connections their tokens. Each logs in by itself, because brokers of 0.2.0 accept only their own."""
+    """Gives connections their tokens."""
 
     def __init__(self, token: str | Callable[[], str] | None, user: str | None, password: str | None) -> None:
         if (user is None) != (password is None) or (token is not None and user is not None):
@@ -106,7 +106,7 @@ async def _log_in(connection: Connection, scram: Scram, timeout: float) -> str:
     stream = connection.stream("AccessService/Login", access_pb2.LoginResponse)
     try:
         mechanism = access_pb2.PASSWORD_MECHANISM_SCRAM_SHA_256
-        stream.send(access_pb2.LoginRequest(mechanism=mechanism, message=scram.first()))
+        stream.send(access_pb2.LoginRequest(mechanism=mechanism, message=scram.first(), proves_password=False))
         proof, expected = scram.last((await stream.receive(timeout)).message)
         stream.send(access_pb2.LoginRequest(message=proof))
         answer = await stream.receive(timeout)

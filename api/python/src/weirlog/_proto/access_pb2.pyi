@@ -509,12 +509,14 @@ class ListUsersResponse(_message.Message):
     def __init__(self, users: _Optional[_Iterable[_Union[UserSummary, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., metadata_index: _Optional[int] = ...) -> None: ...
 
 class LoginRequest(_message.Message):
-    __slots__ = ["mechanism", "message"]
+    __slots__ = ["mechanism", "message", "proves_password"]
     MECHANISM_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    PROVES_PASSWORD_FIELD_NUMBER: _ClassVar[int]
     mechanism: PasswordMechanism
     message: bytes
-    def __init__(self, mechanism: _Optional[_Union[PasswordMechanism, str]] = ..., message: _Optional[bytes] = ...) -> None: ...
+    proves_password: bool
+    def __init__(self, mechanism: _Optional[_Union[PasswordMechanism, str]] = ..., message: _Optional[bytes] = ..., proves_password: bool = ...) -> None: ...
 
 class LoginResponse(_message.Message):
     __slots__ = ["expire_time", "message", "token"]

@@ -26,6 +26,7 @@ final class LoginExchange implements ClientResponseObserver<LoginRequest, LoginR
     private static final Duration RENEWAL_MIN = Duration.ofMinutes(1);
 
     private final PasswordMechanism mechanism;
+    private final boolean provesPassword;
     private final ScramExchange scram;
     private final CompletableFuture<Session> session = new CompletableFuture<>();
     private Optional<ClientCallStreamObserver<LoginRequest>> requests = Optional.empty();
@@ -38,7 +39,9 @@ final class LoginExchange implements ClientResponseObserver<LoginRequest, LoginR
         }
     }
 
-    LoginExchange(PasswordMechanism mechanism, String user, ScramPassword password) {
+    /// @param provesPassword whether the token may change the user's credentials
+    LoginExchange(PasswordMechanism mechanism, String user, ScramPassword password, boolean provesPassword) {
+        this.provesPassword = provesPassword;
         this.mechanism = mechanism;
         this.scram = new ScramExchange(ScramKeys.of(mechanism), user, password);
     }
@@ -51,6 +54,7 @@ final class LoginExchange implements ClientResponseObserver<LoginRequest, LoginR
         ClientCalls.asyncBidiStreamingCall(channel.newCall(AccessServiceGrpc.getLoginMethod(), options), this)
                 .onNext(LoginRequest.newBuilder()
                         .setMechanism(mechanism)
+                        .setProvesPassword(provesPassword)
                         .setMessage(ByteString.copyFrom(scram.first()))
                         .build());
         return session;
@@ -98,19 +102,13 @@ final class LoginExchange implements ClientResponseObserver<LoginRequest, LoginR
 
     @Override
     public void onError(Throwable failure) {
+        // Report a login timeout as UNAVAILABLE, so that the waiting call can try another broker.
         session.completeExceptionally(
-                switch (Status.fromThrowable(failure).getCode()) {
-                    case UNIMPLEMENTED ->
-                        Status.UNIMPLEMENTED
-                                .withDescription("the broker's version has no users: upgrade it, or do not log in")
-                                .asRuntimeException();
-                    // Report a login timeout as UNAVAILABLE, so that the waiting call can try another broker.
-                    case DEADLINE_EXCEEDED ->
-                        Status.UNAVAILABLE
+                Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED
+                        ? Status.UNAVAILABLE
                                 .withDescription("no answer to the login within " + TIMEOUT.toSeconds() + " s")
-                                .asRuntimeException();
-                    default -> failure;
-                });
+                                .asRuntimeException()
+                        : failure);
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.weirlog.common.Futures;
+import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.PasswordMechanism;
 import io.weirlog.wire.Problems;
@@ -38,7 +39,10 @@ final class PasswordLogin implements ClientInterceptor {
 
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-        var current = session(next);
+        // A token that counts as the password serves only its own call, so that it is seen as rarely as possible.
+        var needsProof = method.equals(AccessServiceGrpc.getChangeOwnPasswordMethod())
+                || method.equals(AccessServiceGrpc.getCreateOwnTokenMethod());
+        var current = needsProof ? logIn(next, true) : session(next);
         return new SimpleForwardingClientCall<Q, R>(
                 next.newCall(method, options.withCallCredentials(new Shown(current)))) {
             @Override
@@ -64,24 +68,29 @@ final class PasswordLogin implements ClientInterceptor {
         if (known.isPresent()) {
             return known.get();
         }
-        var login = logIn(channel);
+        var login = logIn(channel, false);
         session = Optional.of(login);
         return login;
     }
 
-    private CompletableFuture<LoginExchange.Session> logIn(Channel channel) {
+    private CompletableFuture<LoginExchange.Session> logIn(Channel channel, boolean provesPassword) {
         var usual = mechanism.get();
-        return new LoginExchange(usual, user, password).begin(channel).exceptionallyCompose(failure -> {
-            if (Problems.fromThrowable(Futures.cause(failure)).getReason() != ErrorReason.ERROR_REASON_LOGIN_REFUSED) {
-                return CompletableFuture.failedFuture(failure);
-            }
-            // The error does not reveal whether the user has only the other mechanism, so try that too.
-            var other = other(usual);
-            return new LoginExchange(other, user, password).begin(channel).thenApply(login -> {
-                mechanism.set(other);
-                return login;
-            });
-        });
+        return new LoginExchange(usual, user, password, provesPassword)
+                .begin(channel)
+                .exceptionallyCompose(failure -> {
+                    if (Problems.fromThrowable(Futures.cause(failure)).getReason()
+                            != ErrorReason.ERROR_REASON_LOGIN_REFUSED) {
+                        return CompletableFuture.failedFuture(failure);
+                    }
+                    // The error does not reveal whether the user has only the other mechanism, so try that too.
+                    var other = other(usual);
+                    return new LoginExchange(other, user, password, provesPassword)
+                            .begin(channel)
+                            .thenApply(login -> {
+                                mechanism.set(other);
+                                return login;
+                            });
+                });
     }
 
     private static PasswordMechanism other(PasswordMechanism mechanism) {

@@ -234,6 +234,9 @@ public enum Feature {
     MIRRORS(6, "A standby cluster can follow this one, or this one can be a standby: see weirlog mirror."),
     /// The metadata machine gives every topic the safe rules, whatever `cluster.defaults` says ([SafeDefaults]).
     ONE_SET_OF_DEFAULTS(7, "Writes need two copies, new topics grow to three, and the trash keeps a day."),
+    /// Brokers issue session tokens in forms that 0.6.0 refuses. The older form lets its reader guess the password
+    /// offline, and counts as the password for its first minute.
+    OPAQUE_SESSIONS(7, "A stolen session token neither helps to guess the password nor counts as the password."),
     /// The metadata say which queues hold a topic.
     QUEUE_HOLDS(7, "Retention and compaction stop at a queue's oldest unfinished job.");
 

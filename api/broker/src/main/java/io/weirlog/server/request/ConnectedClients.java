@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -32,6 +33,7 @@ public final class ConnectedClients {
         /// The actions that release this connection's slot in each user's connection quota, by user.
         private final Map<String, Runnable> places = new ConcurrentHashMap<>(2);
 
+        private volatile Optional<String> passwordUser = Optional.empty();
         private boolean left;
 
         private Connection(ClientIdentity client, boolean encrypted) {
@@ -43,6 +45,15 @@ public final class ConnectedClients {
         /// connection's own authentication, which must not replace the login of an earlier call.
         public void known(ClientIdentity better) {
             client.updateAndGet(known -> proof(better) < proof(known) ? known.named(better.clientId()) : better);
+        }
+
+        /// Notes the user whose password was last proved on this connection.
+        public void provedPassword(String user) {
+            passwordUser = Optional.of(user);
+        }
+
+        public boolean hasProvedPassword(String user) {
+            return passwordUser.equals(Optional.of(user));
         }
 
         public boolean countsFor(String user) {

@@ -2,9 +2,9 @@ package io.weirlog.server.request;
 
 /// How a user has logged in. It decides whether the user may change their own credentials.
 public enum LoginMethod {
-    /// The client authenticated by the password, in plain text or by SCRAM, or by a session token in its first minute.
+    /// The client authenticated by the password, in plain text or by SCRAM, or by a session token that counts as it.
     PASSWORD,
-    /// The client authenticated by an older session token, or by any session token at the Kafka port.
+    /// The client authenticated by another session token, or by any session token at the Kafka port.
     SESSION,
     /// The client authenticated by a token that the metadata hold.
     TOKEN,

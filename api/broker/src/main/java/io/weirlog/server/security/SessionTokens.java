@@ -22,33 +22,37 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Tokens for the calls that follow a SCRAM exchange. Brokers store nothing of them, and each can check them with the
 /// user's credentials in the metadata.
 ///
 /// ```
-/// "wls_" and in base64url: | expiry, in ms: 8 bytes | form: 1 byte | proof: 32 or 64 bytes | signature | user, as
-/// UTF-8 |
+/// "wls_" and in base64url: | expiry, in ms: 8 | form + key size: 1 | proof: 32 or 64 | signature | user, as UTF-8 |
 ///
 /// claims = expiry | all stored keys of the user | user
 ///
-///           form            proof                                              signature
-/// signed    128 + key size  HMAC(StoredKey, "signed" | signature | claims)     Ed25519 of the claims: 64 bytes
-/// masked    key size        ClientKey XOR HMAC(StoredKey, "session" | claims)  none
+/// form     proof                                                                        Ed25519 signature: 64
+/// MASKED   ClientKey XOR HMAC(StoredKey, "session" | claims)                            none
+/// LEVEL_6  HMAC(StoredKey, "signed" | signature | claims)                               of claims
+/// others   HMAC(StoredKey, "signed" | wrapped private key | signature | form | claims)  of form | claims
 /// ```
-/// Neither form can be made from the metadata alone, and a new password ends both. The proof of a signed token lets a
-/// broker refuse a stranger's token without the work of checking a signature.
+/// No form can be made from the metadata alone, and a new password ends all. The proof of a signed token lets a broker
+/// refuse a stranger's token without the work of checking a signature. The wrapped private key is random, and only the
+/// metadata have it, so the reader of a token cannot test guesses of the password against the proof.
 ///
 /// A masked token and the metadata together yield the ClientKey. So it is issued only for a password without a
-/// [SessionKey], as in a cluster that may have brokers of version 0.3.0 (ADR 58).
+/// [SessionKey] (ADR 58).
 public final class SessionTokens {
     static final String PREFIX = "wls_";
     static final Duration LIFETIME = Duration.ofHours(12);
-    /// A token younger than this counts as a password login, and so may change the user's credentials.
+    /// Only a token younger than this can count as the password, and so change the user's credentials.
     static final Duration FRESH = Duration.ofMinutes(1);
 
-    private static final int SIGNED = 0x80;
+    /// The bits of a token's ninth byte that hold its key size, which is 32 or 64.
+    private static final int KEY_SIZE_BITS = 0x60;
     private static final int VERIFIED_MAX = 50_000;
     private static final int HEADER_BYTES = Long.BYTES + 1;
 
@@ -62,14 +66,41 @@ public final class SessionTokens {
 
     private final LoginLimiter work = new LoginLimiter("session token");
 
+    /// The forms of a token. They differ in where a fresh token counts as the password.
+    public enum Form {
+        /// Counts everywhere.
+        MASKED(0x00),
+        /// Counts everywhere. It is the signed form until the cluster has `Feature.OPAQUE_SESSIONS`.
+        LEVEL_6(0x80),
+        /// Never counts.
+        SESSION(0x81),
+        /// Counts on a connection that has carried its user's login.
+        LOCAL_PROOF(0x82),
+        /// Counts everywhere, because a proxy may pass the login and the next call to different brokers.
+        PROOF(0x83);
+
+        private final int code;
+
+        Form(int code) {
+            this.code = code;
+        }
+
+        private boolean isOpaque() {
+            return this != MASKED && this != LEVEL_6;
+        }
+    }
+
     /// The statement that a token proves.
-    private record Claims(UserCredentials user, ScramMechanism mechanism, long expiresMillis) {
+    private record Claims(UserCredentials user, ScramMechanism mechanism, long expiresMillis, Form form) {
         ScramCredential credential() {
             return Objects.requireNonNull(user.credentials().get(mechanism));
         }
 
         byte[] bytes() {
             var bytes = new ByteArrayOutputStream();
+            if (form.isOpaque()) {
+                bytes.write(form.code);
+            }
             bytes.writeBytes(
                     ByteBuffer.allocate(Long.BYTES).putLong(expiresMillis).array());
             user.credentials()
@@ -82,7 +113,13 @@ public final class SessionTokens {
         /// @param signature empty for a masked token
         byte[] hmac(byte[] signature) {
             var text = new ByteArrayOutputStream();
-            text.writeBytes((signature.length == 0 ? "session" : "signed").getBytes(StandardCharsets.US_ASCII));
+            text.writeBytes((form == Form.MASKED ? "session" : "signed").getBytes(StandardCharsets.US_ASCII));
+            if (form.isOpaque()) {
+                credential()
+                        .sessionKey()
+                        .ifPresent(
+                                key -> text.writeBytes(key.wrappedPrivateKey().toByteArray()));
+            }
             text.writeBytes(signature);
             text.writeBytes(bytes());
             return new ScramKeys(mechanism.keyBytes())
@@ -100,7 +137,8 @@ public final class SessionTokens {
     }
 
     /// @param known the access metadata from before the exchange; if the password has changed since, no session starts
-    public Session begin(ScramProof proof, AccessImage known) throws LoginRefused {
+    /// @param signed the token's form, if the password has a key to sign it
+    public Session begin(ScramProof proof, AccessImage known, Form signed) throws LoginRefused {
         var user = proof.user();
         var credentials = access.get().user(user).orElseThrow(BrokerAuthenticator::wrongPassword);
         if (!known.user(user).map(UserCredentials::verifiers).equals(Optional.of(credentials.verifiers()))
@@ -109,13 +147,14 @@ public final class SessionTokens {
         }
         long expiresMillis = clock.millis() + LIFETIME.toMillis();
         var name = user.getBytes(StandardCharsets.UTF_8);
-        var claims = new Claims(credentials, proof.mechanism(), expiresMillis);
-        var key = claims.credential().sessionKey();
+        var key = Objects.requireNonNull(credentials.credentials().get(proof.mechanism()))
+                .sessionKey();
+        var claims = new Claims(credentials, proof.mechanism(), expiresMillis, key.isPresent() ? signed : Form.MASKED);
         var signature = key.isPresent() ? SessionKeys.sign(key.get(), proof.clientKey(), claims.bytes()) : new byte[0];
         var hmac = claims.hmac(signature);
         var token = ByteBuffer.allocate(HEADER_BYTES + hmac.length + signature.length + name.length)
                 .putLong(expiresMillis)
-                .put((byte) (key.isPresent() ? SIGNED + hmac.length : hmac.length))
+                .put((byte) (claims.form().code | hmac.length))
                 .put(
                         key.isPresent()
                                 ? hmac
@@ -171,9 +210,13 @@ public final class SessionTokens {
             throw invalid();
         }
         long expiresMillis = parts.getLong();
-        int form = Byte.toUnsignedInt(parts.get());
-        var proof = new byte[form & ~SIGNED];
-        var signature = new byte[form < SIGNED ? 0 : SessionKeys.SIGNATURE_BYTES];
+        int formAndSize = Byte.toUnsignedInt(parts.get());
+        var form = Stream.of(Form.values())
+                .filter(one -> one.code == (formAndSize & ~KEY_SIZE_BITS))
+                .findFirst()
+                .orElseThrow(SessionTokens::invalid);
+        var proof = new byte[formAndSize & KEY_SIZE_BITS];
+        var signature = new byte[form == Form.MASKED ? 0 : SessionKeys.SIGNATURE_BYTES];
         if (parts.remaining() <= proof.length + signature.length
                 || age(expiresMillis).compareTo(LIFETIME) >= 0) {
             throw invalid();
@@ -186,7 +229,8 @@ public final class SessionTokens {
                 .filter(known -> known.keyBytes() == proof.length)
                 .findFirst()
                 .orElseThrow(SessionTokens::invalid);
-        return new Token(new Claims(user, mechanism, expiresMillis), SecretBytes.of(proof), SecretBytes.of(signature));
+        return new Token(
+                new Claims(user, mechanism, expiresMillis, form), SecretBytes.of(proof), SecretBytes.of(signature));
     }
 
     /// The issuing broker's clock may be ahead. A token from the far future must not last until then.
@@ -197,9 +241,12 @@ public final class SessionTokens {
 
     private Login login(Claims claims) {
         var user = claims.user().user();
-        var principal = age(claims.expiresMillis()).compareTo(FRESH) < 0
-                ? Principal.User.byPassword(user, claims.credential().storedKey())
-                : new Principal.User(user, LoginMethod.SESSION);
+        var key = claims.credential().storedKey();
+        var principal = switch (age(claims.expiresMillis()).compareTo(FRESH) < 0 ? claims.form() : Form.SESSION) {
+            case MASKED, LEVEL_6, PROOF -> Principal.User.byPassword(user, key);
+            case LOCAL_PROOF -> new Principal.User(user, LoginMethod.SESSION, Set.of(), Optional.of(key));
+            case SESSION -> new Principal.User(user, LoginMethod.SESSION);
+        };
         return new Login(principal, Optional.of(Instant.ofEpochMilli(claims.expiresMillis())));
     }
 

@@ -62,8 +62,10 @@ class StoredLoginsTest {
         var hash = SecretBytes.of(BrokerAuthenticator.hash("stored"));
         image = image.evolve(new AccessEvent.TokenCreated(
                 new AccessToken(ADMIN, hash, Instant.now().plusSeconds(600), "")));
-        var session =
-                authenticator.sessions().begin(exchange(authenticator), image).token();
+        var session = authenticator
+                .sessions()
+                .begin(exchange(authenticator), image, SessionTokens.Form.SESSION)
+                .token();
         return List.of(
                 authenticator.password(ADMIN, "secret".toCharArray()),
                 authenticator.knownPassword(ADMIN, "secret".toCharArray()).orElseThrow(),

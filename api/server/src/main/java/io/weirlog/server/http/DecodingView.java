@@ -15,8 +15,7 @@ import java.util.function.LongConsumer;
 /// |---|---|
 /// | JSON with a masked field | are hidden, because they contain its value |
 /// | JSON that leaves fields out | are hidden, because a masked field may be among those |
-/// | eight bytes whose schema does not exist, or does not fit and is not Protobuf | are shown, as a number |
-/// | no JSON otherwise, with a registry | are hidden, or an outage, a deletion or a refusal would reveal them |
+/// | no JSON, with a registry | are hidden, or an outage, a deletion or a refusal would reveal them |
 /// | any other | are treated as without decoding |
 final class DecodingView implements RecordView {
     /// The limit on a record's JSON grows with the record, so that small records need little memory.
@@ -62,8 +61,8 @@ final class DecodingView implements RecordView {
     /// Decodes only the given frames of the record.
     ShownRecord of(ConsumedRecord stored, Optional<SchemaFrame> keyFrame, Optional<SchemaFrame> valueFrame) {
         long begunNanos = System.nanoTime();
-        var key = keyFrame.map(this::decoded);
-        var value = valueFrame.map(this::decoded);
+        var key = keyFrame.filter(this::isWorthDecoding).map(this::decoded);
+        var value = valueFrame.filter(this::isWorthDecoding).map(this::decoded);
         nanos += System.nanoTime() - begunNanos;
         var shown = masks.of(stored).toBuilder();
         if (key.filter(Decoded::masked).isPresent()) {
@@ -75,13 +74,16 @@ final class DecodingView implements RecordView {
         return new ShownRecord(shown.build(), key, value);
     }
 
+    /// With masks, a probable number is not enough: the bytes may be a record with a masked field.
+    private boolean isWorthDecoding(SchemaFrame frame) {
+        return hasMasks() || !frame.isSmallNumber();
+    }
+
     private Decoded decoded(SchemaFrame frame) {
         return switch (schemas.find(frame)) {
             case SchemaLookups.Found found -> decoded(found, frame);
-            case SchemaLookups.Missing missing -> {
-                boolean isNumber = frame.mayBeNumber() && missing.isUnknown();
-                yield failed(frame.id(), missing.reason(), hasMasks() && schemas.hasRegistry() && !isNumber);
-            }
+            case SchemaLookups.Missing missing ->
+                failed(frame.id(), missing.reason(), hasMasks() && schemas.hasRegistry());
         };
     }
 
@@ -108,9 +110,7 @@ final class DecodingView implements RecordView {
             var reason = hasMasks()
                     ? "the bytes do not fit the schema, or exceed a limit; http.records.mask hides the details"
                     : String.valueOf(e.getMessage());
-            // Some serializers omit Protobuf's message index, so their real records do not fit either.
-            boolean isNumber = frame.mayBeNumber() && found.type() != SchemaType.SCHEMA_TYPE_PROTOBUF;
-            return failed(id, reason, hasMasks() && !isNumber);
+            return failed(id, reason, hasMasks());
         }
     }
 

@@ -40,16 +40,17 @@ record SchemaFrame(GetSchemaRequest schema, ByteString payload) {
             return Optional.empty();
         }
         int id = bytes.substring(1, ID_END).asReadOnlyByteBuffer().getInt();
-        // Many keys are small numbers of eight bytes. These would read as the id 0, which only an import gives out.
-        return id < 0 || (id == 0 && bytes.size() == Long.BYTES)
+        return id < 0
                 ? Optional.empty()
                 : Optional.of(
                         new SchemaFrame(GetSchemaRequest.newBuilder().setId(id).build(), bytes.substring(ID_END)));
     }
 
-    /// Returns whether the bytes may as well be a number of eight bytes, such as a timestamp.
-    boolean mayBeNumber() {
-        return schema.hasId() && ID_END + payload.size() == Long.BYTES;
+    /// Returns whether the bytes are probably a small number of eight bytes, as many keys are. Such a number reads as
+    /// the
+    /// id 0, which only an import gives out.
+    boolean isSmallNumber() {
+        return schema.hasId() && schema.getId() == 0 && ID_END + payload.size() == Long.BYTES;
     }
 
     OptionalInt id() {

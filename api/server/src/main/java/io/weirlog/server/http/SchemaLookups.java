@@ -56,8 +56,7 @@ final class SchemaLookups {
     record Found(int id, ParsedSchema schema, SchemaType type) implements Lookup {}
 
     /// @param mayPass whether another request may find the schema
-    /// @param isUnknown whether the registry has answered that it has no such schema
-    record Missing(String reason, boolean mayPass, boolean isUnknown) implements Lookup {}
+    record Missing(String reason, boolean mayPass) implements Lookup {}
 
     private SchemaLookups(Function<GetSchemaRequest, Future<Integer>> ids, SchemaCache cache, int refusalsMax) {
         this.ids = ids;
@@ -132,13 +131,12 @@ final class SchemaLookups {
 
     private static Missing missing(Problem problem) {
         return LASTING.contains(problem.getReason())
-                ? new Missing(
-                        problem.getMessage(), false, problem.getReason() == ErrorReason.ERROR_REASON_UNKNOWN_SCHEMA)
+                ? new Missing(problem.getMessage(), false)
                 : outage(problem.getMessage());
     }
 
     private static Missing outage(String cause) {
-        return new Missing("the schema is not available now: " + cause, true, false);
+        return new Missing("the schema is not available now: " + cause, true);
     }
 
     private Missing refuse(GetSchemaRequest wanted, Missing missing) {
@@ -147,7 +145,7 @@ final class SchemaLookups {
             hasOutage = true;
             closed = Optional.of(missing);
         } else if (closed.isEmpty() && refused.size() >= refusalsMax) {
-            closed = Optional.of(cache.isOn() ? tooMany() : new Missing(missing.reason, false, false));
+            closed = Optional.of(cache.isOn() ? tooMany() : new Missing(missing.reason, false));
         }
         return missing;
     }
@@ -156,7 +154,6 @@ final class SchemaLookups {
         return new Missing(
                 "the schema was not looked up: the limit for one request is " + refusalsMax
                         + " schemas that are unknown or not allowed",
-                true,
-                false);
+                true);
     }
 }

@@ -13,6 +13,7 @@ import io.weirlog.metadata.access.AccessToken;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
 import io.weirlog.metadata.access.UserCredentials;
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.server.SomeBrokers;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.config.CertificateRule;
@@ -20,6 +21,8 @@ import io.weirlog.server.grpc.auth.LoginCall;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ClientIdentity.Principal;
 import io.weirlog.server.request.LoginMethod;
+import io.weirlog.server.request.RequestOrigin;
+import io.weirlog.server.security.SessionTokens.Form;
 import io.weirlog.testing.Callbacks;
 import io.weirlog.v1.LoginRequest;
 import io.weirlog.v1.LoginResponse;
@@ -175,10 +178,14 @@ class AuthenticatorTest {
     }
 
     private SessionTokens.Session session(ScramMechanism mechanism) throws Exception {
+        return session(mechanism, Form.PROOF);
+    }
+
+    private SessionTokens.Session session(ScramMechanism mechanism, Form form) throws Exception {
         var client = new ScramClient(mechanism, ANN, "pencil", "abc");
         var exchange = authenticator.scram(mechanism);
         exchange.answer(client.last(exchange.answer(client.first())));
-        return authenticator.sessions().begin(exchange.proof().orElseThrow(), image);
+        return authenticator.sessions().begin(exchange.proof().orElseThrow(), image, form);
     }
 
     private void addSessionKeys() {
@@ -216,10 +223,24 @@ class AuthenticatorTest {
         assertTrue(assertThrows(LoginRefused.class, () -> authenticator.token(token))
                 .isExpired());
         addSessionKeys();
-        assertEquals(Optional.empty(), authenticator.knownToken(token));
         assertTrue(assertThrows(LoginRefused.class, () -> authenticator.token(token))
                 .isExpired());
         authenticator.token(session(ScramMechanism.SCRAM_SHA_256).token());
+    }
+
+    /// With the right guess, the reader of a token can compute the stored keys, but knows nothing of the key pair.
+    @ParameterizedTest
+    @EnumSource(names = "MASKED", mode = EnumSource.Mode.EXCLUDE)
+    void onlyTheProofOfLevel6FollowsFromThePassword(Form form) throws Exception {
+        addSessionKeys();
+        var token = session(ScramMechanism.SCRAM_SHA_256, form).token();
+        assertEquals(ANN, authenticator.token(token).user().name());
+        addSessionKeys();
+        if (form == Form.LEVEL_6) {
+            assertEquals(Optional.empty(), authenticator.knownToken(token), "only the signature remains to be checked");
+        } else {
+            refused(() -> authenticator.knownToken(token));
+        }
     }
 
     /// A proxy may send each call to another broker.
@@ -248,7 +269,9 @@ class AuthenticatorTest {
         }
         var stored = ScramClient.credential(mechanism, "pencil");
         for (var key : List.of(stored.storedKey(), stored.serverKey())) {
-            var made = authenticator.sessions().begin(new Authenticator.ScramProof(ANN, mechanism, key), image);
+            var made = authenticator
+                    .sessions()
+                    .begin(new Authenticator.ScramProof(ANN, mechanism, key), image, Form.PROOF);
             refused(() -> authenticator.token(made.token()));
         }
     }
@@ -300,7 +323,8 @@ class AuthenticatorTest {
                 authenticator,
                 new Callbacks<>(answers::add, refusals::add),
                 Authorizer.OPEN,
-                ClientIdentity.at("client", Optional.empty()),
+                RequestOrigin.current(),
+                FeatureRange.SUPPORTED.max(),
                 _ -> CompletableFuture.completedFuture(false));
         var client = new ScramClient(ScramMechanism.SCRAM_SHA_256, ANN, "pencil", "abc");
         var request = LoginRequest.newBuilder().setMechanism(PasswordMechanism.PASSWORD_MECHANISM_SCRAM_SHA_256);

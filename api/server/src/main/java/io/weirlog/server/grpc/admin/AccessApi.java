@@ -83,7 +83,8 @@ public final class AccessApi {
         return new ServiceBuilder(AccessServiceGrpc.getServiceDescriptor())
                 .add(
                         AccessServiceGrpc.getLoginMethod(),
-                        ServerCalls.asyncBidiStreamingCall(answers -> access.login(answers, sessionKeys::provide)))
+                        ServerCalls.asyncBidiStreamingCall(answers ->
+                                access.login(answers, metadata.image().featureLevel(), sessionKeys::provide)))
                 .async(
                         AccessServiceGrpc.getCreateUserMethod(),
                         translating(ErrorReason.ERROR_REASON_INVALID_CREDENTIALS, this::createUser))

@@ -194,12 +194,21 @@ final class SelfServiceCalls {
             case PASSWORD -> user.passwordKey().orElseThrow(SelfServiceCalls::needsPassword);
             // Clients that have the password log in again by themselves.
             case SESSION ->
-                throw new ProblemException(Problems.problem(
-                        Status.Code.UNAUTHENTICATED,
-                        ErrorReason.ERROR_REASON_LOGIN_EXPIRED,
-                        "this needs a login by password within the last minute: log in again"));
+                RequestOrigin.current()
+                        .connection()
+                        .filter(connection -> connection.hasProvedPassword(user.name()))
+                        .flatMap(_ -> user.passwordKey())
+                        .orElseThrow(SelfServiceCalls::needsNewLogin);
             case TOKEN, ADMIN_TOKEN, OPENID, CERTIFICATE, KERBEROS, LISTENER, FORWARDED -> throw needsPassword();
         };
+    }
+
+    private static ProblemException needsNewLogin() {
+        return new ProblemException(Problems.problem(
+                Status.Code.UNAUTHENTICATED,
+                ErrorReason.ERROR_REASON_LOGIN_EXPIRED,
+                "this needs a login by password within the last minute, on this connection or with proves_password:"
+                        + " log in again"));
     }
 
     private static ProblemException needsPassword() {

@@ -169,9 +169,8 @@ public final class AccessControl implements AutoCloseable {
 
     /// `AccessService.Login`.
     public StreamObserver<LoginRequest> login(
-            StreamObserver<LoginResponse> answers, Function<ScramProof, CompletableFuture<?>> keys) {
-        return new LoginCall(
-                authenticator, answers, authorizer(), RequestOrigin.current().client(), keys);
+            StreamObserver<LoginResponse> answers, int featureLevel, Function<ScramProof, CompletableFuture<?>> keys) {
+        return new LoginCall(authenticator, answers, authorizer(), RequestOrigin.current(), featureLevel, keys);
     }
 
     @Override

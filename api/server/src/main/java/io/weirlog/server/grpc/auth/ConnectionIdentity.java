@@ -104,10 +104,12 @@ final class ConnectionIdentity {
         return login;
     }
 
-    /// Returns whether time can change the login before it expires. A new session counts as a password login for only
+    /// Returns whether time can change the login before it expires. A new session may count as a password login for
+    /// only
     /// a minute, and an OpenID token is checked again because its issuer may withdraw the key.
     private static boolean agesEarly(Credentials shown, Login login) {
-        var method = login.user().method();
-        return method == LoginMethod.OPENID || (method == LoginMethod.PASSWORD && shown instanceof Credentials.Bearer);
+        var user = login.user();
+        return user.method() == LoginMethod.OPENID
+                || (user.passwordKey().isPresent() && shown instanceof Credentials.Bearer);
     }
 }

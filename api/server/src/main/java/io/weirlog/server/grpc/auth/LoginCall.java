@@ -4,15 +4,17 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.ScramMechanism;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
-import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.security.AccessProblems;
 import io.weirlog.server.security.Authenticator.ScramExchange;
 import io.weirlog.server.security.Authenticator.ScramProof;
 import io.weirlog.server.security.Authorizer;
 import io.weirlog.server.security.BrokerAuthenticator;
 import io.weirlog.server.security.LoginRefused;
+import io.weirlog.server.security.SessionTokens.Form;
 import io.weirlog.v1.LoginRequest;
 import io.weirlog.v1.LoginResponse;
 import io.weirlog.v1.PasswordMechanism;
@@ -30,7 +32,8 @@ public final class LoginCall implements StreamObserver<LoginRequest> {
     private final BrokerAuthenticator authenticator;
     private final StreamObserver<LoginResponse> answers;
     private final Authorizer authorizer;
-    private final ClientIdentity client;
+    private final RequestOrigin origin;
+    private final int featureLevel;
     private final Function<ScramProof, CompletableFuture<?>> keys;
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private Optional<Begun> begun = Optional.empty();
@@ -38,7 +41,7 @@ public final class LoginCall implements StreamObserver<LoginRequest> {
     private boolean proved;
 
     /// @param users the access image from before the exchange
-    private record Begun(ScramExchange exchange, AccessImage users) {}
+    private record Begun(ScramExchange exchange, AccessImage users, Form form) {}
 
     /// @param authorizer records the login or its refusal
     /// @param keys tries to give the password a session key; its future never fails
@@ -46,11 +49,13 @@ public final class LoginCall implements StreamObserver<LoginRequest> {
             BrokerAuthenticator authenticator,
             StreamObserver<LoginResponse> answers,
             Authorizer authorizer,
-            ClientIdentity client,
+            RequestOrigin origin,
+            int featureLevel,
             Function<ScramProof, CompletableFuture<?>> keys) {
         this.keys = keys;
         this.authorizer = authorizer;
-        this.client = client;
+        this.origin = origin;
+        this.featureLevel = featureLevel;
         this.authenticator = authenticator;
         this.answers = answers;
         var _ = over.orTimeout(SECONDS_MAX, TimeUnit.SECONDS).whenComplete((_, late) -> {
@@ -68,7 +73,8 @@ public final class LoginCall implements StreamObserver<LoginRequest> {
         try {
             if (begun.isEmpty()) {
                 var users = authenticator.users();
-                begun = Optional.of(new Begun(authenticator.scram(mechanism(request.getMechanism())), users));
+                begun = Optional.of(
+                        new Begun(authenticator.scram(mechanism(request.getMechanism())), users, form(request)));
             }
             var exchange = begun.get().exchange();
             var answer = LoginResponse.newBuilder()
@@ -89,11 +95,15 @@ public final class LoginCall implements StreamObserver<LoginRequest> {
         try {
             var session = authenticator
                     .sessions()
-                    .begin(exchange.proof().orElseThrow(), begun.orElseThrow().users());
+                    .begin(
+                            exchange.proof().orElseThrow(),
+                            begun.orElseThrow().users(),
+                            begun.orElseThrow().form());
             var millis = session.expiresAt().toEpochMilli();
             if (over.complete(null)) {
-                authorizer.loggedIn(
-                        client.provedToBe(exchange.done().orElseThrow().user()));
+                var user = exchange.done().orElseThrow().user();
+                origin.connection().ifPresent(connection -> connection.provedPassword(user.name()));
+                authorizer.loggedIn(origin.client().provedToBe(user));
                 answers.onNext(answer.setToken(session.token())
                         .setExpireTime(ProtoTimes.timestamp(millis))
                         .build());
@@ -104,8 +114,18 @@ public final class LoginCall implements StreamObserver<LoginRequest> {
         }
     }
 
+    private Form form(LoginRequest first) {
+        if (!Feature.OPAQUE_SESSIONS.isIn(featureLevel)) {
+            return Form.LEVEL_6;
+        }
+        if (!first.hasProvesPassword()) {
+            return Form.LOCAL_PROOF;
+        }
+        return first.getProvesPassword() ? Form.PROOF : Form.SESSION;
+    }
+
     private void refuse(LoginRefused refused) {
-        authorizer.refused(client, refused);
+        authorizer.refused(origin.client(), refused);
         fail(AccessProblems.problem(refused));
     }
 

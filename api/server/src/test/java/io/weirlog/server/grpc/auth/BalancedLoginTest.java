@@ -4,6 +4,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.util.Durations;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
@@ -13,9 +14,11 @@ import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.server.security.BrokerAuthenticator;
 import io.weirlog.server.security.ScramClient;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.CreateOwnTokenRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.LoginRequest;
@@ -36,8 +39,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class BalancedLoginTest {
     static String logIn(TestNode node) throws Exception {
+        return logIn(node, LoginRequest.newBuilder());
+    }
+
+    private static String logIn(TestNode node, LoginRequest.Builder request) throws Exception {
         var client = new ScramClient(ScramMechanism.SCRAM_SHA_256, "ann", "pencil", "abc");
-        var request = LoginRequest.newBuilder().setMechanism(PasswordMechanism.PASSWORD_MECHANISM_SCRAM_SHA_256);
+        request.setMechanism(PasswordMechanism.PASSWORD_MECHANISM_SCRAM_SHA_256);
         var call = AccessServiceGrpc.newBlockingV2Stub(node.channel).login();
         call.write(request.setMessage(ByteString.copyFrom(client.first())).build());
         var challenge = Objects.requireNonNull(call.read()).getMessage().toByteArray();
@@ -79,6 +86,42 @@ class BalancedLoginTest {
             var ended = Optional.of(ErrorReason.ERROR_REASON_LOGIN_EXPIRED);
             await(() -> refusal(cluster.node(1), token).equals(ended)
                     && refusal(cluster.node(2), token).equals(ended));
+        }
+    }
+
+    private static Optional<ErrorReason> refusalOfNewToken(TestNode node, String session) {
+        var request = CreateOwnTokenRequest.newBuilder()
+                .setSha256(ByteString.copyFrom(BrokerAuthenticator.hash(session)))
+                .setLifetime(Durations.fromMinutes(1));
+        try {
+            AccessServiceGrpc.newBlockingStub(new Callers(node).showing("Bearer " + session))
+                    .createOwnToken(request.build());
+            return Optional.empty();
+        } catch (StatusRuntimeException e) {
+            return Optional.of(Problems.fromThrowable(e).getReason());
+        }
+    }
+
+    @Test
+    void aSessionCountsAsThePasswordElsewhereOnlyIfItsLoginAskedForThat(@TempDir Path folder) throws Exception {
+        try (var cluster = new TestCluster(folder, 2, 1, NodeSetup::in)
+                .with(SecurityKeys.AUTH_MODE, "observe")
+                .startAll()) {
+            var own = cluster.node(1);
+            var other = cluster.node(2);
+            own.client().admin().access().createUser("ann", "pencil".toCharArray());
+            var expired = Optional.of(ErrorReason.ERROR_REASON_LOGIN_EXPIRED);
+
+            var plain = logIn(own);
+            await(() -> refusal(other, plain).isEmpty());
+            assertEquals(expired, refusalOfNewToken(other, plain));
+            assertEquals(Optional.empty(), refusalOfNewToken(own, plain));
+
+            var declined = logIn(own, LoginRequest.newBuilder().setProvesPassword(false));
+            assertEquals(expired, refusalOfNewToken(own, declined));
+
+            var asked = logIn(own, LoginRequest.newBuilder().setProvesPassword(true));
+            assertEquals(Optional.empty(), refusalOfNewToken(other, asked));
         }
     }
 

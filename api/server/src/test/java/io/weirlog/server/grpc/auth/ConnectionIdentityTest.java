@@ -19,6 +19,7 @@ import io.weirlog.server.security.Authenticator.Login;
 import io.weirlog.server.security.BrokerAuthenticator;
 import io.weirlog.server.security.LoginRefused;
 import io.weirlog.server.security.ScramClient;
+import io.weirlog.server.security.SessionTokens.Form;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
@@ -107,7 +108,7 @@ class ConnectionIdentityTest {
         var _ = exchange.answer(client.last(exchange.answer(client.first())));
         var session = authenticator
                 .sessions()
-                .begin(exchange.proof().orElseThrow(), access)
+                .begin(exchange.proof().orElseThrow(), access, Form.PROOF)
                 .token();
 
         now = now.plusMillis(59_999);

@@ -139,7 +139,7 @@ class DecodedRecordsTest {
                         Map.of("key", framed(json, "20223722"), "value", framed(avro.getId(), LONG_AND_TEXT)),
                         value(proto, "00" + "0a08" + "4f27" + "5c7530303237"),
                         withGuid(avro, "020278"),
-                        Map.of("key", bytes("0000000000000007"), "value", "plain")));
+                        Map.of("key", bytes("00000007"), "value", "plain")));
 
         var all = search("formats", "", ADMIN);
         assertEquals("{\"n\":9223372036854775807,\"city\":\"AT61\"}", decoded(all.get(0), "json"));
@@ -288,23 +288,21 @@ class DecodedRecordsTest {
     }
 
     @Test
-    void largeNumbersStayUnlessTheyMayBeAMaskedRecord() throws Exception {
+    void eightBytesThatMayBeAMaskedRecordAreHidden() throws Exception {
         int secret = avro("short", "iban").getId();
         int proto = register("s", SchemaType.SCHEMA_TYPE_PROTOBUF, "syntax = 'proto3'; message S { int32 iban = 1; }")
                 .getId();
-        var shown = List.of(value(secret, "7f7f7f"), withGuid(avro("numbers", "city"), "020278"));
-        var hidden = List.of(value(secret, "020278"), value(proto, "08d209"));
-        var days = IntStream.range(0, 20)
-                .mapToObj(day -> Map.of("value", bytes("%016x".formatted(1_800_000_000_000L + day * 86_400_000L))));
-        write("numbers", Stream.concat(days, shown.stream()).toList());
+        var hidden = List.of(
+                value(secret, "020278"),
+                value(secret, "7f7f7f"),
+                value(proto, "08d209"),
+                value(secret + 1_000, "020278"),
+                value(0, "020278"));
         write("short", hidden);
-        createQueue("numbers");
         createQueue("short");
 
-        var taken = post("queues/numbers/take", "{'max_jobs':100}");
-        assertEquals(22, taken.getAsJsonArray("jobs").size());
-        assertFalse(taken.toString().contains(MASK) || taken.has("decode_error"), taken::toString);
-        assertEquals(List.of(MASK, MASK), values(post("queues/short/take", "{'max_jobs':100}"), "jobs"));
+        var taken = post("queues/short/take", "{'max_jobs':100}");
+        assertEquals(Collections.nCopies(hidden.size(), MASK), values(taken, "jobs"));
     }
 
     @Test

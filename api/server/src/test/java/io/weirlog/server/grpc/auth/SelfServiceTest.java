@@ -31,6 +31,7 @@ import io.weirlog.server.fixture.SigningKey;
 import io.weirlog.server.security.AccessTranslation;
 import io.weirlog.server.security.BrokerAuthenticator;
 import io.weirlog.server.security.ScramClient;
+import io.weirlog.server.security.SessionTokens.Form;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AllowedOperations;
 import io.weirlog.v1.ChangeOwnPasswordRequest;
@@ -205,7 +206,7 @@ class SelfServiceTest {
         exchange.answer(client.last(exchange.answer(client.first())));
         var session = "Bearer "
                 + earlier.sessions()
-                        .begin(exchange.proof().orElseThrow(), users)
+                        .begin(exchange.proof().orElseThrow(), users, Form.PROOF)
                         .token();
         assertEquals("old", userOf(session));
         assertEquals(
