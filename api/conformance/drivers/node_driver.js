@@ -43,10 +43,10 @@ const commands = {
     await Promise.all(clients.splice(0).map((one) => one.close()));
     consumers.clear();
     taken.clear();
-    return { features: ['queues', 'queue-controls', 'guards'] };
+    return { features: ['queues', 'queue-controls', 'guards', 'tokens'] };
   },
-  connect({ addresses }) {
-    clients.push(new Client(addresses));
+  connect({ addresses, token }) {
+    clients.push(new Client(addresses, { token }));
     latestAddresses = addresses;
     producers.clear();
   },

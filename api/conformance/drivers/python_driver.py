@@ -60,11 +60,12 @@ class Commands(Guards):
         while self.clients:
             self.clients.pop().close()
         self.__init__()
-        return {"features": [] if WRONG else ["queues", "queue-controls", "guards"]}
+        return {"features": [] if WRONG else ["queues", "queue-controls", "guards", "tokens"]}
 
-    def connect(self, addresses, direct=False):
+    def connect(self, addresses, direct=False, token=None):
         """Producers go to leaders by themselves, so `direct` changes nothing."""
-        self.client = Awaited(weirlog.aio.Client(addresses)) if AIO else weirlog.Client(addresses)
+        client = (weirlog.aio if AIO else weirlog).Client(addresses, token=token)
+        self.client = Awaited(client) if AIO else client
         self.producers = {}
         self.clients.append(self.client)
 

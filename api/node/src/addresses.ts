@@ -5,7 +5,7 @@ import type { ClientOptions } from './options';
 /** How long requests avoid a failed broker. The others forward them meanwhile. */
 const AVOID_MS = 30_000;
 
-/** The configured id, and the random identity, which is empty below feature level 4. */
+/** The configured id, and the random identity, which a starting broker may not know yet. */
 export type ClusterName = Pick<DescribeClusterResponse, 'clusterId' | 'clusterIdentity'>;
 
 /** The cluster's verdict on the brokers at an address. */
@@ -18,7 +18,6 @@ interface Listener {
   forgot(address: string): void;
 }
 
-/** A cluster that gains an identity was upgraded. */
 const isSame = (known: ClusterName, found: ClusterName) =>
   known.clusterId === found.clusterId && ['', found.clusterIdentity].includes(known.clusterIdentity);
 

@@ -15,6 +15,8 @@ import { codec, type Method, type Request, type Response } from './wire';
 
 /** A broker cancels a call at its deadline, and may be this much ahead of the client's timer. */
 const DEADLINE_SLACK_MS = 50;
+/** It needs no login, and a broker of another cluster refuses it like any call that names a cluster. */
+const HEALTH_CHECK = ['/grpc.health.v1.Health/Check', () => Buffer.alloc(0), () => ({})] as const;
 const WATCH = 'ClusterService/WatchBrokers';
 
 /** The limits of one attempt. `deadline` is a time of `performance.now()`. */
@@ -201,10 +203,12 @@ export class Connection {
   }
 
   async #logIn(): Promise<void> {
-    const { options: { tls, user, password = '' }, addresses } = this.#owner;
+    const { options: { tls, token, user, password = '' }, addresses } = this.#owner;
     this.#channel ??= await Channel.open(this.address, tls, this.#life.signal);
     this.#channel.holdProcess(this.#calls.size > 0);
     if (this.#life.signal.aborted) this.#channel.close();
+    const mayBeStranger = !this.#channel.established && !addresses.isGiven(this.address);
+    if (mayBeStranger && (token ?? user) !== undefined) await this.#checkCluster(addresses.cluster);
     if (user === undefined || this.#session !== undefined) return;
     const stream = this.#stream('AccessService/Login', await this.#headers(addresses.expectedAt(this.address), this.#step));
     const kind = { mechanism: 'PASSWORD_MECHANISM_SCRAM_SHA_256', provesPassword: false } as const;
@@ -212,13 +216,33 @@ export class Connection {
     this.#session = await scram(user, password, exchange).finally(() => stream.cancel());
   }
 
-  async #headers(cluster: ClusterName | undefined, { deadline, signal }: Limits): Promise<grpc.Metadata> {
-    const { token = this.#session, clientId = '' } = this.#owner.options;
+  /** Makes sure that an advertised address leads to the cluster, before it gets a token. */
+  async #checkCluster(cluster: ClusterName | undefined): Promise<void> {
+    if (!cluster) throw failure('UNREACHABLE', `${this.address} is not used before a given address has answered`);
+    const call = this.#client.makeUnaryRequest(...HEALTH_CHECK, {}, this.#naming(cluster), { deadline: Date.now() + CONNECT_MS }, () => {});
+    let identity: unknown;
+    call.on('metadata', (headers: grpc.Metadata) => ([identity] = headers.get('weirlog-cluster-identity')));
+    const forget = onAbort(this.#life.signal, () => call.cancel());
+    const end = await new Promise<grpc.StatusObject>((resolve) => call.on('status', resolve));
+    forget();
+    if (end.code === grpc.status.OK && ['', identity].includes(cluster.clusterIdentity)) return;
+    const error = fromStatus(end, this.address);
+    if (end.code !== grpc.status.OK && ['UNREACHABLE', 'TIMED_OUT', 'TLS_FAILED'].includes(error.reason)) throw error;
+    throw this.#owner.addresses.mismatch(this.address);
+  }
+
+  #naming(cluster: ClusterName | undefined): grpc.Metadata {
     const headers = new grpc.Metadata();
-    headers.set('weirlog-client-id', clientId);
+    headers.set('weirlog-client-id', this.#owner.options.clientId ?? '');
     if (cluster?.clusterIdentity) headers.set('weirlog-cluster-identity', cluster.clusterIdentity);
     // HTTP/2 forbids spaces at the ends of a header.
     if (cluster && /^(?! )[ -~]+(?<! )$/.test(cluster.clusterId)) headers.set('weirlog-cluster-id', cluster.clusterId);
+    return headers;
+  }
+
+  async #headers(cluster: ClusterName | undefined, { deadline, signal }: Limits): Promise<grpc.Metadata> {
+    const { token = this.#session } = this.#owner.options;
+    const headers = this.#naming(cluster);
     if (token === undefined) return headers;
     const text = await within(currentToken(token), deadline - performance.now(), 'the function of the option token', signal);
     headers.set('authorization', `Bearer ${text}`);

@@ -26,15 +26,15 @@ for (const [name, [ours, theirs]] of Object.entries(STRANGERS)) {
   });
 }
 
-test('an advertised address is validated again after a reconnect', async (t) => {
-  const second = await FakeBroker.start(t, { identity: '' });
-  const first = await FakeBroker.start(t, { identity: '', advertised: second.address });
-  const { client } = watched(t, first);
+test('another cluster that takes over an advertised address gets no record and no token', async (t) => {
+  const second = await FakeBroker.start(t);
+  const first = await FakeBroker.start(t, { identity: second.identity, advertised: second.address });
+  const { client } = watched(t, first, { token: 'secret' });
   await client.producer().send('t', { value: 'v' });
-  second.clusterId = 'other';
   await second.restart();
+  Object.assign(second, { identity: 'other', tokensSeen: 0 });
   await client.producer().send('t', { value: 'v' });
-  assert.deepEqual([first.records, second.records], [1, 1]);
+  assert.deepEqual([first.records, second.records, second.tokensSeen], [1, 1, 0]);
 });
 
 test('a client follows a new cluster at a given address, unless sameCluster forbids it', async (t) => {

@@ -43,13 +43,13 @@ export function refuseAsProxy(stream, status) {
 export class FakeBroker {
   address = '';
   clusterId = 'test';
-  /** Without an identity it ignores the cluster's headers, like a broker of 0.3.0. */
   identity = String(randomUUID());
   advertised = '';
   /** @type {Set<string>} */
   forbidden = new Set();
   records = 0;
   connections = 0;
+  tokensSeen = 0;
   /** @type {http2.SecureServerOptions | undefined} */
   tls;
   /** @type {Record<string, (request: any, stream: http2.ServerHttp2Stream) => object | void>} */
@@ -117,18 +117,24 @@ export class FakeBroker {
 
   /** @type {(stream: http2.ServerHttp2Stream, headers: http2.IncomingHttpHeaders, body: Buffer) => void} */
   #serve(stream, headers, body) {
+    if (headers.authorization) this.tokensSeen++;
     const { 'weirlog-cluster-identity': identity = this.identity, 'weirlog-cluster-id': id = this.clusterId } = headers;
-    if (this.identity && (identity !== this.identity || id !== this.clusterId)) {
+    if (identity !== this.identity || id !== this.clusterId) {
       return refuse(stream, { code: 9, reason: 'CLUSTER_MISMATCH' });
     }
     const [, service, name] = String(headers[':path']).split('/');
+    if (name === 'Check') return this.#answer(stream, Buffer.alloc(0));
     if (!this.methods[name]) return refuse(stream, { code: 12 });
     const { resolvedRequestType, resolvedResponseType } = root.lookupService(service).methods[name];
     const response = this.methods[name](resolvedRequestType?.decode(body.subarray(PREFIX_BYTES)), stream);
-    if (!response || !resolvedResponseType) return;
-    const frame = Buffer.concat([Buffer.alloc(PREFIX_BYTES), encode(resolvedResponseType, response)]);
+    if (response && resolvedResponseType) this.#answer(stream, encode(resolvedResponseType, response));
+  }
+
+  /** @type {(stream: http2.ServerHttp2Stream, message: Buffer) => void} */
+  #answer(stream, message) {
+    const frame = Buffer.concat([Buffer.alloc(PREFIX_BYTES), message]);
     frame.writeUInt32BE(frame.length - PREFIX_BYTES, 1);
-    stream.respond(GRPC, { waitForTrailers: true });
+    stream.respond({ ...GRPC, 'weirlog-cluster-identity': this.identity }, { waitForTrailers: true });
     stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': 0 })).end(frame);
   }
 }

@@ -11,6 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import grpc
+from google.protobuf.empty_pb2 import Empty
 
 import weirlog
 from support import DEADLINE, LoggingTest
@@ -33,7 +34,7 @@ def refuse(
 
 
 class FakeBroker:
-    """Has every topic but "missing", with one partition. Without an `identity` it checks none, as in 0.3.0."""
+    """Has every topic but "missing", with one partition."""
 
     def __init__(self, name: str = "a", identity: str = "", credentials: grpc.ServerCredentials | None = None) -> None:
         self.name, self.identity = name, identity
@@ -41,6 +42,7 @@ class FakeBroker:
         self.token = ""
         self.forbidden: set[str] = set()
         self.calls: list[str] = []
+        self.tokens_seen = 0
         self.records: list[common_pb2.Record] = []
         self.jobs: queue.Queue[common_pb2.Record] = queue.Queue()
         self.settlements: list[queue_pb2.Settlement] = []
@@ -79,11 +81,13 @@ class FakeBroker:
 
     def service(self, details: grpc.HandlerCallDetails) -> grpc.RpcMethodHandler | None:
         method, headers = details.method.rpartition("/")[2], dict(details.invocation_metadata)
+        self.tokens_seen += "authorization" in headers
         answers: dict[str, Callable[[bytes], Any]] = {
             "DescribeCluster": self._describe,
             "DescribeTopic": lambda _: admin_pb2.DescribeTopicResponse(),
             "CreateTopic": lambda _: admin_pb2.CreateTopicResponse(),
             "CreateQueue": lambda _: queue_pb2.CreateQueueResponse(),
+            "Check": lambda _: Empty(),
             "Append": self._append,
             "Write": self._write,
             "Put": self._put,
@@ -92,8 +96,12 @@ class FakeBroker:
 
         def admit(call: grpc.ServicerContext) -> None:
             self.calls.append(method)
-            if self.identity and headers.get("weirlog-cluster-identity", self.identity) != self.identity:
+            own = {"weirlog-cluster-id": self.name, "weirlog-cluster-identity": self.identity}
+            if any(headers.get(key, text) != text for key, text in own.items()):
                 refuse(call, "FAILED_PRECONDITION", "CLUSTER_MISMATCH")
+            if method == "Check":
+                call.send_initial_metadata([("weirlog-cluster-identity", self.identity)])
+                return
             if self.token and headers.get("authorization") != f"Bearer {self.token}":
                 refuse(call, "UNAUTHENTICATED", "LOGIN_REFUSED")
             if before := self.before.get(method):

@@ -42,6 +42,18 @@ class ClusterTest(FakeBrokerTest):
         producer.send("t", "b").result()
         self.assertEqual((["a"], ["b"]), (leader.values, self.broker.values))
 
+    def test_another_cluster_that_takes_over_an_advertised_address_gets_no_token(self) -> None:
+        leader = self.start_broker("a", "1")
+        self.broker.identity, self.broker.advertised = "1", leader.address
+        producer = self.client(token="secret").producer()
+        producer.send("t", "a").result()
+        leader.stop()
+        leader.identity, leader.tokens_seen = "2", 0
+        leader.start()
+        with patch("weirlog._connection._IDLE_SECONDS_MAX", 0):
+            producer.send("t", "b").result()
+        self.assertEqual((["a"], ["b"], 0), (leader.values, self.broker.values, leader.tokens_seen))
+
     def test_a_cluster_made_anew_is_followed_unless_that_is_forbidden(self) -> None:
         self.broker.identity = "1"
         following, strict = self.client(), self.client(same_cluster=True)
@@ -54,7 +66,7 @@ class ClusterTest(FakeBrokerTest):
             self.assertRaisesRegex(weirlog.WeirlogError, "CLUSTER_MISMATCH", strict.append, "t", 0, ["d"])
         self.assertEqual(["a", "b", "c"], self.broker.values)
 
-    def test_an_upgraded_cluster_is_the_same(self) -> None:
+    def test_a_cluster_that_names_its_identity_late_is_the_same(self) -> None:
         producer = self.client(same_cluster=True).producer()
         producer.send("t", "a").result()
         self.broker.identity = "1"

@@ -10,7 +10,8 @@ import sys
 import threading
 from collections.abc import Callable, Iterator
 from math import inf
-from typing import Generic, TypeVar
+from time import monotonic
+from typing import Any, Generic, TypeVar
 
 import grpc
 from google.protobuf.message import Message
@@ -27,6 +28,10 @@ Headers = list[tuple[str, str]]
 
 _PROBE_SECONDS = 30.0
 _RECEIVE_STEPS = 4
+# It needs no login, and a broker of another cluster refuses it like any call that names a cluster.
+_HEALTH_CHECK = "/grpc.health.v1.Health/Check"
+# A channel connects again unnoticed while it has no call. After this time, another process may be at its other end.
+_IDLE_SECONDS_MAX = 1.0
 
 
 def _blocks_gevent() -> bool:
@@ -110,6 +115,10 @@ class Connection:
         # The cluster that calls demand, and when the broker last proved to belong to it.
         self.expected: Identity | None = None
         self.verified_at = -inf
+        # The address is only advertised, so it gets no token before `check_cluster`.
+        self.is_learned = False
+        self._checked: Identity | None = None
+        self._last_call_ended = -inf
         self.tls_files = transport.tls_files()
         # The brokers that have named themselves in an answer. Behind a load balancer there may be several.
         self.seen: set[int] = set()
@@ -144,12 +153,38 @@ class Connection:
         pinned: bool = False,
     ) -> R:
         """A `pinned` call stays at a shunned broker, because that leads its partition or it must not be repeated."""
+        encoded = request if isinstance(request, bytes) else request.SerializeToString()
+        headers = self._headers(self.expected)
+        call = await self._unary(f"/weirlog.v1.{method}", encoded, headers, timeout, gzip=gzip, pinned=pinned)
+        return response.FromString(call.result())
+
+    async def check_cluster(self, timeout: float) -> None:
+        """Raises a Failure unless the address may get the token. The check itself carries none."""
+        if not (self._calls or self._watches) and monotonic() - self._last_call_ended > _IDLE_SECONDS_MAX:
+            self._checked = None
+        expected = self.expected
+        if not self.is_learned or (expected and expected == self._checked):
+            return
+        if not expected:
+            raise Failure("UNAVAILABLE", f"{self.address} is not used before a given address has answered")
+        try:
+            call = await self._unary(_HEALTH_CHECK, b"", expected.headers(), timeout)
+            is_own = expected.is_named_in(call.initial_metadata())
+        except Failure as failure:
+            if failure.of_broker:
+                raise
+            is_own = False
+        if not is_own:
+            raise Failure("CLUSTER_MISMATCH", f"{self.address} does not belong to the cluster {expected}")
+        self._checked = expected
+
+    async def _unary(
+        self, path: str, request: bytes, headers: Headers, timeout: float, *, gzip: bool = False, pinned: bool = False
+    ) -> Any:
+        """Returns gRPC's call, once it has succeeded."""
         self._check_open()
-        call = self._channel.unary_unary(f"/weirlog.v1.{method}").future(
-            request if isinstance(request, bytes) else request.SerializeToString(),
-            timeout=timeout,
-            metadata=self._headers(self.expected),
-            compression=grpc.Compression.Gzip if gzip else None,
+        call = self._channel.unary_unary(path).future(
+            request, timeout=timeout, metadata=headers, compression=grpc.Compression.Gzip if gzip else None
         )
         ends: asyncio.Queue[Failure | None] = asyncio.Queue()
         call.add_callback(self.transport.note_thread)
@@ -165,7 +200,7 @@ class Connection:
         if failure:
             raise failure
         self.note_answer(entry, call.initial_metadata())
-        return response.FromString(call.result())
+        return call
 
     def stream(self, method: str, response: type[R]) -> Stream[R]:
         stream = self._stream(method, response, self.expected)
@@ -202,6 +237,9 @@ class Connection:
         call.ended()
         self._calls.pop(call, None)
         self._watches.discard(call)
+        self._last_call_ended = monotonic()
+        if failure and failure.reason in ("UNAVAILABLE", "CLUSTER_MISMATCH"):
+            self._checked = None
         if failure and failure.reason == "UNAVAILABLE":
             # The channel connects again by itself, perhaps to another broker.
             self.seen = {one.at for one in (*self._calls, *self._watches) if one.at is not None}
@@ -220,9 +258,8 @@ class Connection:
         A TLS handshake would time out again and again.
         """
         if not (self.retired or _blocks_gevent() or (self._probe and not self._probe.done())):
-            describe = self._channel.unary_unary("/weirlog.v1.ClusterService/DescribeCluster")
-            headers = self._headers(self.expected)
-            self._probe = describe.future(b"", timeout=_PROBE_SECONDS, metadata=headers, wait_for_ready=True)
+            check = self._channel.unary_unary(_HEALTH_CHECK)
+            self._probe = check.future(b"", timeout=_PROBE_SECONDS, wait_for_ready=True)
             self._probe.add_callback(self.transport.note_thread)
 
     def cut(self, broker: int, *, is_only_peer: bool) -> None:

@@ -24,6 +24,7 @@ class Connections:
 
     def __init__(self, addresses: Sequence[str], transport: Transport, login: Login, *, bootstrap_only: bool) -> None:
         self.addresses = list(addresses)
+        self._given = frozenset(addresses)
         self.identity: Identity | None = None
         self.in_use: dict[str, Connection] = {}
         self.failed_at: dict[str, float] = {}
@@ -81,7 +82,7 @@ class Connections:
 
     def open_spare(self, address: str) -> Connection:
         connection = Connection(address, self._transport, self.watch.call_began, self._open.discard)
-        connection.expected = self.identity
+        connection.expected, connection.is_learned = self.identity, address not in self._given
         self._open.add(connection)
         return connection
 

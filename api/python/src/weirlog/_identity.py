@@ -4,7 +4,7 @@ from typing import NamedTuple
 
 
 class Identity(NamedTuple):
-    """`name` is the configured cluster id. `unique` is random, and empty below feature level 4."""
+    """`name` is the configured cluster id. `unique` is random, and a starting broker may not know it yet."""
 
     name: str
     unique: str
@@ -13,8 +13,10 @@ class Identity(NamedTuple):
         return f"{self.name!r} ({self.unique})" if self.unique else repr(self.name)
 
     def admits(self, found: "Identity") -> bool:
-        """Returns whether `found` is this cluster, perhaps after an upgrade."""
         return self.name == found.name and self.unique in ("", found.unique)
+
+    def is_named_in(self, answer: list[tuple[str, str]]) -> bool:
+        return self.unique in ("", dict(answer).get("weirlog-cluster-identity"))
 
     def headers(self) -> list[tuple[str, str]]:
         """Returns the headers for which a broker of another cluster refuses a call."""

@@ -7,6 +7,7 @@ import re
 import secrets
 from base64 import b64decode, b64encode
 from collections.abc import Callable
+from time import monotonic
 
 from ._connection import Connection
 from ._errors import TOKEN_FUNCTION_FAILED, AccessError
@@ -57,6 +58,13 @@ class Login:
 
     async def apply(self, connection: Connection, timeout: float) -> Token | None:
         """Returns the connection's token, unless a password has just earned it."""
+        deadline = monotonic() + timeout
+        token = await self._provide(connection, timeout)
+        if connection.token:
+            await connection.check_cluster(deadline - monotonic())
+        return token
+
+    async def _provide(self, connection: Connection, timeout: float) -> Token | None:
         if self._token is not None:
             token = (
                 await self._token.get(timeout) if isinstance(self._token, TokenFunction) else Token(self._token.strip())

@@ -24,8 +24,9 @@ class ConformanceTest {
     private static final Set<String> NOT_IN_JAVA =
             Set.of("idempotent-retry", "reused-sequence", "compare-and-append", "generator-handlers");
 
-    /// The driver in C++ announces neither queues nor guards, like those written for released versions.
+    /// The driver in C++ announces no feature.
     private static final Set<String> NOT_IN_CPP = Set.of(
+            "strange-address",
             "queue-outcomes",
             "queue-stale-receipt",
             "queue-delay",

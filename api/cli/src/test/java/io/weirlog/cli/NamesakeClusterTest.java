@@ -10,6 +10,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.services.HealthStatusManager;
 import io.weirlog.client.DeletionOutcome;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.PartitionRef;
@@ -25,6 +26,7 @@ import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.ProducerServiceGrpc;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +44,8 @@ import org.junit.jupiter.api.io.TempDir;
 class NamesakeClusterTest {
     /// Broker 2 listens at 127.0.0.1, so this address has its port free for a stranger.
     private static final String ADVERTISED = "127.0.0.2";
+
+    private static final String TOKEN = "a-token-of-the-home-cluster";
 
     @Test
     @EnabledOnOs(OS.LINUX)
@@ -68,12 +72,14 @@ class NamesakeClusterTest {
             }
 
             var calls = new AtomicInteger();
-            var older = NettyServerBuilder.forAddress(new InetSocketAddress(ADVERTISED, port))
+            var tokens = new AtomicInteger();
+            var stranger = NettyServerBuilder.forAddress(new InetSocketAddress(ADVERTISED, port))
+                    .addService(new HealthStatusManager().getHealthService())
                     .addService(new ProducerServiceGrpc.ProducerServiceImplBase() {})
                     .addService(new ConsumerServiceGrpc.ConsumerServiceImplBase() {})
                     .addService(new ClusterServiceGrpc.ClusterServiceImplBase() {})
                     .addService(new AdminServiceGrpc.AdminServiceImplBase() {})
-                    .intercept(new WithoutIdentity(calls))
+                    .intercept(new Counting(calls, tokens))
                     .build()
                     .start();
             try {
@@ -81,27 +87,38 @@ class NamesakeClusterTest {
                 Console.run("topic", "describe", "given", "--bootstrap-only", "-b", home.clientAddress())
                         .succeeded();
                 assertEquals(0, calls.get());
-                writeAndRead(home, "older", false);
-                assertTrue(calls.get() > 0);
+                writeAndRead(home, "learned", false);
+                assertTrue(calls.getAndSet(0) > 0);
+
+                var token = Files.writeString(folder.resolve("token"), TOKEN).toString();
+                var health = Console.run(
+                        "cluster", "health", "--production", "--token-file", token, "-b", home.clientAddress());
+                assertTrue(health.out().contains("another cluster answers there"), health::out);
+                assertEquals(0, tokens.get());
             } finally {
-                older.shutdownNow();
+                stranger.shutdownNow();
             }
         }
     }
 
-    /// Begins each response as a broker before 0.4.0 does.
-    private record WithoutIdentity(AtomicInteger calls) implements ServerInterceptor {
+    /// Counts the calls at a gRPC server that is no broker.
+    private record Counting(AtomicInteger calls, AtomicInteger tokens) implements ServerInterceptor {
         @Override
         public <Q, R> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
             calls.incrementAndGet();
-            call.sendHeaders(new Metadata());
+            if (headers.keys().contains("authorization")) {
+                tokens.incrementAndGet();
+            }
             return next.startCall(call, headers);
         }
     }
 
     private static void writeAndRead(TestNode home, String topic, boolean bootstrapOnly) {
-        var builder = WeirlogClient.builder().bootstrap(home.clientAddress()).bootstrapOnly(bootstrapOnly);
+        var builder = WeirlogClient.builder()
+                .bootstrap(home.clientAddress())
+                .bootstrapOnly(bootstrapOnly)
+                .token(TOKEN);
         var _ = home.admin().createTopic(topicRequestOn(topic, 2));
         try (var client = builder.build();
                 var producer = client.producer()) {

@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import com.google.protobuf.Empty;
 import io.grpc.Attributes;
 import io.grpc.CallCredentials;
 import io.grpc.CallOptions;
@@ -12,12 +13,9 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
+import io.grpc.protobuf.ProtoUtils;
 import io.weirlog.client.ClusterIdentity.Cluster;
-import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.ClusterServiceGrpc;
-import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.DescribeClusterResponse;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Framed;
@@ -32,14 +30,21 @@ import org.jspecify.annotations.Nullable;
 /// Keeps the calls of one address away from another cluster. Thread-safe.
 ///
 /// A learned address of another cluster fails like an unreachable one, and other brokers forward its requests. Calls
-/// name their cluster in a header. Brokers before 0.4.0 ignore it, so a new connection is also probed before it is
-/// used.
+/// name their cluster in a header, for which a broker of another cluster refuses them. By then it would have seen their
+/// token, so each connection to a learned address is first probed with a health check, which needs no login.
 final class ClusterGuard implements ClientInterceptor {
     private static final Metadata.Key<String> IDENTITY =
             Metadata.Key.of("weirlog-cluster-identity", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> ID =
             Metadata.Key.of("weirlog-cluster-id", Metadata.ASCII_STRING_MARSHALLER);
     private static final long PROBE_SECONDS_MAX = 5;
+    /// The probe sets no field of its request, and reads none of its response.
+    static final MethodDescriptor<Empty, Empty> HEALTH_CHECK = MethodDescriptor.<Empty, Empty>newBuilder()
+            .setType(MethodDescriptor.MethodType.UNARY)
+            .setFullMethodName("grpc.health.v1.Health/Check")
+            .setRequestMarshaller(ProtoUtils.marshaller(Empty.getDefaultInstance()))
+            .setResponseMarshaller(ProtoUtils.marshaller(Empty.getDefaultInstance()))
+            .build();
 
     private final ClusterIdentity cluster;
     private final Address address;
@@ -47,7 +52,7 @@ final class ClusterGuard implements ClientInterceptor {
     private volatile @Nullable Probed probed;
 
     /// @param connection differs for each connection, because it contains the local port
-    private record Probed(Attributes connection, Cluster found) {}
+    private record Probed(Attributes connection, Cluster cluster) {}
 
     /// As a [ConnectException], it shows the retries that the call has not reached this client's cluster.
     private static final class ForeignClusterException extends ConnectException {
@@ -66,30 +71,41 @@ final class ClusterGuard implements ClientInterceptor {
 
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-        // A watch needs no probe, which would count in quotas: every broker that serves it checks the header.
-        var isWatch = Connection.isWatch(method);
-        var defines = isBootstrap && !cluster.isPinned() && !isWatch;
-        // The probe needs the login, so the login cannot wait for the probe.
-        var guarded = defines || isWatch || method.equals(AccessServiceGrpc.getLoginMethod())
-                ? options
-                : probing(options, next);
-        return new SimpleForwardingClientCall<>(next.newCall(method, guarded)) {
+        var teaches = isBootstrap && !Connection.isWatch(method);
+        return new SimpleForwardingClientCall<>(next.newCall(method, isBootstrap ? options : probing(options, next))) {
             @Override
             public void start(Listener<R> listener, Metadata headers) {
-                if (defines) {
+                var guarded = listener;
+                if (!teaches || cluster.isPinned()) {
+                    var expected = cluster.known();
+                    name(expected, headers);
+                    guarded = new Checking<>(guarded, this, expected);
+                }
+                if (teaches) {
                     var describes = method.equals(ClusterServiceGrpc.getDescribeClusterMethod());
-                    super.start(new Learning<>(listener, describes ? cluster.beginLookup() : null), headers);
-                    return;
+                    guarded = new Learning<>(guarded, describes ? cluster.beginLookup() : null);
                 }
-                var expected = cluster.known();
-                if (!expected.identity().isEmpty()) {
-                    headers.put(IDENTITY, expected.identity());
-                } else if (!expected.id().isEmpty()) {
-                    headers.put(ID, expected.id());
-                }
-                super.start(new Checking<>(listener, this, expected), headers);
+                super.start(guarded, headers);
             }
         };
+    }
+
+    private static void name(Cluster expected, Metadata headers) {
+        if (!expected.identity().isEmpty()) {
+            headers.put(IDENTITY, expected.identity());
+        } else if (!expected.id().isEmpty()) {
+            headers.put(ID, expected.id());
+        }
+    }
+
+    private static boolean differs(Cluster expected, Metadata answer) {
+        return !expected.identity().isEmpty() && !expected.identity().equals(answer.get(IDENTITY));
+    }
+
+    private static boolean isMismatch(Status status, Metadata trailers) {
+        return status.getCode() == Status.Code.FAILED_PRECONDITION
+                && Problems.fromThrowable(status.asRuntimeException(trailers)).getReason()
+                        == ErrorReason.ERROR_REASON_CLUSTER_MISMATCH;
     }
 
     /// Uses credentials because they are gRPC's hook for delaying a call on the connection that was chosen for it.
@@ -98,21 +114,17 @@ final class ClusterGuard implements ClientInterceptor {
         var gate = new CallCredentials() {
             @Override
             public void applyRequestMetadata(RequestInfo request, Executor executor, MetadataApplier call) {
-                var last = probed;
                 var connection = request.getTransportAttrs();
-                if (last != null
-                        && last.connection().equals(connection)
-                        && cluster.known().matches(last.found())) {
-                    call.apply(new Metadata());
-                    return;
-                }
-                var limited = CallOptions.DEFAULT
-                        .withCallCredentials(login)
-                        .withDeadlineAfter(PROBE_SECONDS_MAX, TimeUnit.SECONDS);
-                ClientCalls.asyncUnaryCall(
-                        channel.newCall(ClusterServiceGrpc.getDescribeClusterMethod(), limited),
-                        DescribeClusterRequest.getDefaultInstance(),
-                        new Probe(connection, call));
+                cluster.whenKnown(() -> {
+                    var wanted = new Probed(connection, cluster.known());
+                    if (wanted.equals(probed)) {
+                        call.apply(new Metadata());
+                    } else if (wanted.cluster().isUnknown()) {
+                        call.fail(unproved(Status.UNAVAILABLE.withDescription("no given address has answered yet")));
+                    } else {
+                        new Probe(wanted, call).send(channel);
+                    }
+                });
             }
         };
         return options.withCallCredentials(login == null ? gate : new CompositeCallCredentials(login, gate));
@@ -122,50 +134,47 @@ final class ClusterGuard implements ClientInterceptor {
         return Status.UNAVAILABLE.withDescription("wrong address").withCause(new ForeignClusterException());
     }
 
-    private final class Probe implements StreamObserver<DescribeClusterResponse> {
-        private final Attributes connection;
-        private final CallCredentials.MetadataApplier call;
-        private Cluster found = new Cluster("", "");
+    private static Status unproved(Status cause) {
+        return Status.UNAVAILABLE
+                .withDescription("it did not name its cluster")
+                .withCause(new ConnectException(cause.getDescription()).initCause(cause.asRuntimeException()));
+    }
 
-        Probe(Attributes connection, CallCredentials.MetadataApplier call) {
-            this.connection = connection;
+    private final class Probe extends ClientCall.Listener<Empty> {
+        private final Probed wanted;
+        private final CallCredentials.MetadataApplier call;
+        private boolean differs;
+
+        Probe(Probed wanted, CallCredentials.MetadataApplier call) {
+            this.wanted = wanted;
             this.call = call;
         }
 
-        @Override
-        public void onNext(DescribeClusterResponse answer) {
-            found = Cluster.of(answer);
+        void send(Channel channel) {
+            var check = channel.newCall(
+                    HEALTH_CHECK, CallOptions.DEFAULT.withDeadlineAfter(PROBE_SECONDS_MAX, TimeUnit.SECONDS));
+            var headers = new Metadata();
+            name(wanted.cluster(), headers);
+            check.start(this, headers);
+            check.request(1);
+            check.sendMessage(Empty.getDefaultInstance());
+            check.halfClose();
         }
 
         @Override
-        public void onCompleted() {
-            if (isBootstrap) {
-                cluster.learn(address, found);
-            }
-            cluster.whenKnown(() -> {
-                if (cluster.known().matches(found)) {
-                    probed = new Probed(connection, found);
-                    call.apply(new Metadata());
-                } else {
-                    call.fail(foreign());
-                }
-            });
+        public void onHeaders(Metadata headers) {
+            differs = differs(wanted.cluster(), headers);
         }
 
         @Override
-        public void onError(Throwable failure) {
-            var status = Status.fromThrowable(failure);
-            if (ClientLogin.isMissing(failure)) {
-                call.fail(status);
-            } else if (status.getCode() == Status.Code.UNIMPLEMENTED && !isBootstrap) {
+        public void onClose(Status status, Metadata trailers) {
+            if (differs || isMismatch(status, trailers) || status.getCode() == Status.Code.UNIMPLEMENTED) {
                 call.fail(foreign());
-            } else if (status.getCode() == Status.Code.UNAUTHENTICATED) {
-                // The broker refuses the call for the same reason, and only its own answer can carry the details.
+            } else if (status.isOk()) {
+                probed = wanted;
                 call.apply(new Metadata());
             } else {
-                call.fail(Status.UNAVAILABLE
-                        .withDescription("it did not name its cluster")
-                        .withCause(new ConnectException(failure.getMessage()).initCause(failure)));
+                call.fail(unproved(status));
             }
         }
     }
@@ -215,7 +224,7 @@ final class ClusterGuard implements ClientInterceptor {
 
         @Override
         public void onHeaders(Metadata headers) {
-            differs = !expected.identity().isEmpty() && !expected.identity().equals(headers.get(IDENTITY));
+            differs = differs(expected.isUnknown() ? cluster.known() : expected, headers);
             if (differs) {
                 call.cancel("another cluster", null);
             } else {
@@ -235,11 +244,7 @@ final class ClusterGuard implements ClientInterceptor {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            var refused = status.getCode() == Status.Code.FAILED_PRECONDITION
-                    && Problems.fromThrowable(status.asRuntimeException(trailers))
-                                    .getReason()
-                            == ErrorReason.ERROR_REASON_CLUSTER_MISMATCH;
-            if (!differs && !refused && !(status.getCause() instanceof ForeignClusterException)) {
+            if (!differs && !isMismatch(status, trailers) && !(status.getCause() instanceof ForeignClusterException)) {
                 super.onClose(status, trailers);
             } else if (isBootstrap) {
                 var mismatch = Problems.toStatus(Problems.problem(

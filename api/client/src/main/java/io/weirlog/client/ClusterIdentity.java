@@ -6,14 +6,15 @@ import java.util.concurrent.CompletableFuture;
 /// Remembers which cluster the client has met. [ClusterGuard] keeps calls away from others. Thread-safe.
 ///
 /// The bootstrap addresses define the cluster, so a client follows a new cluster that replaces the old one there,
-/// unless it is pinned. A cluster has a configured id, and from feature level 4 on also a random identity.
+/// unless it is pinned. A cluster has a configured id and a random identity. A starting broker may not know the
+/// identity yet.
 final class ClusterIdentity {
     private static final DeferredLog LOG = new DeferredLog(ClusterIdentity.class);
 
     private final boolean pinned;
     private final AvoidedAddresses foreign = AvoidedAddresses.foreign();
     private volatile Cluster known = new Cluster("", "");
-    /// The last identity that was not empty. A broker that learns the feature level late reports none.
+    /// The last identity that was not empty.
     private String lastIdentity = "";
     private volatile int generation;
     private volatile CompletableFuture<Void> lookup = CompletableFuture.completedFuture(null);
@@ -24,7 +25,10 @@ final class ClusterIdentity {
             return new Cluster(answer.getClusterId(), answer.getClusterIdentity());
         }
 
-        /// A cluster that has gained an identity by an upgrade still matches.
+        boolean isUnknown() {
+            return id.isEmpty() && identity.isEmpty();
+        }
+
         boolean matches(Cluster found) {
             return identity.isEmpty() ? id.isEmpty() || id.equals(found.id) : identity.equals(found.identity);
         }
@@ -56,7 +60,7 @@ final class ClusterIdentity {
 
     /// Delays the task until the first description has arrived, because a redirect can overtake it.
     void whenKnown(Runnable task) {
-        if (known.id().isEmpty() && known.identity().isEmpty()) {
+        if (known.isUnknown()) {
             var unused = lookup.thenRun(task);
         } else {
             task.run();

@@ -31,7 +31,7 @@ class ClusterIdentityTest {
     }
 
     @Test
-    void aBrokerThatLearnsTheFeatureLevelLateIsUsedOnceItAgrees() {
+    void aBrokerThatLearnsTheIdentityLateIsUsedOnceItAgrees() {
         call(GIVEN, "own").halfClose();
         call(LEARNED, "").halfClose();
         assertTrue(identity.isForeign(LEARNED));

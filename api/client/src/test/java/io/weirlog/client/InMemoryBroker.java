@@ -10,12 +10,13 @@ import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ServerCalls;
 import io.weirlog.common.TopicId;
 import io.weirlog.record.Record;
-import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Leader;
 import io.weirlog.v1.Problem;
@@ -103,7 +104,13 @@ final class InMemoryBroker implements AutoCloseable {
                 .addService(services.consumer())
                 .addService(new TestAdmin(this))
                 .addService(new TestCluster(this))
-                .addService(transactions);
+                .addService(transactions)
+                .addService(ServerServiceDefinition.builder("grpc.health.v1.Health")
+                        .addMethod(ClusterGuard.HEALTH_CHECK, ServerCalls.asyncUnaryCall((request, answer) -> {
+                            answer.onNext(request);
+                            answer.onCompleted();
+                        }))
+                        .build());
         logins.ifPresentOrElse(door -> builder.addService(door).intercept(door), () -> builder.addService(quotas));
         doors.forEach(builder::intercept);
         server = builder.intercept(new Gate()).build().start();
@@ -115,10 +122,16 @@ final class InMemoryBroker implements AutoCloseable {
         public <Q, R> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
             var method = call.getMethodDescriptor();
-            if (!Connection.isWatch(method) && !method.equals(AccessServiceGrpc.getLoginMethod())) {
+            if (!Connection.isWatch(method) && !TestLogins.isOpen(method)) {
                 callers.add(Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
             }
-            var refusal = refusalOfAll.map(Problems::toStatus);
+            var named = Optional.ofNullable(
+                    headers.get(Metadata.Key.of("weirlog-cluster-id", Metadata.ASCII_STRING_MARSHALLER)));
+            var refusal = named.filter(id -> !id.equals(clusterId()))
+                    .map(id -> Problems.problem(
+                            Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_CLUSTER_MISMATCH, "not " + id))
+                    .or(() -> refusalOfAll)
+                    .map(Problems::toStatus);
             if (refusal.isEmpty()) {
                 return next.startCall(call, headers);
             }

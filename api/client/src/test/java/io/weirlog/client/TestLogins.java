@@ -3,6 +3,7 @@ package io.weirlog.client;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -65,12 +66,10 @@ final class TestLogins extends AccessServiceGrpc.AccessServiceImplBase implement
     @Override
     public synchronized <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        var isLogin = call.getMethodDescriptor()
-                .getFullMethodName()
-                .equals(AccessServiceGrpc.getLoginMethod().getFullMethodName());
+        var isOpen = isOpen(call.getMethodDescriptor());
         var shown = String.valueOf(headers.get(ClientLogin.HEADER)).replaceFirst("^Bearer ", "");
-        if (isLogin || tokens.contains(shown)) {
-            if (!isLogin && !Connection.isWatch(call.getMethodDescriptor())) {
+        if (isOpen || tokens.contains(shown)) {
+            if (!isOpen && !Connection.isWatch(call.getMethodDescriptor())) {
                 used.add(shown);
             }
             return next.startCall(call, headers);
@@ -78,6 +77,10 @@ final class TestLogins extends AccessServiceGrpc.AccessServiceImplBase implement
         var refused = Problems.toStatus(refusal(ErrorReason.ERROR_REASON_LOGIN_EXPIRED));
         call.close(refused.getStatus(), refused.getTrailers());
         return new ServerCall.Listener<>() {};
+    }
+
+    static boolean isOpen(MethodDescriptor<?, ?> method) {
+        return method.equals(AccessServiceGrpc.getLoginMethod()) || method.equals(ClusterGuard.HEALTH_CHECK);
     }
 
     static Problem refusal(ErrorReason reason) {

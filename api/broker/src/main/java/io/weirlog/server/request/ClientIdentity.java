@@ -36,8 +36,7 @@ public record ClientIdentity(Principal principal, String clientId, Optional<Sock
         /// @param claimedRoles the role names in the login's token, at most [#CLAIMED_ROLES_MAX]. A name that
         ///     is no role of the cluster has no effect.
         /// @param passwordKey the stored key of the password that was proved. With [LoginMethod#SESSION] it
-        counts
-        ///     only on the connection that carried the login.
+        ///     counts only on the connection that carried the login.
         record User(String name, LoginMethod method, Set<String> claimedRoles, Optional<SecretBytes> passwordKey)
                 implements Principal {
             /// A login with more roles is refused, because dropping a role could drop a deny rule.

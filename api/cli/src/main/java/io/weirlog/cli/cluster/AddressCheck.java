@@ -3,6 +3,11 @@ package io.weirlog.cli.cluster;
 import com.google.common.base.Throwables;
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.stub.MetadataUtils;
 import io.weirlog.cli.support.BootstrapOption;
 import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.cli.support.Quantities;
@@ -11,6 +16,7 @@ import io.weirlog.client.WeirlogException;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.config.AdvertisedHosts;
 import io.weirlog.server.config.ListenerKeys;
+import io.weirlog.server.grpc.IdentityInterceptor;
 import io.weirlog.server.peer.BrokerLinks;
 import io.weirlog.tls.TlsFileException;
 import io.weirlog.tls.TlsKeys;
@@ -23,12 +29,14 @@ import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -50,7 +58,7 @@ final class AddressCheck {
 
     private final BootstrapOption bootstrap;
     private final Optional<TlsKeys> keys;
-    private final String cluster;
+    private final Optional<String> identity;
     private final List<Broker> brokers;
     private final Semaphore calls = new Semaphore(CALLS_MAX);
     /// The names of the listeners at which at least one broker has accepted a connection.
@@ -128,7 +136,7 @@ final class AddressCheck {
         var files = bootstrap.tlsFiles();
         this.bootstrap = bootstrap;
         this.keys = files.isEmpty() ? Optional.empty() : Optional.of(TlsKeys.open(files.get()));
-        this.cluster = identity(admin);
+        this.identity = admin.clusterIdentity();
         this.brokers = admin.describeBrokers();
     }
 
@@ -281,15 +289,15 @@ final class AddressCheck {
 
     private Optional<Fault> call(Target target) {
         calls.acquireUninterruptibly();
-        try (var client = bootstrap.clientOnlyAt(target.listener().getAddress(), PortProbe.STEP_MAX)) {
-            if (!identity(client.admin()).equals(cluster)) {
+        try {
+            if (!isOfCluster(target)) {
                 return target.fault("a broker of another cluster answers there", ownName(target));
             }
-            int answering = client.admin().describeCluster().node().value();
+            int answering = answeringBroker(target);
             return answering == target.broker()
                     ? Optional.empty()
                     : target.fault("broker " + answering + " answers there", ownName(target));
-        } catch (WeirlogException e) {
+        } catch (WeirlogException | StatusRuntimeException e) {
             return target.fault(
                     ErrorLines.oneLine(String.valueOf(e.getMessage())),
                     "Let that address lead to the broker, and give all brokers the same TLS and logins.");
@@ -298,9 +306,23 @@ final class AddressCheck {
         }
     }
 
-    /// Clusters below feature level 4 have only their `cluster.id`.
-    private static String identity(Admin admin) {
-        return admin.clusterIdentity().orElseGet(() -> admin.describeCluster().clusterId());
+    /// Asks without the login, which another cluster must not see.
+    private boolean isOfCluster(Target target) {
+        var headers = new AtomicReference<Metadata>();
+        try (var client = bootstrap.clientWithoutLoginAt(target.listener().getAddress(), PortProbe.STEP_MAX)) {
+            var _ = HealthGrpc.newBlockingStub(client.channel())
+                    .withInterceptors(MetadataUtils.newCaptureMetadataInterceptor(headers, new AtomicReference<>()))
+                    .withDeadlineAfter(PortProbe.STEP_MAX)
+                    .check(HealthCheckRequest.getDefaultInstance());
+        }
+        return identity.equals(
+                Optional.ofNullable(Objects.requireNonNull(headers.get()).get(IdentityInterceptor.HEADER)));
+    }
+
+    private int answeringBroker(Target target) {
+        try (var client = bootstrap.clientOnlyAt(target.listener().getAddress(), PortProbe.STEP_MAX)) {
+            return client.admin().describeCluster().node().value();
+        }
     }
 
     private static String joined(List<Fault> faults, Function<Fault, String> part) {

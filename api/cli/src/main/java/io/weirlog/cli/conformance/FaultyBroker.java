@@ -40,7 +40,9 @@ final class FaultyBroker implements AutoCloseable {
         /// All responses to appends are withheld indefinitely.
         HOLD_ANSWERS,
         /// Every message gets unknown fields, and streams get messages of an unknown kind.
-        NEWER
+        NEWER,
+        /// The broker's advertised address leads to a [StrangeBroker].
+        STRANGER
     }
 
     private static final int MESSAGE_BYTES_MAX = 64 << 20;
@@ -55,6 +57,7 @@ final class FaultyBroker implements AutoCloseable {
     private final String realAddress;
     private final ManagedChannel broker;
     private final Server server;
+    private final StrangeBroker stranger = new StrangeBroker();
     private final AtomicReference<Fault> fault = new AtomicReference<>(Fault.NONE);
 
     FaultyBroker(String realAddress) throws IOException {
@@ -74,6 +77,10 @@ final class FaultyBroker implements AutoCloseable {
         return "127.0.0.1:" + server.getPort();
     }
 
+    StrangeBroker stranger() {
+        return stranger;
+    }
+
     void set(Fault wanted) {
         fault.set(wanted);
     }
@@ -82,6 +89,7 @@ final class FaultyBroker implements AutoCloseable {
     public void close() {
         server.shutdownNow();
         broker.shutdownNow();
+        stranger.close();
     }
 
     private final class PassingOn extends HandlerRegistry {
@@ -204,7 +212,7 @@ final class FaultyBroker implements AutoCloseable {
             var field = entry.getKey();
             if (field.getJavaType() == FieldDescriptor.JavaType.STRING
                     && entry.getValue().equals(realAddress)) {
-                builder.setField(field, address());
+                builder.setField(field, fault.get() == Fault.STRANGER ? stranger.address() : address());
             } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && !field.isMapField()) {
                 changeParts(builder, field, newer);
             }

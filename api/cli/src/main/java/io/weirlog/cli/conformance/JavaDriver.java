@@ -101,9 +101,9 @@ public final class JavaDriver {
         switch (command.get("do").getAsString()) {
             case "reset" -> {
                 reset();
-                answer.add("features", Json.strings(List.of("queues", "queue-controls", "guards")));
+                answer.add("features", Json.strings(List.of("queues", "queue-controls", "guards", "tokens")));
             }
-            case "connect" -> connect(command.getAsJsonArray("addresses"));
+            case "connect" -> connect(command);
             case "create_topic" -> {
                 var topic = NewTopic.named(topic(command))
                         .withPartitions(command.get("partitions").getAsInt());
@@ -157,10 +157,14 @@ public final class JavaDriver {
         clients.clear();
     }
 
-    private void connect(JsonArray addresses) {
+    private void connect(JsonObject command) {
         List<String> bootstrap = new ArrayList<>();
-        addresses.forEach(address -> bootstrap.add(address.getAsString()));
-        clients.add(WeirlogClient.builder().bootstrap(bootstrap).build());
+        command.getAsJsonArray("addresses").forEach(address -> bootstrap.add(address.getAsString()));
+        var builder = WeirlogClient.builder().bootstrap(bootstrap);
+        if (command.has("token")) {
+            builder.token(command.get("token").getAsString());
+        }
+        clients.add(builder.build());
         producers.clear();
     }
 

@@ -77,6 +77,7 @@ final class ScenarioFile {
                 yield new Step.SetFault(FaultyBroker.Fault.valueOf(
                         step.get("fault").getAsString().toUpperCase(Locale.ROOT)));
             }
+            case "no_token_leaked" -> new Step.NoTokenLeaked();
             case "write" -> {
                 onlyKeys(step, Set.of("write", "partition"));
                 yield new Step.Write(

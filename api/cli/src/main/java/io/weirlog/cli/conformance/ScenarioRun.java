@@ -75,6 +75,7 @@ final class ScenarioRun {
             case Step.Disturb disturb -> disturb(disturb);
             case Step.Meanwhile meanwhile -> meanwhile(meanwhile);
             case Step.SetFault(var fault) -> scene.faulty().set(fault);
+            case Step.NoTokenLeaked() -> noTokenLeaked(scene.faulty().stranger());
             case Step.Write(int partition, var records) -> scene.write(partition, template.expand(records));
             case Step.DeleteBefore(long offset) -> scene.deleteBefore(offset);
             case Step.Log(var expected) -> log(template.expand(expected).getAsJsonArray());
@@ -218,6 +219,14 @@ final class ScenarioRun {
         };
         if (wrong.isPresent()) {
             throw new StepFailed("values: " + wrong.get());
+        }
+    }
+
+    private static void noTokenLeaked(StrangeBroker stranger) throws StepFailed {
+        await(stranger::wasCalled, "the client has tried the advertised address");
+        var leak = stranger.callWithToken();
+        if (leak.isPresent()) {
+            throw new StepFailed("another cluster has got the token with " + leak.get());
         }
     }
 

@@ -74,6 +74,14 @@ sealed interface Step {
         }
     }
 
+    /// Waits until the client has called the broker of another cluster, and checks that it has sent no token there.
+    record NoTokenLeaked() implements Step {
+        @Override
+        public String title() {
+            return "no_token_leaked";
+        }
+    }
+
     /// The kit writes the records itself, to test the client's consumer in isolation.
     record Write(int partition, JsonElement records) implements Step {
         @Override

@@ -95,6 +95,14 @@ public final class BootstrapOption {
                 .build();
     }
 
+    /// As [#clientOnlyAt], without the user's token or password.
+    public synchronized WeirlogClient clientWithoutLoginAt(String address, Duration requestTimeout) {
+        return given().builder("--bootstrap-server", address, variables())
+                .bootstrapOnly(true)
+                .requestTimeout(requestTimeout)
+                .build();
+    }
+
     /// Returns whether a bootstrap address has the host of this address.
     public boolean namesHostOf(String address) {
         var host = HostAndPort.fromString(address).getHost();

@@ -14,13 +14,13 @@ import java.util.function.Supplier;
 
 /// Names the broker and the cluster's identity in each response, and refuses the calls that name another cluster. It
 /// runs before the login, because a client of another cluster would otherwise learn only that its credentials are
-/// wrong.
+/// wrong. Clients rely on that for the health check too, by which they test an address before they send a token there.
 ///
 /// @param brokerId tells a client behind a load balancer which of its calls a broker's fencing concerns
 /// @param identity supplies empty text until the cluster has an identity
 public record IdentityInterceptor(String clusterId, BrokerId brokerId, Supplier<String> identity)
         implements ServerInterceptor {
-    private static final Metadata.Key<String> HEADER =
+    public static final Metadata.Key<String> HEADER =
             Metadata.Key.of("weirlog-cluster-identity", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> ID_HEADER =
             Metadata.Key.of("weirlog-cluster-id", Metadata.ASCII_STRING_MARSHALLER);
