@@ -1,6 +1,5 @@
-// A program of version 0.3.0 that relies on defaults, for BehaviourTest. Its recorded parts must never change.
-// It takes a node's address and the library's folder. With a further argument it sets the options that restore the
-// results of 0.3.0.
+// A program of version 0.6.0 that relies on defaults, for BehaviourTest. Its recorded parts must never change.
+// It takes a node's address and the library's folder.
 // @ts-check
 import { once } from 'node:events';
 import { createRequire } from 'node:module';
@@ -8,7 +7,6 @@ import { createRequire } from 'node:module';
 /** @type {typeof import('weirlog')} */
 const { Client } = createRequire(import.meta.url)(`${process.argv[3]}/dist`);
 const client = new Client(process.argv[2]);
-const OPTIONS = process.argv[4] ? { repeatUnfinished: false } : {};
 const [NEW, LOOPS, SIX] = ['node-new', 'node-loops', 'node-six'];
 
 /** @type {(name: string, value: unknown) => void} */
@@ -61,7 +59,7 @@ async function loops() {
     const group = `node-${name}`;
     const stop = new AbortController();
     let handlings = 0;
-    await walk(client.consumer(LOOPS, { group, signal: stop.signal, ...OPTIONS }), () => ++handlings, () => stop.abort());
+    await walk(client.consumer(LOOPS, { group, signal: stop.signal }), () => ++handlings, () => stop.abort());
     const later = [];
     for await (const record of client.consumer(LOOPS, { group, untilEnd: true })) later.push(record);
     say(name, `${handlings} handlings, ${later.length} at the next start`);

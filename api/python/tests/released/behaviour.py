@@ -1,6 +1,6 @@
-"""A program of version 0.3.0 that relies on defaults, for BehaviourTest. Its recorded parts must never change.
+"""A program of version 0.6.0 that relies on defaults, for BehaviourTest. Its recorded parts must never change.
 
-It takes a node's address. With a further argument it sets the options that restore the results of 0.3.0.
+It takes a node's address.
 """
 
 import asyncio
@@ -9,14 +9,12 @@ import inspect
 import itertools
 import sys
 from collections.abc import Callable
-from typing import Any
 
 import weirlog
 from weirlog._producer import ProducerCore
 from weirlog._subscription import Subscription
 
 ADDRESS = sys.argv[1]
-OPTIONS: dict[str, Any] = {"repeat_unfinished": False} if sys.argv[2:] else {}
 NEW, LOOPS, SIX = "python-new", "python-loops", "python-six"
 RECORDS = 100
 HANDLINGS_MAX = 1_000
@@ -83,10 +81,10 @@ def loops(client: weirlog.Client) -> None:
     for walk in return_true, return_result, break_at_every_tenth, raise_at_every_tenth, slices, polls:
         group = f"python-{walk.__name__}"
         handled: list[int] = []
-        with client.consumer(LOOPS, group=group, **OPTIONS) as consumer:
+        with client.consumer(LOOPS, group=group) as consumer:
             while not is_done(handled):
                 walk(consumer, handled)
-        with client.consumer(LOOPS, group=group, **OPTIONS) as consumer:
+        with client.consumer(LOOPS, group=group) as consumer:
             say(walk.__name__, f"{len(handled)} handlings, next start at {next(consumer).offset}")
 
 
@@ -101,7 +99,7 @@ async def async_loop() -> None:
 
     async with (
         weirlog.aio.Client(ADDRESS) as client,
-        client.consumer(LOOPS, group="python-async", **OPTIONS) as consumer,
+        client.consumer(LOOPS, group="python-async") as consumer,
     ):
         while not is_done(handled):
             await handle_one()

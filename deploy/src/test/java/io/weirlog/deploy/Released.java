@@ -10,18 +10,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// The released versions, oldest first, which programs and data of today's users come from. A release is built from the
-/// repository's history when a test first asks for its program, and kept for later runs. Such tests are long ones, and
-/// say `@Needs(Tool.RELEASED_VERSION)`.
+/// The released versions, oldest first. The data of each must open, and the programs of the latest must work. A release
+/// is built from the repository's history when a test first asks for its program, and kept for later runs. Such tests
+/// are long ones, and say `@Needs(Tool.RELEASED_VERSION)`.
 public enum Released {
     V0_1_0("0.1.0", 1, "ea31cc417fc996dcd1271a1b05b0cd9d1f086dca"),
     V0_2_0("0.2.0", 2, "75b2a80d09fa4b8a27bb8a427fca66be75dbca12"),
     V0_3_0("0.3.0", 3, "18fa311e0c9982af037424e65bcfb9c5d96b9009"),
     V0_4_0("0.4.0", 4, "2d9a0591668b5c615719af697fee3b23f371b4cb"),
-    V0_5_0("0.5.0", 5, "59c89e29c4b02e728f7a27e9a247de42d2b801ec");
+    V0_5_0("0.5.0", 5, "59c89e29c4b02e728f7a27e9a247de42d2b801ec"),
+    V0_6_0("0.6.0", 6, "8605b8c69554fc4195d66f3ac9edb497b11e5cf4");
 
     /// The release that works in one cluster with this version.
-    public static final Released LATEST = V0_5_0;
+    public static final Released LATEST = V0_6_0;
 
     private static final long BUILD_SECONDS = TimeUnit.MINUTES.toSeconds(20);
 
@@ -42,6 +43,10 @@ public enum Released {
     /// The highest level that it supports.
     public int featureLevel() {
         return featureLevel;
+    }
+
+    public boolean isAtLeast(Released other) {
+        return compareTo(other) >= 0;
     }
 
     String commit() {

@@ -2,6 +2,7 @@ package io.weirlog.cli;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.support.Streams;
 import java.io.IOException;
@@ -13,52 +14,20 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/// Scripts and configurations written for a released version go on working: in `released/VERSION`, `usage.txt` is
+/// Scripts and configurations written for the latest release go on working: in `released/VERSION`, `usage.txt` is
 /// what [Usage] prints with its classes, and `command-lines.txt` has the commands of its documentation.
-@ParameterizedClass
-@ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"})
 class ReleasedUsageTest {
-    /// Lines of a release that are gone, and why nobody misses them.
-    private static final Map<String, String> GONE = Map.of(
-            "tls.mode takes off as false",
-            "it means the same, and is printed as OFF since there are four modes",
-            "tls.mode takes on as true",
-            "as for off",
-            "weirlog tls init --client: 1 values, repeatable, default [client]",
-            "it is made as before, unless a folder has one already: then init used to fail",
-            "weirlog probe --http-port: 1 values, default 7180",
-            "the node's configuration may say another one; without it, the default is as before",
-            "weirlog produce --header: 1 values, repeatable, default {}",
-            "the default is still no header, printed as [] since names may repeat",
-            "weirlog produce -H: 1 values, repeatable, default {}",
-            "as for --header");
+    private static final String VERSION = "0.6.0";
 
-    /// Commands whose argument has become optional: a role, the user who has logged in, or `--all` can take its place.
-    private static final List<String> OPTIONAL_ARGUMENT = List.of(
-            "acl add", "acl explain", "acl remove", "explain user", "token create", "topic alter", "user password");
-
-    private final String version;
-
-    ReleasedUsageTest(String version) {
-        this.version = version;
-    }
+    /// The beginnings of the release's lines that are gone on purpose, each with its reason.
+    private static final Map<String, String> GONE = Map.of();
 
     @Test
     void whatCouldBeWrittenMeansTheSame() {
         var missing = new TreeSet<>(released("usage.txt"));
-        var present = Usage.lines();
-        missing.removeAll(present);
-        for (var command : OPTIONAL_ARGUMENT) {
-            var argument = "weirlog " + command + " argument 0: ";
-            if (present.stream().anyMatch(line -> line.startsWith(argument + "0..1 values"))) {
-                missing.remove(argument + "1 values, default ");
-                missing.remove("weirlog " + command + " needs argument 0");
-            }
-        }
-        missing.removeAll(GONE.keySet());
+        missing.removeAll(Usage.lines());
+        GONE.keySet().forEach(gone -> assertTrue(missing.removeIf(line -> line.startsWith(gone)), gone + " is back"));
         assertEquals(Set.of(), missing);
     }
 
@@ -70,9 +39,9 @@ class ReleasedUsageTest {
         }
     }
 
-    private List<String> released(String name) {
+    private static List<String> released(String name) {
         try (var file = Objects.requireNonNull(
-                ReleasedUsageTest.class.getResourceAsStream("/released/" + version + "/" + name), name)) {
+                ReleasedUsageTest.class.getResourceAsStream("/released/" + VERSION + "/" + name), name)) {
             return new String(file.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .toList();

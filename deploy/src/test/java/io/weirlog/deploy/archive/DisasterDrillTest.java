@@ -17,7 +17,6 @@ import io.weirlog.deploy.Command;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Networks;
 import io.weirlog.deploy.Records;
-import io.weirlog.deploy.Released;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.cluster.ServerProcesses;
@@ -36,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -62,29 +60,18 @@ class DisasterDrillTest {
 
     private final String network = "127.76." + Networks.claim() + ".";
 
-    /// @param announced the records at risk in the last status; version 0.3.0 has no such figure
+    /// @param announced the records at risk in the last status
     /// @param beforeStatus the records that were acknowledged when that status was requested
-    private record Outage(String backup, OptionalLong announced, Set<String> beforeStatus, Set<String> beforeKill) {}
+    private record Outage(String backup, long announced, Set<String> beforeStatus, Set<String> beforeKill) {}
 
     @Test
     @Needs(Tool.SEAWEEDFS)
     void theLossIsNoMoreThanAnnounced() throws Exception {
-        assertTrue(drill(Integer.getInteger("weirlog.drill.nodes", 1), List.of(), "has adopted the folder")
-                .announced()
-                .isPresent());
-    }
-
-    @Test
-    @Needs({Tool.SEAWEEDFS, Tool.RELEASED_VERSION})
-    void theAdoptionStopsAReleasedVersion() throws Exception {
-        drill(1, Released.V0_3_0.prefix(), "lacks this cluster's marker");
-    }
-
-    private Outage drill(int size, List<String> version, String refusal) throws Exception {
+        int size = Integer.getInteger("weirlog.drill.nodes", 1);
         try (var service = SeaweedFs.start(folder.resolve("store"));
                 var store = service.open();
                 var old = new ServerProcesses(
-                        folder.resolve("old"), size, id -> network + id, _ -> version, settings(service));
+                        folder.resolve("old"), size, id -> network + id, _ -> List.of(), settings(service));
                 var fresh = new ServerProcesses(
                         folder.resolve("new"), 1, _ -> network + 9, _ -> List.of(), settings(service));
                 var client = client(fresh)) {
@@ -105,15 +92,12 @@ class DisasterDrillTest {
             follow("runbooks/cluster-lost.md#releasing-the-old-backup", "adopt", cluster);
 
             var adopted = keys(store, outage.backup() + "/");
-            returnAndDelete(old, refusal);
+            returnAndDelete(old);
             awaitSweeps(client, store, outage.backup());
             assertEquals(Set.of(), without(keys(store, outage.backup() + "/"), adopted), "uploads of the old cluster");
             assertTrue(follow(VERIFYING, "--repair", bucket + cluster).contains("no problems"));
             assertServes(client, archived);
-            // The checkpoints of version 0.3.0 do not say how far its uploads lagged.
-            if (version.isEmpty()) {
-                assertGroupSkipsNothing(client, archived);
-            }
+            assertGroupSkipsNothing(client, archived);
             try (var ann = WeirlogClient.builder()
                     .bootstrap(fresh.addresses())
                     .login("ann", PASSWORD.toCharArray())
@@ -121,7 +105,6 @@ class DisasterDrillTest {
                 assertFalse(Records.committed(ann, "prices").isEmpty());
             }
             assertLoss(outage, Set.copyOf(archived));
-            return outage;
         }
     }
 
@@ -164,14 +147,13 @@ class DisasterDrillTest {
                 var status = client.admin().describeArchive(Optional.empty());
                 old.killAll();
                 assertEquals(0, status.getAtRiskUnknownPartitions());
-                var announced =
-                        status.hasAtRiskRecords() ? OptionalLong.of(status.getAtRiskRecords()) : OptionalLong.empty();
-                return new Outage(status.getFolder(), announced, beforeStatus, load.acknowledged());
+                assertTrue(status.hasAtRiskRecords());
+                return new Outage(status.getFolder(), status.getAtRiskRecords(), beforeStatus, load.acknowledged());
             }
         }
     }
 
-    private static void returnAndDelete(ServerProcesses old, String refusal) throws InterruptedException {
+    private static void returnAndDelete(ServerProcesses old) throws InterruptedException {
         old.startAll();
         try (var client = client(old);
                 var producer = client.producer()) {
@@ -181,7 +163,7 @@ class DisasterDrillTest {
             await(
                     "each old broker has stopped",
                     () -> client.admin().describeArchive(Optional.empty()).getBrokersList().stream()
-                                    .filter(broker -> broker.getProblem().contains(refusal))
+                                    .filter(broker -> broker.getProblem().contains("has adopted the folder"))
                                     .count()
                             == old.addresses().size());
         }
@@ -234,10 +216,8 @@ class DisasterDrillTest {
                 "acknowledged until the status: " + outage.beforeStatus().size() + " records; real loss: " + lost
                         + "; acknowledged between the status and the kill: "
                         + without(outage.beforeKill(), outage.beforeStatus()).size());
-        outage.announced().ifPresent(announced -> {
-            System.out.println("announced loss, with markers and aborted records: " + announced);
-            assertTrue(lost <= announced);
-        });
+        System.out.println("announced loss, with markers and aborted records: " + outage.announced());
+        assertTrue(lost <= outage.announced());
     }
 
     private static List<String> exported(String bucket) {

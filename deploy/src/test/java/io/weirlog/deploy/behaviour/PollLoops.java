@@ -15,7 +15,7 @@ import java.util.function.Function;
 
 /// Shows how often a group handles 100 records, for the usual ways to walk through a poll. The records are one batch,
 /// so the first poll returns all of them, however busy the machine is.
-record PollLoops(WeirlogClient client, boolean restoring, Results results) {
+record PollLoops(WeirlogClient client, Results results) {
     private static final int RECORDS = 100;
     private static final Duration DEADLINE = Duration.ofMinutes(1);
 
@@ -84,8 +84,7 @@ record PollLoops(WeirlogClient client, boolean restoring, Results results) {
     }
 
     private GroupConsumer join(String group, String topic) {
-        var options = GroupOptions.builder(group).topic(topic);
-        return client.groupConsumer((restoring ? options.repeatUnfinished(false) : options).build());
+        return client.groupConsumer(GroupOptions.builder(group).topic(topic).build());
     }
 
     private void write(String topic, int count) {

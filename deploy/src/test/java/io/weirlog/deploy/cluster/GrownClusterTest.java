@@ -5,10 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.deploy.Command;
-import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Networks;
-import io.weirlog.deploy.Released;
-import io.weirlog.deploy.Tool;
 import io.weirlog.testing.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,44 +27,19 @@ class GrownClusterTest {
     private final int raftPort = FreePorts.next();
     private final List<String> written = new ArrayList<>();
 
-    /// The words before the command of each node that starts from now on.
-    private List<String> version = List.of();
-
     @AutoClose
     private final ServerProcesses servers;
 
     GrownClusterTest(@TempDir Path folder) {
         var settings = List.of("http.port=off", "raft.port=" + raftPort, "shutdown.grace=2s");
-        servers = new ServerProcesses(folder, 3, id -> network + id, _ -> version, settings);
+        servers = new ServerProcesses(folder, 3, id -> network + id, _ -> List.of(), settings);
     }
 
     @Test
     void survivesARestartOfEachNode() throws Exception {
         grow();
-        awaitAddressOfFirst(servers.host(1));
+        awaitAddressOfFirst();
 
-        restartEach();
-    }
-
-    @Test
-    @Needs(Tool.RELEASED_VERSION)
-    void oneThatTheFormerVersionGrewIsRepairedAndCanGoBack() throws Exception {
-        var former = Released.V0_4_0.prefix();
-        version = former;
-        grow();
-        awaitAddressOfFirst("localhost");
-        servers.run(1).stop();
-        servers.launch(1).line(line -> line.contains("waiting for a majority of the controllers"));
-
-        version = List.of();
-        restart(2);
-        restart(3);
-        servers.awaitReady(1);
-        awaitAddressOfFirst(servers.host(1));
-        awaitHealthy();
-
-        restartEach();
-        version = former;
         restartEach();
     }
 
@@ -120,7 +92,7 @@ class GrownClusterTest {
         assertEquals(List.of(1, 2, 3), servers.voters());
     }
 
-    private void awaitAddressOfFirst(String host) {
+    private void awaitAddressOfFirst() {
         try (var client = servers.client()) {
             eventually(
                     () -> client.controllers()
@@ -128,7 +100,7 @@ class GrownClusterTest {
                             .controllers()
                             .getFirst()
                             .address(),
-                    (host + ":" + raftPort)::equals);
+                    (servers.host(1) + ":" + raftPort)::equals);
         }
     }
 

@@ -227,7 +227,7 @@ public final class ServerProcesses implements AutoCloseable {
     }
 
     /// Stops all nodes properly.
-    void stopAll() throws InterruptedException {
+    public void stopAll() throws InterruptedException {
         running.values().forEach(Run::terminate);
         for (var run : running.values()) {
             run.exitCode();

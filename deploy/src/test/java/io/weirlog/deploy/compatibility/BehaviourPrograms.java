@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 
-/// Runs the programs of a release that rely on defaults. The name of each result begins with its program.
+/// Runs the programs of the latest release that rely on defaults. The name of each result begins with its program.
 final class BehaviourPrograms {
     /// The programs of [#runOn].
     static final List<String> CLIENTS = List.of("java", "script", "kafkajs", "python", "node", "installer");
@@ -38,58 +38,44 @@ final class BehaviourPrograms {
     /// The libraries and the command line that the programs use.
     enum Using {
         RELEASE,
-        TODAY,
-        /// Today's, with the options that [BehaviourDifference] names.
-        RESTORING_OPTIONS
+        TODAY
     }
 
+    private static final Released RELEASE = Released.LATEST;
     private static final int KAFKA_PORT = 9092;
 
-    private final Released release;
     private final Using using;
     private final Path folder;
     private final Map<Library, Path> libraries = new EnumMap<>(Library.class);
 
-    BehaviourPrograms(Released release, Using using, Path folder) throws IOException, InterruptedException {
-        this.release = release;
+    BehaviourPrograms(Using using, Path folder) throws IOException, InterruptedException {
         this.using = using;
         this.folder = folder;
-        if (Library.releases().contains(release)) {
-            for (var library : Library.values()) {
-                libraries.put(library, using == Using.RELEASE ? library.of(release, folder) : library.today());
-            }
+        for (var library : Library.values()) {
+            libraries.put(library, using == Using.RELEASE ? library.released(folder) : library.today());
         }
     }
 
     /// Runs the clients side by side, because each mostly waits.
     Results runOn(BehaviourNode node) throws Exception {
         var results = new Results();
-        var settings = new ArrayList<>(List.of("http.port=off"));
+        var settings = List.of("http.port=off", "kafka.port=" + KAFKA_PORT, BehaviourNode.REGISTRY);
         var programs = new ArrayList<Callable<List<String>>>(List.of(this::java));
         libraries.forEach((library, home) -> programs.add(() -> libraryProgram(library, home, results)));
-        if (release.compareTo(Released.V0_2_0) >= 0) {
-            settings.add("kafka.port=" + KAFKA_PORT);
-            programs.add(() ->
-                    output("node", "deploy/programs/kafkajs-behaviour.js", BehaviourNode.HOST + ":" + KAFKA_PORT));
-        }
-        if (release.compareTo(Released.V0_4_0) >= 0) {
-            settings.add(BehaviourNode.REGISTRY);
-        }
+        programs.add(
+                () -> output("node", "deploy/programs/kafkajs-behaviour.js", BehaviourNode.HOST + ":" + KAFKA_PORT));
         try (var _ = node.start(emptyFolder(), settings);
                 var threads = Executors.newCachedThreadPool()) {
             for (var program : threads.invokeAll(programs)) {
                 results.read(program.get());
             }
         }
-        if (release.compareTo(Released.V0_3_0) >= 0) {
-            var token = Files.writeString(folder.resolve("admin-token"), AdminSession.TOKEN);
-            try (var _ = node.start(
-                            emptyFolder(), List.of("http.port=off", "auth.mode=on", "auth.admin.token.file=" + token));
-                    var session = new AdminSession(List.of(ADDRESS))) {
-                results.put(
-                        "installer: dead letters after it has lost its rights",
-                        lettersWithoutCreator(session.client()));
-            }
+        var token = Files.writeString(folder.resolve("admin-token"), AdminSession.TOKEN);
+        try (var _ = node.start(
+                        emptyFolder(), List.of("http.port=off", "auth.mode=on", "auth.admin.token.file=" + token));
+                var session = new AdminSession(List.of(ADDRESS))) {
+            results.put(
+                    "installer: dead letters after it has lost its rights", lettersWithoutCreator(session.client()));
         }
         return results;
     }
@@ -97,27 +83,24 @@ final class BehaviourPrograms {
     /// Runs the programs that need no cluster of the test's.
     Results runAlone() throws IOException, InterruptedException {
         var results = new Results();
-        var script = new DevScript(using == Using.RELEASE ? release.prefix() : List.of(), results);
+        var script = new DevScript(using == Using.RELEASE ? RELEASE.prefix() : List.of(), results);
         script.plain(emptyFolder());
-        if (release.compareTo(Released.V0_3_0) >= 0) {
-            script.archive(emptyFolder(), using == Using.RESTORING_OPTIONS ? "--archive=weirlog-archive" : "--archive");
-            results.read(output("node", "api/node/test/defaults.mjs", String.valueOf(libraries.get(Library.NODE))));
-        }
+        script.archive(emptyFolder());
+        results.read(output("node", "api/node/test/defaults.mjs", String.valueOf(libraries.get(Library.NODE))));
         return results;
     }
 
     private List<String> java() throws Exception {
         if (using != Using.RELEASE) {
-            return JavaPrograms.run(ADDRESS, release.featureLevel(), emptyFolder(), using == Using.RESTORING_OPTIONS);
+            return JavaPrograms.run(ADDRESS, emptyFolder());
         }
         return output(
                 Path.of(System.getProperty("java.home"), "bin/java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
-                release.home() + "/lib/*:deploy/target/test-classes",
+                RELEASE.home() + "/lib/*:deploy/target/test-classes",
                 JavaPrograms.class.getName(),
                 ADDRESS,
-                Integer.toString(release.featureLevel()),
                 emptyFolder().toString());
     }
 
@@ -132,9 +115,6 @@ final class BehaviourPrograms {
                         ADDRESS);
             case NODE -> new ProcessBuilder("node", "test/released/behaviour.mjs", ADDRESS, home.toString());
         };
-        if (using == Using.RESTORING_OPTIONS) {
-            program.command().add("restoring");
-        }
         try (var run = Run.of(program.directory(library.today().toFile()));
                 var settings = new EffectiveSettings(ADDRESS, results)) {
             run.line("joined"::equals);

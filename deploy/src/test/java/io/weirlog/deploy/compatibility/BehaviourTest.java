@@ -2,28 +2,24 @@ package io.weirlog.deploy.compatibility;
 
 import static io.weirlog.deploy.compatibility.BehaviourPrograms.ALONE;
 import static io.weirlog.deploy.compatibility.BehaviourPrograms.CLIENTS;
-import static org.junit.jupiter.api.Assertions.assertAll;
+import static io.weirlog.deploy.compatibility.RecordedBehaviour.assertRepeated;
 
 import io.weirlog.deploy.Needs;
-import io.weirlog.deploy.Released;
 import io.weirlog.deploy.Tool;
-import io.weirlog.deploy.behaviour.Results;
 import io.weirlog.deploy.compatibility.BehaviourDifference.Cause;
 import io.weirlog.deploy.compatibility.BehaviourPrograms.Using;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/// Programs that rely on defaults get the same results with today's node, libraries and commands as with those of their
-/// release. [BehaviourDifference] lists the exceptions, and [ReleasedBehaviourTest] records the results.
+/// Programs that rely on defaults get the same results with today's node, libraries and commands as with those of the
+/// latest release. [BehaviourDifference] lists the exceptions, and [ReleasedBehaviourTest] records the results.
 @Timeout(300)
 @Tag("slow")
 @Tag("side-by-side")
@@ -35,44 +31,25 @@ class BehaviourTest {
 
     @Test
     void newCluster() throws Exception {
-        var programs = new BehaviourPrograms(Released.LATEST, Using.TODAY, folder);
-        assertAsInEachRelease(CLIENTS, programs.runOn(BehaviourNode.today(List.of())));
+        assertRepeated(CLIENTS, programs().runOn(BehaviourNode.today(List.of())), _ -> true);
     }
 
     @Test
     void withoutCluster() throws Exception {
-        assertAsInEachRelease(ALONE, new BehaviourPrograms(Released.LATEST, Using.TODAY, folder).runAlone());
+        assertRepeated(ALONE, programs().runAlone(), _ -> true);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void upgradedClusterAtItsOwnLevel(Released release) throws Exception {
-        var results = new BehaviourPrograms(release, Using.TODAY, folder).runOn(BehaviourNode.upgraded(release, false));
-        new RecordedBehaviour(release)
-                .assertRepeated(
-                        CLIENTS,
-                        results,
-                        difference -> difference.cause() != Cause.LEVEL_4 || release.featureLevel() >= 4);
+    @Test
+    void upgradedClusterAtItsOwnLevel() throws Exception {
+        assertRepeated(CLIENTS, programs().runOn(BehaviourNode.upgraded(false)), cause -> cause != Cause.NEWEST_LEVEL);
     }
 
     @Test
     void upgradedClusterAtTheNewestLevel() throws Exception {
-        var programs = new BehaviourPrograms(Released.LATEST, Using.TODAY, folder);
-        assertAsInEachRelease(CLIENTS, programs.runOn(BehaviourNode.upgraded(Released.LATEST, true)));
+        assertRepeated(CLIENTS, programs().runOn(BehaviourNode.upgraded(true)), _ -> true);
     }
 
-    @Test
-    void optionsRestoreTheFormerResults() throws Exception {
-        var recorded = new RecordedBehaviour(Released.V0_3_0);
-        var programs = new BehaviourPrograms(recorded.release(), Using.RESTORING_OPTIONS, folder);
-        var node = BehaviourNode.today(BehaviourDifference.restoringSettings());
-        recorded.assertRepeated(CLIENTS, programs.runOn(node), BehaviourDifference::hasNoOption);
-        recorded.assertRepeated(ALONE, programs.runAlone(), BehaviourDifference::hasNoOption);
-    }
-
-    /// The programs of the latest release include those of the others.
-    private static void assertAsInEachRelease(List<String> programs, Results results) {
-        assertAll(Stream.of(Released.values())
-                .map(release -> () -> new RecordedBehaviour(release).assertRepeated(programs, results, _ -> true)));
+    private BehaviourPrograms programs() throws IOException, InterruptedException {
+        return new BehaviourPrograms(Using.TODAY, folder);
     }
 }

@@ -22,7 +22,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
@@ -30,11 +29,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/// Programs that were written for a release's Java client or `weirlog-testing` compile against today's, and run with it
-/// as they are. Version 0.2.0, the first with `weirlog-testing`, passed the same test against 0.1.0.
+/// Programs that were written for the latest release's Java client or `weirlog-testing` compile against today's, and
+/// run with it
+/// as they are.
 @Needs(Tool.RELEASED_VERSION)
 @Tag("long")
 @Tag("side-by-side")
@@ -45,9 +43,9 @@ class ClientApiTest {
     @TempDir
     private Path folder;
 
-    @ParameterizedTest
-    @EnumSource(names = "V0_1_0", mode = EnumSource.Mode.EXCLUDE)
-    void nothingIsGoneOrWantsMore(Released release) throws Exception {
+    @Test
+    void nothingIsGoneOrWantsMore() throws Exception {
+        var release = Released.LATEST;
         var options = new JarArchiveComparatorOptions();
         options.getIgnoreMissingClasses().setIgnoreAllMissingClasses(true);
         var differences = new JarArchiveComparator(options)
@@ -62,10 +60,8 @@ class ClientApiTest {
         var found = new TreeSet<String>();
         differences.stream().filter(ClientApiTest::isForPrograms).forEach(type -> found.addAll(broken(type)));
         assertEquals(new TreeSet<>(DELIBERATE.keySet()), found);
-        var gained = new TreeSet<>(gainedConstants(differences, release.files()));
-        // Programs of 0.5.0 use it.
-        gained.remove("io.weirlog.client.CapacityKey.SCHEMA_BYTES");
-        assertEquals(Set.of(), gained, "constants that closed enums have gained");
+        assertEquals(
+                List.of(), gainedConstants(differences, release.files()), "constants that closed enums have gained");
     }
 
     /// japicmp counts these as compatible. Unlike the frozen shapes, this covers `weirlog-testing` too.

@@ -14,11 +14,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/// Stubs made from a released contract say what this one understands, and the same holds of what nodes tell each
-/// other and store.
+/// Stubs made from the latest release's contract say what this one understands, and the same holds of what nodes tell
+/// each other and store.
 @Needs({Tool.BUF, Tool.RELEASED_VERSION})
 @Tag("side-by-side")
 class ContractTest {
@@ -27,10 +25,9 @@ class ContractTest {
     @TempDir
     private Path history;
 
-    @ParameterizedTest
-    @EnumSource
-    void nothingIsGoneOrMeansSomethingElse(Released release) throws Exception {
-        assertEquals(List.of(), breaking(CONTRACT, release).success());
+    @Test
+    void nothingIsGoneOrMeansSomethingElse() throws Exception {
+        assertEquals(List.of(), breaking(CONTRACT).success());
     }
 
     /// Otherwise a tool that compares nothing would pass.
@@ -46,17 +43,17 @@ class ContractTest {
                         copy, Files.readString(file).replace("string client_id = 4;", "string client_id = 400;"));
             }
         }
-        var run = breaking(folder, Released.LATEST);
+        var run = breaking(folder);
         assertTrue(run.exitCode() != 0 && run.output().contains("client_id"), run.output());
     }
 
-    private Run breaking(Path contract, Released release) throws InterruptedException {
+    private Run breaking(Path contract) throws InterruptedException {
         var buf = CONTRACT.resolve("node_modules/.bin/buf").toString();
         return Run.of(new ProcessBuilder(
                         buf,
                         "breaking",
                         "--against",
-                        release.extract("proto", history).toString())
+                        Released.LATEST.extract("proto", history).toString())
                 .directory(contract.toFile()));
     }
 }

@@ -35,9 +35,9 @@ record DevScript(List<String> prefix, Results results) {
         }
     }
 
-    void archive(Path folder, String option) throws IOException, InterruptedException {
+    void archive(Path folder) throws IOException, InterruptedException {
         var hurried = " -c archive.interval.ms=200 -c archive.checkpoint.interval.ms=1000";
-        try (var dev = start(folder, "dev " + option + " --data-dir state/data --port 0" + hurried)) {
+        try (var dev = start(folder, "dev --archive --data-dir state/data --port 0" + hurried)) {
             try (var client = connect(dev)) {
                 Checkpoints.awaitStore(client);
                 write(client, NewTopic.named(TOPIC).withConfig("remote.storage.enable", "true"));
@@ -47,7 +47,7 @@ record DevScript(List<String> prefix, Results results) {
             dev.killWithChildren();
         }
         results.put("dev: --archive: files", names(folder) + ", in state " + names(folder.resolve("state")));
-        try (var export = start(folder, "log export orders --archive weirlog-archive")) {
+        try (var export = start(folder, "log export orders --archive state/weirlog-archive")) {
             results.put("dev: --archive: exit code of log export", export.exitCode());
         }
     }

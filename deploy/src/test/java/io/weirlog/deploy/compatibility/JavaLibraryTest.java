@@ -32,10 +32,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Programs that were compiled against a release run with today's library for programs: beside older versions of
+/// Programs that were compiled against the latest release run with today's library for programs: beside older versions
+/// of
 /// protobuf, and in merged jars.
 @Timeout(300)
 @Tag("long")
@@ -43,31 +43,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Needs(Tool.RELEASED_VERSION)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JavaLibraryTest {
-    /// The first one writes and reads in a group. The others build and read generated messages.
-    private static final List<Released> PROGRAMS = List.of(Released.V0_1_0, Released.V0_4_0, Released.V0_5_0);
-
     private final List<ProgramNode> nodes = new ArrayList<>();
     private JavaLibrary library = new JavaLibrary(Path.of(""));
 
     @BeforeAll
     void build(@TempDir Path folder) throws Exception {
         library = JavaLibrary.buildIn(folder);
-        for (var program : PROGRAMS) {
-            var source = ProgramsTest.SOURCES.resolve(program.version()).resolve("Program.java");
-            var released = ProgramsTest.jars((program == Released.V0_1_0 ? Released.LATEST : program).home());
-            ClientApiTest.run(
-                    "javac",
-                    List.of(
-                            "--release",
-                            "17",
-                            "-proc:none",
-                            "-d",
-                            classes(program).toString(),
-                            "-cp",
-                            released,
-                            source.toString()));
-        }
-        nodes.add(new ProgramNode(Released.LATEST, "off", folder));
+        var released = ProgramsTest.jars(Released.LATEST.home());
+        ClientApiTest.run(
+                "javac",
+                List.of(
+                        "--release",
+                        "17",
+                        "-proc:none",
+                        "-d",
+                        classes().toString(),
+                        "-cp",
+                        released,
+                        ProgramsTest.PROGRAM.toString()));
+        nodes.add(new ProgramNode("off", folder));
     }
 
     @AfterAll
@@ -80,7 +74,7 @@ class JavaLibraryTest {
         var current = JavaLibrary.version("protobuf");
         assertTrue(library.jars().stream().anyMatch(jar -> jar.endsWith("protobuf-java-" + current + ".jar")));
         assertManualNames(current);
-        runPrograms(library.jars());
+        runProgram(library.jars());
     }
 
     @ParameterizedTest
@@ -88,7 +82,7 @@ class JavaLibraryTest {
     void programsRunWithAnOlderProtobuf(String version) throws Exception {
         assertManualNames(version);
         var jars = library.jarsWith(version);
-        runPrograms(jars);
+        runProgram(jars);
         try (var loader = loader(jars)) {
             for (var name : generatedClasses(jars)) {
                 Class.forName(name, true, loader);
@@ -98,19 +92,18 @@ class JavaLibraryTest {
 
     @Test
     void programsRunInAJarWithOneServiceFileOfEachName() throws Exception {
-        runPrograms(List.of(library.merge(_ -> true)));
+        runProgram(List.of(library.merge(_ -> true)));
     }
 
     @Test
     void programsRunInAJarWithoutServiceFiles() throws Exception {
-        runPrograms(List.of(library.merge(name -> !name.startsWith("META-INF/services/"))));
+        runProgram(List.of(library.merge(name -> !name.startsWith("META-INF/services/"))));
     }
 
     /// Another generator gives the classes other superclasses, whose members [ClientApiTest] does not see.
-    @ParameterizedTest
-    @EnumSource(from = "V0_4_0")
-    void generatedClassesKeepAllThatCompiledProgramsCanLinkTo(Released release) throws Exception {
-        var releasedJars = Stream.of(ProgramsTest.jars(release.home()).split(":"))
+    @Test
+    void generatedClassesKeepAllThatCompiledProgramsCanLinkTo() throws Exception {
+        var releasedJars = Stream.of(ProgramsTest.jars(Released.LATEST.home()).split(":"))
                 .map(Path::of)
                 .toList();
         var lost = new ArrayList<String>();
@@ -176,27 +169,25 @@ class JavaLibraryTest {
                 version);
     }
 
-    private Path classes(Released program) {
-        return library.folder().resolve("classes-" + program.version());
+    private Path classes() {
+        return library.folder().resolve("program-classes");
     }
 
-    private void runPrograms(List<Path> jars) throws Exception {
+    private void runProgram(List<Path> jars) throws Exception {
         var node = nodes.getFirst();
         var java = Path.of(System.getProperty("java.home"), "bin/java").toString();
-        for (var program : PROGRAMS) {
-            var classPath =
-                    jars.stream().map(Path::toString).collect(Collectors.joining(":", classes(program) + ":", ""));
-            // The options silence the notices about missing service files.
-            var said = node.run(new ProcessBuilder(
-                    java,
-                    "-XX:TieredStopAtLevel=1",
-                    "-Dslf4j.internal.verbosity=ERROR",
-                    "-Djava.util.logging.config.file=/dev/null",
-                    "-cp",
-                    classPath,
-                    "Program",
-                    node.address));
-            assertEquals(Files.readAllLines(program.kept().resolve("program.txt")), ProgramsTest.withoutWarnings(said));
-        }
+        var classPath = jars.stream().map(Path::toString).collect(Collectors.joining(":", classes() + ":", ""));
+        // The options silence the notices about missing service files.
+        var said = node.run(new ProcessBuilder(
+                java,
+                "-XX:TieredStopAtLevel=1",
+                "-Dslf4j.internal.verbosity=ERROR",
+                "-Djava.util.logging.config.file=/dev/null",
+                "-cp",
+                classPath,
+                "Program",
+                node.address));
+        assertEquals(
+                Files.readAllLines(Released.LATEST.kept().resolve("program.txt")), ProgramsTest.withoutWarnings(said));
     }
 }

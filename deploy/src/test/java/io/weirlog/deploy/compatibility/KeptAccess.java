@@ -16,7 +16,6 @@ import io.weirlog.client.TopicListing;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.deploy.Released;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
@@ -130,7 +129,7 @@ final class KeptAccess {
     /// Checks the rules and the quotas, that passwords and tokens prove who they did, and that the rules decide.
     static void goOn(WeirlogClient admin, String address, Path folder, Released release) throws IOException {
         var rules = new HashSet<>(RULES);
-        if (Feature.LENIENT_RULES.isIn(release.featureLevel())) {
+        if (release.isAtLeast(Released.V0_5_0)) {
             rules.addAll(LENIENT_RULES);
         }
         assertEquals(

@@ -13,7 +13,6 @@ import io.weirlog.client.SettingsDescription;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
 import io.weirlog.deploy.Released;
-import io.weirlog.metadata.core.Feature;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -33,11 +32,14 @@ final class KeptAdministration {
     private static final BrokerId FIRST = new BrokerId(1);
     private static final String KEY = "scrub.interval";
 
+    /// The data and backups have these keys, which no longer have an effect.
+    private static final Set<String> RETIRED = Set.of("cluster.defaults", "schemas.compatibility.strict");
+
     private KeptAdministration() {}
 
     private static Map<CapacityKey, Long> limits(Released release) {
         var limits = new EnumMap<>(Map.of(CapacityKey.PARTITIONS, 50L, CapacityKey.STORED_BYTES, 1L << 30));
-        if (Feature.SCHEMA_QUOTAS.isIn(release.featureLevel())) {
+        if (release.isAtLeast(Released.V0_5_0)) {
             limits.put(CapacityKey.SCHEMA_BYTES, 4L << 20);
         }
         return limits;
@@ -46,9 +48,11 @@ final class KeptAdministration {
     /// Returns the settings of the whole cluster that a restore brings back too.
     private static Map<String, String> settings(Released release) {
         var settings = new HashMap<>(Map.of(KEY, "2h"));
-        if (release.compareTo(Released.V0_5_0) >= 0) {
+        if (release.isAtLeast(Released.V0_5_0)) {
             settings.putAll(KeptTrash.SETTINGS);
-            settings.putAll(KeptDefaults.SETTINGS);
+        }
+        if (release.isAtLeast(Released.V0_6_0)) {
+            settings.putAll(KeptDefaults.STORED_DEFAULT);
         }
         return settings;
     }
@@ -76,7 +80,7 @@ final class KeptAdministration {
     /// Checks everything, and lifts the cordon.
     static void goOn(WeirlogClient client, String address, Released release) {
         var settings = settings(release);
-        if (Feature.FURTHER_SETTINGS.isIn(release.featureLevel())) {
+        if (release.isAtLeast(Released.V0_5_0)) {
             settings.putAll(KeptDefaults.NAME);
         }
         checkClusterWide(client, address, release, settings);
@@ -93,13 +97,9 @@ final class KeptAdministration {
         client.disks().uncordon(FIRST);
     }
 
-    /// Checks a new cluster after a restore, which keeps the registry of 0.4.0 as strict as it was.
+    /// Checks a new cluster after a restore.
     static void checkRestored(WeirlogClient client, String address, Released release) {
-        var settings = settings(release);
-        if (release == Released.V0_4_0) {
-            settings.put("schemas.compatibility.strict", "true");
-        }
-        checkClusterWide(client, address, release, settings);
+        checkClusterWide(client, address, release, settings(release));
     }
 
     private static void checkClusterWide(
@@ -115,7 +115,7 @@ final class KeptAdministration {
         assertEquals(
                 settings,
                 client.settings().describe().stored().stream()
-                        .filter(stored -> stored.node().isEmpty())
+                        .filter(stored -> stored.node().isEmpty() && !RETIRED.contains(stored.key()))
                         .collect(Collectors.toMap(stored -> stored.key(), stored -> stored.value())));
     }
 }

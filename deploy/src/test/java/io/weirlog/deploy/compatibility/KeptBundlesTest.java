@@ -27,8 +27,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Today's commands continue with the folder that a release's `cluster init` wrote, with its bundles, and with the
-/// files
-/// that its `cluster unpack` wrote for the first node. The certificates last ten years, which is the longest time.
+/// files that its `cluster unpack` wrote for the first node. The certificates last ten years, the longest time.
 ///
 /// `-Dweirlog.released.data=anew` lets the latest release write them again.
 @Tag("side-by-side")

@@ -2,21 +2,17 @@ package io.weirlog.deploy.compatibility;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weirlog.client.GroupOptions;
 import io.weirlog.client.LeaderElection;
-import io.weirlog.client.NewTopic;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.client.WeirlogException;
 import io.weirlog.deploy.Released;
 import io.weirlog.deploy.archive.Checkpoints;
 import io.weirlog.deploy.cluster.ServerProcesses;
-import io.weirlog.metadata.core.Feature;
-import io.weirlog.server.InternalTopics;
+import io.weirlog.metadata.image.FeatureRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,9 +20,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,7 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Folders that nodes of each release left when they were killed open, and everything is there.
+/// Folders that nodes of each release left when they were killed open, and everything is there. Their
+/// metadata replay to the recorded hashes, their backups restore, and the newest feature level works on them.
 ///
 /// `-Dweirlog.released.data=anew` lets the latest release write its folders again, with the text of what must be read.
 @Timeout(300)
@@ -46,9 +41,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
 class KeptDataTest {
     private static final String EXPECTED = "expected.txt";
-
-    /// The release's nodes see their folder at this path, so that their files name no path of the writing machine.
-    private static final Path MOUNTED = Path.of("/srv");
 
     private Released release = Released.LATEST;
     private int count;
@@ -92,19 +84,21 @@ class KeptDataTest {
         if (release.isKeptAnew()) {
             write();
             Archives.pack(folder, archive);
+            KeptHashes.write(release, nodeFolders());
         } else {
             Archives.unpack(archive, folder);
         }
-        if (has(Feature.JOURNAL)) {
+        KeptHashes.check(release, nodeFolders());
+        if (release.isAtLeast(Released.V0_3_0)) {
             for (var node : nodeFolders()) {
                 KeptJournal.assertNeedsReplay(node);
             }
         }
-        if (has(Feature.RECOVERY_POINTS)) {
-            var name = has(Feature.PLAIN_FILE_NAMES) ? "recovery-points" : "synced-offset.cleaned";
+        if (release.isAtLeast(Released.V0_4_0)) {
+            var name = release.isAtLeast(Released.V0_5_0) ? "recovery-points" : "synced-offset.cleaned";
             nodeFolders().forEach(node -> KeptData.assertHasRecoveryPoints(node, name));
         }
-        if (count == 1 && has(Feature.ARCHIVE)) {
+        if (count == 1 && release.isAtLeast(Released.V0_3_0)) {
             restoreIntoNewCluster();
         }
         try (var nodes = new NodesInProcess(folder, count, this::host, settings(folder))) {
@@ -125,15 +119,16 @@ class KeptDataTest {
             KeptAccess.goOn(client, address, folder, release);
             KeptAdministration.checkRestored(client, address, release);
             KeptQueue.checkSettings(client);
-            if (release.compareTo(Released.V0_4_0) >= 0) {
+            if (release.isAtLeast(Released.V0_4_0)) {
                 KeptArchive.checkCopy(client);
                 KeptQueueControls.checkSettings(client);
                 KeptSchemas.check(client, folder);
             }
-            if (release.compareTo(Released.V0_5_0) >= 0) {
+            if (release.isAtLeast(Released.V0_5_0)) {
                 KeptSchemaDetails.check(client);
                 KeptReminders.checkJobs(client);
             }
+            NewWork.check(client);
         }
     }
 
@@ -148,92 +143,102 @@ class KeptDataTest {
             assertEquals(expected, read(client));
             var again = KeptData.appendNumbered(session);
             assertTrue(again.getRepeated() && again.getBaseOffset() == 0, again::toString);
-            assertEquals(
-                    release.featureLevel(), client.admin().describeCluster().featureLevel(), "raised only on request");
-            var unraised = "the cluster works at feature level " + release.featureLevel();
+            assertEquals(FeatureRange.FLOOR, client.admin().describeCluster().featureLevel(), "higher only on request");
+            var unraised = "the cluster works at feature level " + FeatureRange.FLOOR;
             await(
                     "health names the level",
                     () -> client.admin().health().notices().toString().contains(unraised));
             groupGoesOn(client);
             await("all replicas are in sync", () -> allInSync(client));
             assertEquals(expected, read(client));
-            if (has(Feature.TRANSACTIONS)) {
+            if (release.isAtLeast(Released.V0_2_0)) {
                 KeptTransactions.goOn(session);
             }
-            if (has(Feature.ACCESS)) {
+            if (release.isAtLeast(Released.V0_2_0)) {
                 KeptAccess.goOn(client, addresses.getLast(), folder, release);
             }
-            if (has(Feature.TRASH)) {
+            if (release.isAtLeast(Released.V0_5_0)) {
                 KeptTrash.check(client, folder);
             }
-            if (release.compareTo(Released.V0_4_0) >= 0) {
+            if (release.isAtLeast(Released.V0_4_0)) {
                 KeptArchive.checkCopy(client);
                 KeptSchemas.check(client, folder);
             }
-            if (release.compareTo(Released.V0_3_0) >= 0) {
+            if (release.isAtLeast(Released.V0_3_0)) {
                 KeptJournal.check(client);
                 KeptAdministration.goOn(client, addresses.getLast(), release);
                 KeptArchive.goOn(client);
-                // Three nodes do the remaining work at the release's level.
-                if (count == 1) {
-                    KeptQueue.raiseLevel(client);
-                }
-                KeptQueue.goOn(session, folder);
-                if (count > 1 && !release.isKeptAnew()) {
-                    Archives.unpack(release.kept().resolve("nodes-1.zip"), scratch);
-                    KeptArchive.restoreForeign(client, scratch, folder);
-                }
-            } else if (count == 1) {
-                laterNamesAreStillFree(client);
+                KeptQueue.awaitLoaded(client);
             }
-            goOnWithLaterFeatures(client, addresses.getLast());
+            if (release.isAtLeast(Released.V0_6_0)) {
+                KeptQueueDefaults.check(client);
+            }
+            // One node does the remaining work at the newest level, and three nodes do it at the floor.
+            if (count == 1) {
+                raiseLevel(session);
+            }
+            goOn(session, addresses.getLast());
+            if (count > 1) {
+                raiseLevel(session);
+            }
+            goOnAtTheNewestLevel(client);
         }
     }
 
-    /// One node has raised its feature level by now.
-    private void goOnWithLaterFeatures(WeirlogClient client, String address) throws Exception {
-        if (release.compareTo(Released.V0_4_0) >= 0) {
+    private void raiseLevel(AdminSession session) {
+        var client = session.client();
+        var before = KeptData.read(client);
+        var limit = KeptDefaults.limit(client);
+        await("all replicas are in sync", () -> allInSync(client));
+        session.raiseLevel();
+        assertEquals(before, KeptData.read(client));
+        assertEquals(limit, KeptDefaults.limit(client), "the raise adopts no stored default");
+    }
+
+    private void goOn(AdminSession session, String address) throws Exception {
+        var client = session.client();
+        if (release.isAtLeast(Released.V0_3_0)) {
+            KeptQueue.goOn(session, folder);
+            if (count > 1 && !release.isKeptAnew()) {
+                Archives.unpack(release.kept().resolve("nodes-1.zip"), scratch);
+                KeptArchive.restoreForeign(client, scratch, folder);
+            }
+        }
+        if (release.isAtLeast(Released.V0_4_0)) {
             KeptQueueControls.goOn(client);
             KeptSchemas.check(client, folder);
             KeptSchemas.goOn(client, address, release);
             new KeptKafkaGroups(host(count)).goOn();
         }
-        if (release.compareTo(Released.V0_5_0) >= 0) {
+        if (release.isAtLeast(Released.V0_5_0)) {
             KeptSchemaDetails.check(client);
             KeptReminders.check(client);
             KeptTrash.goOn(client);
-            KeptDefaults.goOn(client, count);
         }
     }
 
-    private static void laterNamesAreStillFree(WeirlogClient client) {
-        var admin = client.admin();
-        var topic = NewTopic.named(InternalTopics.QUEUES);
-        admin.createTopic(topic);
-        var refusal = assertThrows(WeirlogException.class, () -> admin.upgradeCluster(OptionalInt.empty(), false));
-        assertTrue(refusal.toString().contains("'__queues' is reserved"), refusal::toString);
-        admin.deleteTopic(InternalTopics.QUEUES);
-        admin.upgradeCluster(OptionalInt.empty(), false);
-        refusal = assertThrows(WeirlogException.class, () -> admin.createTopic(topic));
-        assertTrue(refusal.toString().contains("is internal"), refusal::toString);
+    private void goOnAtTheNewestLevel(WeirlogClient client) {
+        if (release.isAtLeast(Released.V0_6_0)) {
+            KeptQueueDefaults.goOn(client);
+        }
+        if (release.isAtLeast(Released.V0_5_0)) {
+            KeptDefaults.goOn(client, count);
+        }
+        NewWork.check(client);
     }
 
     private List<String> read(WeirlogClient client) {
         var lines = new ArrayList<>(KeptData.read(client));
-        if (has(Feature.TRANSACTIONS)) {
+        if (release.isAtLeast(Released.V0_2_0)) {
             lines.addAll(KeptTransactions.read(client));
         }
-        if (has(Feature.ACCESS)) {
+        if (release.isAtLeast(Released.V0_2_0)) {
             lines.addAll(KeptAccess.read(client));
         }
-        if (has(Feature.PASSWORD_DETAILS)) {
+        if (release.isAtLeast(Released.V0_4_0)) {
             lines.addAll(KeptAccess.readDetails(client));
         }
         return lines;
-    }
-
-    private boolean has(Feature feature) {
-        return feature.isIn(release.featureLevel());
     }
 
     /// The nodes cannot rule out that all their machines lost power. An unsynced partition then needs an unclean
@@ -265,21 +270,28 @@ class KeptDataTest {
     }
 
     private void write() throws Exception {
-        var prefix = new ArrayList<>(onAnotherMachine());
+        var prefix = new ArrayList<>(OtherMachine.prefix(folder, scratch));
         prefix.addAll(release.prefix());
-        try (var servers = new ServerProcesses(MOUNTED, count, this::host, _ -> prefix, settings(MOUNTED))) {
+        try (var servers = new ServerProcesses(
+                OtherMachine.FOLDER, count, this::host, _ -> prefix, settings(OtherMachine.FOLDER))) {
             servers.startAll();
             try (var session = new AdminSession(List.of(servers.address(1)))) {
                 var client = session.client();
-                KeptData.write(session, count);
-                KeptTransactions.write(session, count);
                 KeptTrash.write(client, count);
                 KeptAccess.write(session, folder);
                 KeptSchemaDetails.write(client);
                 KeptSchemas.write(client, count, folder);
                 KeptQueueControls.write(session, count);
+            }
+            takeSnapshots(servers);
+            try (var session = new AdminSession(List.of(servers.address(1)))) {
+                var client = session.client();
+                await("all replicas are in sync", () -> allInSync(client));
+                KeptData.write(session, count);
+                KeptTransactions.write(session, count);
                 new KeptKafkaGroups(host(1)).write(client, count);
                 KeptArchive.write(client, nodeFolders());
+                KeptQueueDefaults.write(session, count);
                 KeptTrash.awaitRetention(client, nodeFolders());
                 KeptReminders.write(client, count);
                 KeptJournal.write(client, nodeFolders());
@@ -304,19 +316,16 @@ class KeptDataTest {
         }
     }
 
+    /// A controller writes a snapshot of the metadata when it stops.
+    private void takeSnapshots(ServerProcesses servers) throws InterruptedException {
+        servers.stopAll();
+        servers.startAll();
+    }
+
     private List<Path> nodeFolders() {
         return IntStream.rangeClosed(1, count)
                 .mapToObj(id -> folder.resolve("node-" + id))
                 .toList();
-    }
-
-    /// Nodes remember the kernel's boot id. With one of their own, the data open on the machine that wrote them as they
-    /// do on any other.
-    private List<String> onAnotherMachine() throws IOException {
-        var bootId = Files.writeString(scratch.resolve("boot_id"), UUID.randomUUID() + "\n");
-        var script = "mount --bind \"$0\" /proc/sys/kernel/random/boot_id && mount --bind \"$1\" " + MOUNTED
-                + " && hostname localhost && shift && exec \"$@\"";
-        return List.of("unshare", "--mount", "--uts", "sh", "-c", script, bootId.toString(), folder.toString());
     }
 
     /// The metadata contain these addresses.
@@ -325,21 +334,18 @@ class KeptDataTest {
     }
 
     private List<String> settings(Path root) throws IOException {
-        var settings = new ArrayList<>(List.of("http.port=off", "log.cleaner.backoff.ms=100"));
-        if (has(Feature.ACCESS)) {
+        var settings = new ArrayList<>(List.of("http.port=off", "schemas.port=8081", "log.cleaner.backoff.ms=100"));
+        if (release.isAtLeast(Released.V0_2_0)) {
             var token = Files.writeString(scratch.resolve("admin-token"), AdminSession.TOKEN);
             settings.addAll(List.of("auth.mode=on", "auth.admin.token.file=" + token));
         }
-        if (has(Feature.ARCHIVE)) {
+        if (release.isAtLeast(Released.V0_3_0)) {
             settings.addAll(KeptArchive.settings(root));
         }
-        if (has(Feature.SCHEMAS)) {
-            settings.add("schemas.port=8081");
-        }
-        if (has(Feature.KAFKA_GROUPS)) {
+        if (release.isAtLeast(Released.V0_4_0)) {
             settings.addAll(KeptKafkaGroups.SETTINGS);
         }
-        if (release.compareTo(Released.V0_5_0) >= 0) {
+        if (release.isAtLeast(Released.V0_5_0)) {
             settings.add("disk.ballast=4KiB");
         }
         return settings;

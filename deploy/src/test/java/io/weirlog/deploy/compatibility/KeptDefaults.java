@@ -8,25 +8,34 @@ import io.weirlog.client.WeirlogClient;
 import java.util.List;
 import java.util.Map;
 
-/// The safe defaults, with a topic from before they were switched on and one from afterwards.
+/// Both sets of defaults that 0.5.0 and 0.6.0 had, with a topic from before the choice and one from afterwards. The
+/// single node of 0.6.0 has chosen `compatible`, and the other clusters `safe`.
 final class KeptDefaults {
-    static final Map<String, String> SETTINGS = Map.of("cluster.defaults", "safe");
+    private static final String FOLLOWED = "max.message.bytes";
+
+    /// With `compatible`, the topics that existed then have not adopted this default.
+    static final Map<String, String> STORED_DEFAULT = Map.of("topic.defaults." + FOLLOWED, "900000");
 
     /// A restore leaves this setting out.
     static final Map<String, String> NAME = Map.of("cluster.name", "kept");
 
     private static final List<String> TOPICS = List.of(KeptData.ORDERS, "guarded");
-    private static final String FOLLOWED = "max.message.bytes";
 
     private KeptDefaults() {}
 
     static void write(WeirlogClient client, int replicas) {
-        client.settings().set(SETTINGS);
+        client.settings().set(Map.of("cluster.defaults", replicas == 1 ? "compatible" : "safe"));
+        client.settings().set(STORED_DEFAULT);
         client.settings().set(NAME);
         KeptData.create(client, TOPICS.getLast(), 1, replicas, Map.of());
     }
 
-    /// The topics still have their copies, and follow a changed default.
+    /// Returns the limit of an old topic, which the raise of the level must not change.
+    static String limit(WeirlogClient client) {
+        return config(client, KeptData.ORDERS, FOLLOWED);
+    }
+
+    /// After the raise, the topics demand their copies and follow a changed default.
     static void goOn(WeirlogClient client, int replicas) {
         client.settings().set(Map.of("topic.defaults." + FOLLOWED, "500000"));
         for (var topic : TOPICS) {
@@ -37,7 +46,7 @@ final class KeptDefaults {
         }
     }
 
-    private static String config(WeirlogClient client, String topic, String key) {
+    static String config(WeirlogClient client, String topic, String key) {
         return client.admin().describeTopic(topic).configs().stream()
                 .filter(config -> config.key().equals(key))
                 .map(TopicConfig::value)

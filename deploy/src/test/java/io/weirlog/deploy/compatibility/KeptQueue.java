@@ -29,7 +29,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Random;
 
 /// A queue with jobs in every lasting state. Each job has its state as its value.
@@ -133,10 +132,9 @@ final class KeptQueue {
         assertEquals(Map.of(QUEUE, 3), described.summary().topics());
     }
 
-    /// Raises the feature level while the coordinator has the jobs, and the kick is unfinished.
-    static void raiseLevel(WeirlogClient client) {
+    /// Waits until the coordinator has the jobs. The kick is unfinished then.
+    static void awaitLoaded(WeirlogClient client) {
         awaitFigures(client.queues(), 0);
-        client.admin().upgradeCluster(OptionalInt.empty(), false);
     }
 
     /// Works off the jobs that are due, settles the lease with the release's receipt, and kicks the dead letter.

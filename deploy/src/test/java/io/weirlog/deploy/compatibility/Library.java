@@ -8,9 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
-/// The libraries for Python and Node, today's and those of the releases.
+/// The libraries for Python and Node, today's and those of the latest release.
 enum Library {
     PYTHON("api/python"),
     NODE("api/node");
@@ -21,13 +20,6 @@ enum Library {
         this.path = path;
     }
 
-    /// Returns the releases that have these libraries.
-    static List<Released> releases() {
-        return Stream.of(Released.values())
-                .dropWhile(release -> release != Released.V0_3_0)
-                .toList();
-    }
-
     String language() {
         return name().toLowerCase(Locale.ROOT);
     }
@@ -36,12 +28,12 @@ enum Library {
         return Repository.ROOT.resolve(path);
     }
 
-    /// Copies a release's library to a new folder below `folder`, and builds it with today's dependencies.
-    Path of(Released release, Path folder) throws IOException, InterruptedException {
+    /// Copies the release's library to a new folder below `folder`, and builds it with today's dependencies.
+    Path released(Path folder) throws IOException, InterruptedException {
         var root = Files.createTempDirectory(folder, "library");
-        var home = release.extract(path, root);
+        var home = Released.LATEST.extract(path, root);
         if (this == NODE) {
-            release.extract("proto/src/main/proto", root);
+            Released.LATEST.extract("proto/src/main/proto", root);
             Files.createSymbolicLink(home.resolve("node_modules"), today().resolve("node_modules"));
             try (var build = Run.shell("npm run --offline prepare", home)) {
                 build.success();
@@ -61,9 +53,9 @@ enum Library {
         }
     }
 
-    /// Returns the command that runs a release's program with the library in `home`.
-    ProcessBuilder program(Released release, Path home, Path folder, String address) throws IOException {
-        var name = release.name().toLowerCase(Locale.ROOT);
+    /// Returns the command that runs the release's program with the library in `home`.
+    ProcessBuilder program(Path home, Path folder, String address) throws IOException {
+        var name = Released.LATEST.name().toLowerCase(Locale.ROOT);
         return switch (this) {
             case PYTHON -> python(home, today() + "/tests/released/" + name + ".py", address);
             case NODE -> {

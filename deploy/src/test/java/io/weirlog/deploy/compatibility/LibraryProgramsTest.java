@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Each release's programs in Python and Node print the same with its library and with today's, as in [ProgramsTest].
+/// The latest release's programs in Python and Node print the same with its library and with today's, as in
+/// [ProgramsTest].
 @Timeout(300)
 @Tag("long")
 @Tag("side-by-side")
@@ -34,28 +35,19 @@ class LibraryProgramsTest {
     }
 
     private void run(Library library) throws Exception {
-        for (var release : Released.LATEST.isKeptAnew() ? List.of(Released.LATEST) : Library.releases()) {
-            var released = library.of(release, folder);
-            var answers = release.kept().resolve("program-" + library.language() + ".txt");
-            for (var mode : ProgramNode.MODES) {
-                try (var node = new ProgramNode(release, mode, folder)) {
-                    node.grant("libraries");
-                    for (var home : List.of(released, library.today())) {
-                        var said = withoutPrefetched(node.run(library.program(release, home, folder, node.address)));
-                        if (node.isRecording() && home.equals(released)) {
-                            Files.write(answers, said);
-                        }
-                        assertEquals(Files.readAllLines(answers), said, home + " " + node);
+        var released = library.released(folder);
+        var answers = Released.LATEST.kept().resolve("program-" + library.language() + ".txt");
+        for (var mode : ProgramNode.MODES) {
+            try (var node = new ProgramNode(mode, folder)) {
+                node.grant("libraries");
+                for (var home : List.of(released, library.today())) {
+                    var said = node.run(library.program(home, folder, node.address));
+                    if (node.isRecording() && home.equals(released)) {
+                        Files.write(answers, said);
                     }
+                    assertEquals(Files.readAllLines(answers), said, home + " " + node);
                 }
             }
         }
-    }
-
-    /// Python counts a record again if it had arrived before the program paused its consumer.
-    private static List<String> withoutPrefetched(List<String> lines) {
-        return lines.stream()
-                .map(line -> line.replaceFirst("^sent 2 received [34]$", "sent 2 received 2"))
-                .toList();
     }
 }

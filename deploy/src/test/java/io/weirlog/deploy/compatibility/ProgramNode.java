@@ -9,7 +9,6 @@ import io.weirlog.client.ResourceType;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.deploy.Released;
 import io.weirlog.deploy.Run;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,11 +19,12 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/// A node for the programs of one release. Each program has only the rights in that release's `rights.txt`.
+/// A node for the programs of the latest release. Each program has only the rights in its `rights.txt`.
 final class ProgramNode implements AutoCloseable {
     /// The values of `auth.mode` with which each program runs.
     static final List<String> MODES = List.of("off", "on");
 
+    private static final Released RELEASE = Released.LATEST;
     private static final String USER = "program";
 
     final int httpPort = FreePorts.next();
@@ -33,31 +33,26 @@ final class ProgramNode implements AutoCloseable {
     /// The token of the user `program`. A program that cannot log in ignores it, and is the user `ANONYMOUS`.
     final String token;
 
-    private final Released release;
     private final boolean enforcing;
     private final Run process;
     private final WeirlogClient admin;
     private List<AccessRule> granted = List.of();
 
-    ProgramNode(Released release, String mode, Path folder) throws IOException, InterruptedException {
-        this.release = release;
+    ProgramNode(String mode, Path folder) throws IOException, InterruptedException {
         this.enforcing = mode.equals("on");
         var home = Files.createTempDirectory(folder, "node");
         var adminToken = UUID.randomUUID().toString();
         var builder =
                 Run.weirlogBuilder("dev", "--data-dir", home.resolve("data").toString(), "--port", "0");
         builder.environment().put("WEIRLOG_HTTP_PORT", Integer.toString(httpPort));
-        if (Feature.SCHEMAS.isIn(release.featureLevel())) {
-            builder.environment().put("WEIRLOG_SCHEMAS_PORT", Integer.toString(schemasPort));
-        }
+        builder.environment().put("WEIRLOG_SCHEMAS_PORT", Integer.toString(schemasPort));
         if (enforcing) {
             var file = Files.writeString(home.resolve("admin-token"), adminToken);
             builder.environment().put("WEIRLOG_AUTH_MODE", mode);
             builder.environment().put("WEIRLOG_AUTH_ADMIN_TOKEN_FILE", file.toString());
         }
-        if (release.isKeptAnew() || Boolean.getBoolean("weirlog.released.node")) {
-            // Version 0.1.0 had no rights. Its programs first needed some with 0.2.0.
-            builder.command().addAll(0, (release == Released.V0_1_0 ? Released.V0_2_0 : release).prefix());
+        if (RELEASE.isKeptAnew() || Boolean.getBoolean("weirlog.released.node")) {
+            builder.command().addAll(0, RELEASE.prefix());
         }
         process = Run.of(builder);
         try {
@@ -79,7 +74,7 @@ final class ProgramNode implements AutoCloseable {
 
     /// Returns whether its answers are written to the kept files. The node that enforces rights must repeat them.
     boolean isRecording() {
-        return release.isKeptAnew() && !enforcing;
+        return RELEASE.isKeptAnew() && !enforcing;
     }
 
     /// Replaces the rights of the previous program by those of this one.
@@ -87,7 +82,7 @@ final class ProgramNode implements AutoCloseable {
         if (!enforcing) {
             return;
         }
-        var rules = Files.readAllLines(release.kept().resolve("rights.txt")).stream()
+        var rules = Files.readAllLines(RELEASE.kept().resolve("rights.txt")).stream()
                 .map(line -> line.split(" +", -1))
                 .filter(row -> row[0].equals(program))
                 .flatMap(ProgramNode::rules)

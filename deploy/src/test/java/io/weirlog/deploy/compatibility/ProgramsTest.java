@@ -19,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
@@ -47,23 +46,21 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ProgramsTest {
     private static final Path NODE_MODULES = Repository.ROOT.resolve("api/examples/node/node_modules");
-    static final Path SOURCES = Repository.ROOT.resolve("deploy/src/test/released");
+    private static final Released RELEASE = Released.LATEST;
+    static final Path PROGRAM =
+            Repository.ROOT.resolve("deploy/src/test/released/" + RELEASE.version() + "/Program.java");
     private static final String REGISTRY_ROUTES = "/(subjects|schemas|compatibility|config|mode)\\b.*";
 
     private final List<ProgramNode> nodes = new ArrayList<>();
 
     private Path folder = Path.of("");
 
-    Released release() {
-        return Released.LATEST;
-    }
-
     @BeforeAll
     void start(@TempDir Path empty) throws IOException, InterruptedException {
         folder = empty;
-        release().files(); // A build takes none of a test's time.
+        RELEASE.files(); // A build takes none of a test's time.
         for (var mode : ProgramNode.MODES) {
-            nodes.add(new ProgramNode(release(), mode, folder));
+            nodes.add(new ProgramNode(mode, folder));
         }
     }
 
@@ -143,7 +140,7 @@ class ProgramsTest {
     }
 
     private void play(ProgramNode node, String name, Player player) throws IOException, InterruptedException {
-        var file = release().kept().resolve(name);
+        var file = RELEASE.kept().resolve(name);
         var now = new ArrayList<Exchange>();
         var broken = new ArrayList<String>();
         for (var exchange : Exchange.read(file)) {
@@ -163,7 +160,7 @@ class ProgramsTest {
     @MethodSource("nodes")
     @Needs({Tool.PYTHON_GRPC, Tool.PYTHON_PROTOC})
     void python(ProgramNode node) throws Exception {
-        example(node, "python", "/usr/bin/python3 weirlog_client.py", "append", "fetch", "/usr/bin/python3 tour.py");
+        example(node, "python", "/usr/bin/python3 weirlog_client.py", "append", "fetch");
     }
 
     @ParameterizedTest(autoCloseArguments = false)
@@ -171,12 +168,11 @@ class ProgramsTest {
     @Needs(Tool.NODE_GRPC)
     void node(ProgramNode node) throws Exception {
         var module = "NODE_PATH='" + NODE_MODULES + "' node ";
-        example(node, "node", module + "weirlog-client.js", "produce", "consume", module + "tour.js");
+        example(node, "node", module + "weirlog-client.js", "produce", "consume");
     }
 
-    private void example(ProgramNode node, String language, String client, String write, String read, String tour)
-            throws Exception {
-        var home = release().files().resolve("api/examples").resolve(language);
+    private void example(ProgramNode node, String language, String client, String write, String read) throws Exception {
+        var home = RELEASE.files().resolve("api/examples").resolve(language);
         node.grant(language);
         node.create(language);
         var place = " " + node.address + " " + language;
@@ -184,45 +180,30 @@ class ProgramsTest {
                 List.of("2 records appended"),
                 node.run(shell("printf 'first\nsecond ü\n' | " + client + " " + write + place, home)));
         assertEquals(List.of("first", "second ü"), node.run(shell(client + " " + read + place, home)));
-        // The libraries have replaced the tours.
-        if (!Library.releases().contains(release())) {
-            node.create(language + "-tour");
-            assertEquals(
-                    List.of("100 records written and read back once and in order"),
-                    node.run(shell(tour + " survive" + place + "-tour 100", home)));
-        }
     }
 
     private static ProcessBuilder shell(String command, Path home) {
         return new ProcessBuilder("sh", "-c", command).directory(home.toFile());
     }
 
-    /// The programs of this release and of those before it. Each has its rights tested with its own release.
+    /// Runs the program with the library that it was compiled against, and with today's in its place.
     @ParameterizedTest(autoCloseArguments = false)
     @MethodSource("nodes")
     void java(ProgramNode node) throws Exception {
         node.grant("java");
-        for (var writtenFor : EnumSet.range(node.isEnforcing() ? release() : Released.V0_1_0, release())) {
-            javaProgram(node, writtenFor);
-        }
-    }
-
-    /// Runs it with the library that it was compiled against, and with today's in its place.
-    private void javaProgram(ProgramNode node, Released writtenFor) throws Exception {
-        var classes = folder.resolve("classes-" + writtenFor.version()).toString();
-        var source = SOURCES.resolve(writtenFor.version()).resolve("Program.java");
+        var classes = folder.resolve("classes").toString();
         var compiler = ToolProvider.getSystemJavaCompiler();
-        var library = jars(release().home());
+        var library = jars(RELEASE.home());
         assertEquals(
                 0,
-                compiler.run(null, null, null, "--release", "17", "-d", classes, "-cp", library, source.toString()),
+                compiler.run(null, null, null, "--release", "17", "-d", classes, "-cp", library, PROGRAM.toString()),
                 "the program compiles");
-        var answers = writtenFor.kept().resolve("program.txt");
+        var answers = RELEASE.kept().resolve("program.txt");
         for (var lib : List.of(library, jars(Repository.ROOT.resolve("deploy/target/weirlog")))) {
             var java = Path.of(System.getProperty("java.home"), "bin/java").toString();
             var command = List.of(java, "-XX:TieredStopAtLevel=1", "-cp", classes + ":" + lib, "Program", node.address);
             var said = withoutWarnings(node.run(new ProcessBuilder(command)));
-            if (node.isRecording() && writtenFor == release() && lib.equals(library)) {
+            if (node.isRecording() && lib.equals(library)) {
                 Files.write(answers, said);
             }
             assertEquals(Files.readAllLines(answers), said, lib);
@@ -262,7 +243,7 @@ class ProgramsTest {
 
     private ProcessBuilder released(String... arguments) throws InterruptedException {
         var builder = Run.weirlogBuilder(arguments);
-        builder.command().addAll(0, release().prefix());
+        builder.command().addAll(0, RELEASE.prefix());
         return builder;
     }
 }

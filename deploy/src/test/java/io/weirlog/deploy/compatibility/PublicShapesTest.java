@@ -11,9 +11,7 @@ import io.weirlog.deploy.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -21,20 +19,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The three libraries keep each line of each release's `shapes-*.txt`. New data belong in new types.
+/// The three libraries keep each line of the latest release's `shapes-*.txt`. New data belong in new types.
 ///
-/// `-Dweirlog.released.data=anew` writes the missing files, from the releases themselves.
+/// `-Dweirlog.released.data=anew` writes those files, from the release itself.
 @Tag("side-by-side")
 class PublicShapesTest {
-    /// Version 0.3.0 added the component `role`, and no record can have the shapes of both releases. Version 0.5.0
-    /// added `SCHEMA_BYTES`, and its own line keeps that enum closed.
-    private static final Map<Released, List<String>> LOST_IN_JAVA = Map.of(
-            Released.V0_2_0,
-            List.of("client.AccessRule"),
-            Released.V0_3_0,
-            List.of("client.CapacityKey"),
-            Released.V0_4_0,
-            List.of("client.CapacityKey"));
+    private static final Released RELEASE = Released.LATEST;
 
     @TempDir
     private Path folder;
@@ -44,33 +34,26 @@ class PublicShapesTest {
         var today = JavaShapes.of(Repository.ROOT.resolve("deploy/target/weirlog/lib"));
         var silent = new TreeSet<String>();
         today.forEach(line -> JavaShapes.enumOf(line).ifPresent(silent::add));
-        for (var release : Released.values()) {
-            var frozen = frozen(
-                    release,
-                    "java",
-                    () -> withoutOpenEnums(
-                            release.files(), JavaShapes.of(release.home().resolve("lib"))));
-            assertEquals(LOST_IN_JAVA.getOrDefault(release, List.of()), changed(frozen, today), release.version());
-            frozen.forEach(line -> JavaShapes.enumOf(line).ifPresent(silent::remove));
-        }
+        var frozen = frozen(
+                "java",
+                () -> withoutOpenEnums(
+                        RELEASE.files(), JavaShapes.of(RELEASE.home().resolve("lib"))));
+        assertEquals(List.of(), changed(frozen, today));
+        frozen.forEach(line -> JavaShapes.enumOf(line).ifPresent(silent::remove));
         var sentences = List.of(EnumComments.OPEN, EnumComments.CLOSED);
         silent.removeIf(name -> sentences.stream().anyMatch(one -> EnumComments.says(Repository.ROOT, name, one)));
         assertEquals(Set.of(), silent, "the comment of a new enum has one of " + sentences);
     }
 
-    /// Releases up to 0.5.0 added constants to these enums, so the rule begins with that release (ADR 114).
     @Test
     void generatedEnumsThatTheJavaLibraryExposes() throws Exception {
         var today = JavaShapes.generatedEnums(Repository.ROOT.resolve("deploy/target/weirlog/lib"));
-        for (var release : EnumSet.range(Released.V0_5_0, Released.LATEST)) {
-            var frozen = frozen(
-                    release,
-                    "generated",
-                    () -> withoutOpenEnums(
-                            release.files(),
-                            JavaShapes.generatedEnums(release.home().resolve("lib"))));
-            assertEquals(List.of(), changed(frozen, today), release.version());
-        }
+        var frozen = frozen(
+                "generated",
+                () -> withoutOpenEnums(
+                        RELEASE.files(),
+                        JavaShapes.generatedEnums(RELEASE.home().resolve("lib"))));
+        assertEquals(List.of(), changed(frozen, today));
         assertEquals(
                 List.of("v1.ErrorReason is A"),
                 withoutOpenEnums(Repository.ROOT, List.of("v1.ErrorReason is A", "v1.JobState is A")));
@@ -120,16 +103,13 @@ class PublicShapesTest {
 
     private void assertKept(Library library) throws Exception {
         var today = library.shapes(library.today());
-        for (var release : Library.releases()) {
-            var frozen = frozen(release, library.language(), () -> library.shapes(library.of(release, folder)));
-            assertEquals(List.of(), changed(frozen, today), release.version());
-        }
+        var frozen = frozen(library.language(), () -> library.shapes(library.released(folder)));
+        assertEquals(List.of(), changed(frozen, today));
     }
 
-    private static List<String> frozen(Released release, String language, Callable<List<String>> shapes)
-            throws Exception {
-        var file = release.kept().resolve("shapes-" + language + ".txt");
-        if (Released.LATEST.isKeptAnew() && !Files.exists(file)) {
+    private static List<String> frozen(String language, Callable<List<String>> shapes) throws Exception {
+        var file = RELEASE.kept().resolve("shapes-" + language + ".txt");
+        if (RELEASE.isKeptAnew()) {
             Files.write(file, shapes.call());
         }
         var lines = Files.readAllLines(file);
@@ -182,7 +162,7 @@ class PublicShapesTest {
     @Tag("long")
     @Needs({Tool.RELEASED_VERSION, Tool.PYTHON_GRPC})
     void catchesChangesInPython() throws Exception {
-        var home = Library.PYTHON.of(Released.V0_3_0, folder);
+        var home = Library.PYTHON.released(folder);
         var before = Library.PYTHON.shapes(home);
         var sources = home.resolve("src/weirlog");
         insert(sources.resolve("_records.py"), "    timestamp_ms: int\n", "    epoch: int = 0\n");
@@ -198,7 +178,7 @@ class PublicShapesTest {
     @Tag("long")
     @Needs({Tool.RELEASED_VERSION, Tool.NODE_LIBRARY})
     void catchesChangesInNode() throws Exception {
-        var home = Library.NODE.of(Released.V0_3_0, folder);
+        var home = Library.NODE.released(folder);
         var before = Library.NODE.shapes(home);
         insert(home.resolve("dist/errors.d.ts"), "type Outcome = ", "'PARTLY' | ");
         insert(home.resolve("dist/errors.d.ts"), "type Reason = ", "'COMPATIBLE' | ");

@@ -2,7 +2,7 @@ package io.weirlog.deploy.compatibility;
 
 import static io.weirlog.deploy.compatibility.BehaviourPrograms.ALONE;
 import static io.weirlog.deploy.compatibility.BehaviourPrograms.CLIENTS;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static io.weirlog.deploy.compatibility.RecordedBehaviour.assertRepeated;
 
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Released;
@@ -12,12 +12,11 @@ import io.weirlog.deploy.compatibility.BehaviourPrograms.Using;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/// The part of [BehaviourTest] that needs the releases themselves.
+/// The part of [BehaviourTest] that needs the release itself.
 @Timeout(1_500)
 @Tag("long")
 @Needs({Tool.RELEASED_VERSION, Tool.PYTHON_GRPC, Tool.NODE_LIBRARY, Tool.KAFKA_JS})
@@ -27,24 +26,20 @@ class ReleasedBehaviourTest {
 
     /// The release must repeat its results, so that no edit of a program or a value can hide a change.
     ///
-    /// `-Dweirlog.released.data=anew` records those of the latest release instead, and of any that has none.
-    @ParameterizedTest
-    @EnumSource
-    void ownLibrariesOnItsNodeAndOnTodays(Released release) throws Exception {
-        var recorded = new RecordedBehaviour(release);
-        boolean recording = Released.LATEST.isKeptAnew();
-        assumeTrue(!recording || release == Released.LATEST || !Files.exists(recorded.file()), "it keeps its results");
-        var programs = new BehaviourPrograms(release, Using.RELEASE, folder);
-        var own = programs.runOn(BehaviourNode.of(release));
+    /// `-Dweirlog.released.data=anew` records them instead.
+    @Test
+    void ownLibrariesOnItsNodeAndOnTodays() throws Exception {
+        var programs = new BehaviourPrograms(Using.RELEASE, folder);
+        var own = programs.runOn(BehaviourNode.released());
         own.read(programs.runAlone().lines());
-        if (recording) {
-            Files.write(recorded.file(), own.lines());
+        if (Released.LATEST.isKeptAnew()) {
+            Files.write(RecordedBehaviour.FILE, own.lines());
             return;
         }
-        recorded.assertRepeated(CLIENTS, own, _ -> false);
-        recorded.assertRepeated(ALONE, own, _ -> false);
+        assertRepeated(CLIENTS, own, _ -> false);
+        assertRepeated(ALONE, own, _ -> false);
 
-        var today = programs.runOn(BehaviourNode.upgraded(release, true));
-        recorded.assertRepeated(CLIENTS, today, difference -> difference.cause() != Cause.CLIENT);
+        var today = programs.runOn(BehaviourNode.upgraded(true));
+        assertRepeated(CLIENTS, today, cause -> cause != Cause.CLIENT);
     }
 }

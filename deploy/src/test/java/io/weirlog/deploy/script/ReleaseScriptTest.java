@@ -216,6 +216,9 @@ class ReleaseScriptTest {
             checkout.write(KEPT + "9.9.0/" + file, "older");
             checkout.write(KEPT + "9.10.0/" + file, "last\n");
         }
+        for (var file : List.of("behaviour.txt", "hashes-1.txt", "nodes-1.zip", "program.txt", "shapes-java.txt")) {
+            checkout.write(KEPT + "9.10.0/" + file, "recorded");
+        }
         checkout.write("deploy/src/test/java/io/weirlog/deploy/Released.java", "LATEST = V98_7_6;");
         checkout.program("check", "echo \"$1\"");
         assertRefuses("deploy/release --record 9.10.0", "the LATEST");
@@ -225,6 +228,9 @@ class ReleaseScriptTest {
                 List.of("KeptDataTest", "ProgramsTest"), checkout.run(record).success());
         checkout.run("echo added >>" + KEPT + NEXT + "/http.txt && " + record).success();
         assertEquals(List.of("last", "added"), checkout.lines(KEPT + NEXT + "/http.txt"));
+        assertEquals(
+                List.of("hashes-1.txt", "nodes-1.zip"),
+                checkout.run("ls " + KEPT + "9.10.0").success());
     }
 
     private void assertRefuses(String command, String reason) throws InterruptedException {
