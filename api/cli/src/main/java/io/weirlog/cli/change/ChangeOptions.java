@@ -93,7 +93,7 @@ final class ChangeOptions extends ConfigOptions {
     static int featureLevelOf(String version) {
         var matcher = VERSION.matcher(version);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("--to-version: '" + version + "' is not a version such as 0.3.0");
+            throw new IllegalArgumentException("--to-version: '" + version + "' is not a version such as 0.7.0");
         }
         return Integer.parseInt(matcher.group(1));
     }

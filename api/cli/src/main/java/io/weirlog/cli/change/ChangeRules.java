@@ -111,6 +111,16 @@ final class ChangeRules {
     }
 
     private void checkRestarts() {
+        var older = cluster.brokers().stream()
+                .filter(broker -> broker.serving() && broker.featureLevelMax() < change.featureLevelMax() - 1)
+                .map(Broker::id)
+                .toList();
+        if (!older.isEmpty()) {
+            add(
+                    Kind.PERMANENT,
+                    "only consecutive releases work in one cluster, and these brokers run an older one: " + names(older)
+                            + ". Upgrade by one release at a time, or stop all nodes first");
+        }
         var groups = groups();
         change.restarts().forEach(order -> checkOrder(order, groups));
         var restarted = change.restarts().stream().flatMap(List::stream).collect(Collectors.toSet());

@@ -32,7 +32,6 @@ import picocli.CommandLine.Option;
         exitCodeList = {"0:accepted", "1:refused", "2:invalid usage", "3:no broker accepts a connection"})
 public final class CheckChangeCommand extends ClientCommand {
     private static final int EXIT_UNREACHABLE = 3;
-    private static final int CORDONS_LEVEL = 3;
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     @Mixin
@@ -92,10 +91,6 @@ public final class CheckChangeCommand extends ClientCommand {
                     .filter(change::removesBroker)
                     .toList();
             if (!cordon || leaving.isEmpty() || objections.stream().anyMatch(one -> one.refuses(false))) {
-                return objections;
-            }
-            if (cluster.featureLevel() < CORDONS_LEVEL) {
-                streams().report("this feature level has no cordons: create no topics until the brokers have stopped");
                 return objections;
             }
             for (int id : leaving) {

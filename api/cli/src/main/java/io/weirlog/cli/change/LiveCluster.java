@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// The facts about a running cluster that decide on a change. They come from calls that version 0.2.0 answers too.
+/// The facts about a running cluster that decide on a change.
 ///
 /// @param hasActiveController if false, the other facts may be stale
 record LiveCluster(
@@ -24,7 +24,7 @@ record LiveCluster(
         List<Partition> partitions) {
     /// @param serving neither fenced nor draining
     /// @param directories the data directories that are not evacuated; 0 if the broker does not answer
-    record Broker(int id, boolean serving, int replicas, long directories) {}
+    record Broker(int id, boolean serving, int replicas, long directories, int featureLevelMax) {}
 
     record Voter(int id, String address, boolean inSync) {}
 
@@ -49,7 +49,7 @@ record LiveCluster(
                                 one.id().value(),
                                 !one.fenced() && !one.draining(),
                                 one.replicas(),
-                                directories.getOrDefault(one.id(), 0L)))
+                                directories.getOrDefault(one.id(), 0L), one.featureLevelMax()))
                         .toList(),
                 quorum.controllers().stream()
                         .filter(one -> !one.joining())

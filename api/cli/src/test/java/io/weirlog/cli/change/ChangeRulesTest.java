@@ -27,7 +27,7 @@ class ChangeRulesTest {
                 4,
                 true,
                 ids("0123").stream()
-                        .map(id -> new Broker(id, up.test(id), ids(replicas).contains(id) ? 1 : 0, 2))
+                        .map(id -> new Broker(id, up.test(id), ids(replicas).contains(id) ? 1 : 0, 2, 4))
                         .toList(),
                 ids(voters).stream()
                         .map(id -> new Voter(id, "n" + id + ":7173", up.test(id)))
@@ -105,6 +105,13 @@ class ChangeRulesTest {
             var change = new Change(Set.of(), Set.of(), Optional.empty(), List.of(), 4, Optional.empty(), list);
             assertVerdict(id == 0 ? "" : "PERMANENT controller.quorum names no current voter.*", change, alone);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, ''", "6, 'PERMANENT only consecutive releases .*: 0, 1, 2. .*'"})
+    void aRollingUpgradeSkipsNoRelease(int level, String verdict) {
+        var change = new Change(Set.of(), Set.of(), Optional.empty(), List.of(ids("3210")), level, Optional.empty(), Map.of());
+        assertVerdict(verdict, change, cluster("012", "012", 2, "3"));
     }
 
     @Test
