@@ -1,8 +1,10 @@
 package io.weirlog.deploy.artifact;
 
 import com.google.gson.JsonObject;
+import io.weirlog.deploy.Released;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// The image as `deploy/image/build` makes it.
@@ -23,6 +25,18 @@ public final class BuiltImage {
         var archive = Repository.ROOT.resolve("deploy/target/image/weirlog-" + Settings.version() + ".oci.tar");
         var said = Bundle.makeOnce("image", () -> Bundle.script("deploy/image/build", archive));
         return new BuiltImage(archive, said.getLast());
+    }
+
+    /// Returns the image of a release, which that release's own script makes once.
+    public static Path archiveOf(Released released) throws InterruptedException {
+        var files = released.files();
+        var archive = files.resolve("deploy/target/image/weirlog-" + released.version() + ".oci.tar");
+        if (!Files.exists(archive)) {
+            try (var build = Run.of(new ProcessBuilder(files.resolve("deploy/image/build").toString()))) {
+                build.success(2 * Bundle.BUILD_SECONDS);
+            }
+        }
+        return archive;
     }
 
     /// Unpacks the archive.

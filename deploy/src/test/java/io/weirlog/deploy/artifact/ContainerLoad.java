@@ -18,36 +18,36 @@ import java.util.regex.Pattern;
 /// another. In the end what was acknowledged must be there, where it should be, once and in order, for who followed it
 /// and for who comes later.
 final class ContainerLoad implements AutoCloseable {
+    private static final String BROKERS = "node-1:7171,node-2:7171,node-3:7171";
     private static final Pattern ACK = Pattern.compile("(\\d+)\t(\\d+)\t(\\d+|-)");
     private static final Pattern RECORD = Pattern.compile("(\\d+)\t(\\d+)\t(\\d+)");
 
     private static final String READ = "weirlog consume %s --print partition,offset,value";
 
     private final Podman podman;
-    private final Containers containers;
+    private final String image;
     private final String topic;
     private final Run writer;
     private final Run follower;
 
-    /// Runs commands in a new container.
-    @FunctionalInterface
-    interface Containers {
-        /// @param command of the shell
-        Run start(String name, String command);
-    }
-
-    private ContainerLoad(Podman podman, Containers containers, String topic) {
+    private ContainerLoad(Podman podman, String image, String topic) {
         this.podman = podman;
-        this.containers = containers;
+        this.image = image;
         this.topic = topic;
-        this.writer = containers.start("writer", write(topic));
-        this.follower = containers.start("follower", READ.formatted(topic) + " --follow");
+        this.writer = inContainer("writer", write(topic));
+        this.follower = inContainer("follower", READ.formatted(topic) + " --follow");
     }
 
-    static ContainerLoad start(Podman podman, Containers containers, String topic) throws InterruptedException {
-        var load = new ContainerLoad(podman, containers, topic);
+    /// @param image that of the writer and the readers
+    static ContainerLoad start(Podman podman, String image, String topic) throws InterruptedException {
+        var load = new ContainerLoad(podman, image, topic);
         load.awaitMore(200);
         return load;
+    }
+
+    private Run inContainer(String name, String command) {
+        return podman.start("run", "--rm", "--name=" + name, "--network=" + podman.network, "--tmpfs=/tmp", "--read-only",
+                "--env=WEIRLOG_BOOTSTRAP_SERVER=" + BROKERS, "--entrypoint=sh", image, "-c", command);
     }
 
     /// Writes 200 a second, until `/tmp/stop` exists. The keys spread them, so each fault meets a busy leader.
@@ -82,7 +82,7 @@ final class ContainerLoad implements AutoCloseable {
     int finish() throws InterruptedException {
         podman.run("exec", "writer", "sh", "-c", ": >/tmp/stop");
         writer.success();
-        try (var reader = containers.start("reader", READ.formatted(topic) + " --timeout 3s")) {
+        try (var reader = inContainer("reader", READ.formatted(topic) + " --timeout 3s")) {
             var read = records(reader.success());
             assertTrue(read.size() > 1, "the load has stayed in one partition");
             var written = compare(read);

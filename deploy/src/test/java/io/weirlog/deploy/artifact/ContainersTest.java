@@ -8,7 +8,6 @@ import io.weirlog.deploy.Command;
 import io.weirlog.deploy.JsonLogs;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Repository;
-import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
 import io.weirlog.testing.FreePorts;
 import java.nio.file.Files;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Needs(Tool.PODMAN)
 class ContainersTest {
-    private static final String BROKERS = "node-1:7171,node-2:7171,node-3:7171";
     private static final List<String> COMPRESSIONS = List.of("none", "gzip", "snappy", "lz4", "zstd");
     /// The cache for fast starts takes about 170 MiB of this.
     private static final long RESIDENT_KIB_MAX = 315 * 1024;
@@ -81,6 +79,14 @@ class ContainersTest {
         assertEquals("143", podman.inspect("weirlog", "{{.State.ExitCode}}"));
         for (var line : podman.run("logs", "weirlog")) {
             JsonLogs.event(line);
+        }
+    }
+
+    @Test
+    void aNodeWithoutAChoiceAboutLoginsRefusesToStart() throws Exception {
+        try (var node = podman.start("run", "--rm", "--network=none", BuiltImage.NAME)) {
+            assertEquals(2, node.exitCode(), node::output);
+            assertTrue(node.output().contains("WEIRLOG_AUTH_MODE=off"), node::output);
         }
     }
 
@@ -158,7 +164,7 @@ class ContainersTest {
         for (var command : forThree) {
             podman.shell(command);
         }
-        try (var load = ContainerLoad.start(podman, this::inContainer, "events")) {
+        try (var load = ContainerLoad.start(podman, BuiltImage.NAME, "events")) {
             fault(load, "node-2", List.of("kill", "node-1"), List.of("start", "node-1"));
             fault(load, "node-3", List.of("pause", "node-2"), List.of("unpause", "node-2"));
             fault(
@@ -168,26 +174,6 @@ class ContainersTest {
                     List.of("network", "connect", podman.network, "node-3"));
             System.out.println(load.finish() + " records through three faults, none lost, none twice");
         }
-    }
-
-    private Run inContainer(String name, String command) {
-        return podman.start(
-                "run",
-                "--rm",
-                "--name",
-                name,
-                "--network",
-                podman.network,
-                "--tmpfs",
-                "/tmp",
-                "--read-only",
-                "--env",
-                "WEIRLOG_BOOTSTRAP_SERVER=" + BROKERS,
-                "--entrypoint",
-                "sh",
-                BuiltImage.NAME,
-                "-c",
-                command);
     }
 
     /// Begins a fault and ends it once the cluster has noticed it and goes on without the node.
