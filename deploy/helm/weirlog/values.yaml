@@ -18,10 +18,6 @@ image:
 # again on the volumes of the one before finds its data.
 clusterId: ""
 
-# "safe" switches on the safe defaults, which new clusters should have: docs/reference/configuration.md#safe-defaults.
-# The cluster stores the value, so only `weirlog config set cluster.defaults=compatible` switches them off again.
-clusterDefaults: ""
-
 # The domain of the cluster's names.
 clusterDomain: cluster.local
 
@@ -266,7 +262,8 @@ rbac:
 
 # Lets only nodes reach the ports between nodes.
 networkPolicy:
-  enabled: false
+  # On unless false. To switch it on where a release runs, set true.
+  enabled: null
   # Who may use the ports for clients and the schema registry: peers of a NetworkPolicy. An empty list lets everybody.
   clients: []
   # Who may read metrics; likewise.
@@ -290,6 +287,7 @@ tls:
     configMap: ""
     secret: ""
     key: ca.crt
+  # Nodes then accept only the URI urn:weirlog:node:CLUSTER-ID as a node's mark.
   certManager:
     enabled: false
     # Anybody who may ask it for a certificate can ask for that of a node.
@@ -298,9 +296,6 @@ tls:
     renewBefore: 720h
     # Such as the name by which clients from outside come.
     extraDnsNames: []
-    # Nodes accept only the URI urn:weirlog:node:CLUSTER-ID. With true the certificate also has urn:weirlog:node, which
-    # the pods of a chart before 0.3 demand while they are upgraded.
-    defaultMark: true
   # Whether clients show a certificate too: none, optional or required.
   clientAuth: none
   minVersion: "1.3"
@@ -308,7 +303,8 @@ tls:
 # Clients log in and need a right for what they do: see docs/guides/security.md. The secret NAME-admin has the token of the first
 # super user, 'admin', and NAME-metrics a token that reads only /metrics.
 auth:
-  enabled: false
+  # On unless false. To switch it on where a release runs, set true.
+  enabled: null
   # observe: everything is allowed, and what would be refused is recorded. The step before `on` in a cluster that runs.
   mode: "on"
   # Secrets of your own, each with its token under the key `token`. Copy the one for metrics to the namespace of the

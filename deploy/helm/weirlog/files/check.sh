@@ -6,7 +6,7 @@ exec 2>&1
 
 files=${0%/*}
 
-# Prints a fact of the running revision, or the default. Charts before 0.4 recorded no facts.
+# Prints a fact of the running revision, or the default.
 live() {
     cat "$files-release/$1" 2>/dev/null || echo "${2:-}"
 }
@@ -29,6 +29,18 @@ choose_tls() {
 
 (choose_tls "$NEXT_TLS" && sh "$files/start.sh" --print-config >/dev/null) ||
     refuse "nodes would not start with this configuration: correct the keys named above"
+
+# Helm has made this comparison itself, but Argo CD only renders the chart. A revision without the fact had them off by
+# default.
+unchosen=
+for default in ${DEFAULTED:-}; do
+    case $(live "${default%=*}") in
+    on | "${default#*=}") ;;
+    *) unchosen="${unchosen:+$unchosen and }${default%=*}.enabled" ;;
+    esac
+done
+[ -z "$unchosen" ] || [ -z "$(live weirlog.yaml)" ] ||
+    refuse "the defaults would switch on $unchosen, which can lock clients out: set each to false to go on as before, or to true"
 
 if [ "$ACTION" = rollback ]; then
     [ "$(live volumes "$NEXT_VOLUMES")" = "$NEXT_VOLUMES" ] ||
@@ -57,28 +69,13 @@ choose_tls "$(live tls "$NEXT_TLS")"
 export WEIRLOG_BOOTSTRAP_SERVER
 WEIRLOG_BOOTSTRAP_SERVER=${WEIRLOG_BOOTSTRAP_SERVER%:*}:$(live port "$NEXT_PORT")
 
-# A custom tag does not tell the version, so the image is asked.
-case $(weirlog cluster --help) in
-*check-change*)
-    # shellcheck disable=SC2086  # The options are split into words on purpose.
-    verdict=$(weirlog cluster check-change $CHECK_OPTIONS $RESTART_OPTIONS 2>&1)
-    case $? in
-    0) echo "$verdict" ;;
-    3)
-        ! shrinks || refuse "no broker answers, so the nodes that would go may still be needed: start the cluster first"
-        echo "WARNING: no broker answers at $WEIRLOG_BOOTSTRAP_SERVER. The $ACTION may be the repair, so it continues."
-        ;;
-    *) echo "$verdict" && refuse "the cluster is not ready for this change: follow the remedies above" ;;
-    esac
+# shellcheck disable=SC2086  # The options are split into words on purpose.
+verdict=$(weirlog cluster check-change $CHECK_OPTIONS $RESTART_OPTIONS 2>&1)
+case $? in
+0) echo "$verdict" ;;
+3)
+    ! shrinks || refuse "no broker answers, so the nodes that would go may still be needed: start the cluster first"
+    echo "WARNING: no broker answers at $WEIRLOG_BOOTSTRAP_SERVER. The $ACTION may be the repair, so it continues."
     ;;
-*)
-    echo "WARNING: an image before 0.4 cannot check restarts and separate controllers. See 'weirlog cluster health'."
-    if [ -n "${LEVEL_MAX:-}" ] && cluster=$(weirlog cluster info -o json); then
-        level=${cluster#*'"feature_level":'}
-        level=${level%%[!0-9]*}
-        [ "${level:-0}" -le "$LEVEL_MAX" ] || refuse "this image lacks the cluster's feature level $level: keep a newer one"
-    fi
-    [ "$NEXT_BROKERS" -ge "$brokers" ] || REPLICAS=$NEXT_BROKERS REPLICAS_BEFORE=$brokers sh "$files/fewer-brokers.sh" ||
-        refuse "the brokers that would go are still needed: follow the remedies above"
-    ;;
+*) echo "$verdict" && refuse "the cluster is not ready for this change: follow the remedies above" ;;
 esac

@@ -1,4 +1,4 @@
-{{/* The archive's keys for brokers. They are not in the file, with which pods of an older version may still start. */}}
+{{/* The archive's keys for brokers. They are not in the file, which controllers share. */}}
 {{- define "weirlog.archiveEnv" -}}
 - name: WEIRLOG_ARCHIVE_URL
   value: {{ .url | quote }}

@@ -27,7 +27,7 @@ A command that keeps running beside the cluster, with a login and metrics of its
 {{- $certificate := and $tls $own.clientCertificateSecret }}
 {{- $certificateLogsIn := and $certificate (ne .Values.tls.clientAuth "none") }}
 {{- if and (include "weirlog.auth" . | fromJson).enabled (not $own.existingSecret) (not $certificateLogsIn) }}
-{{- fail (printf "with auth.enabled the %s needs a token of its own: set %s.existingSecret, as %s describes" $.name $.name $.guide) }}
+{{- fail (printf "with logins the %s needs a token of its own: set %s.existingSecret, as %s describes, or auth.enabled=false" $.name $.name $.guide) }}
 {{- end }}
 {{- if and $tls (eq .Values.tls.clientAuth "required") (not $certificate) }}
 {{- fail (printf "with tls.clientAuth=required the %s needs a certificate of its own: set %s.clientCertificateSecret" $.name $.name) }}
@@ -140,7 +140,7 @@ spec:
   selector: {{ toJson $selector }}
   ports:
     - {name: metrics, port: {{ $.port }}, targetPort: metrics}
-{{- if .Values.networkPolicy.enabled }}
+{{- if include "weirlog.isOn" .Values.networkPolicy }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

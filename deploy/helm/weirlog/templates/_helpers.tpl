@@ -134,9 +134,6 @@ ipFamilies: {{ toJson . }}
 {{- end -}}
 {{- include "weirlog.checkKafka" . -}}
 {{- include "weirlog.checkSchemas" . -}}
-{{- if and .Values.rack.lookup.enabled (not .Values.rack.lookup.image) (include "weirlog.isImageBefore04" .) -}}
-{{- fail "before Weirlog 0.4, rack.lookup.enabled needs rack.lookup.image, an image with kubectl and sh" -}}
-{{- end -}}
 {{- include "weirlog.checkMaintenance" . -}}
 {{- include "weirlog.checkSecurity" . -}}
 {{- end -}}
@@ -152,8 +149,6 @@ ipFamilies: {{ toJson . }}
 {{- range (default dict .Values.maintenance).pods | default list | compact -}}
 {{- if not (has . $pods) -}}
 {{- fail (printf "maintenance.pods names %s, but the pods are %s" . (join ", " $pods)) -}}
-{{- else if include "weirlog.isImageBefore04" $ -}}
-{{- fail "maintenance.pods needs Weirlog 0.4 or newer" -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -193,9 +188,6 @@ ipFamilies: {{ toJson . }}
 {{- fail "schemas.external needs schemas.enabled and external.enabled" -}}
 {{- end -}}
 {{- if $schemas.enabled -}}
-{{- if include "weirlog.isImageBefore04" . -}}
-{{- fail "schemas.enabled needs Weirlog 0.4 or newer" -}}
-{{- end -}}
 {{- $kafka := include "weirlog.kafka" . | fromJson -}}
 {{- $others := dict "kafka.port" $kafka "kafka.external.port" $kafka.external "external.port" (dict "enabled" $schemas.external "port" .Values.external.port) -}}
 {{- range $name, $listener := .Values.listeners -}}

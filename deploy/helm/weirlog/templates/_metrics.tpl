@@ -1,7 +1,7 @@
 {{/* The scheme of the HTTP port, and how scrapers read its metrics. */}}
 
 {{- define "weirlog.wantsHttps" -}}
-{{- if and .Values.tls.enabled .Values.tls.http (not (include "weirlog.isOlderImage" .)) }}true{{ end -}}
+{{- if and .Values.tls.enabled .Values.tls.http }}true{{ end -}}
 {{- end -}}
 
 {{/* The reason why the ServiceMonitor cannot use the wanted HTTPS, with its remedy; empty if there is none. */}}
@@ -20,10 +20,9 @@ with tls.http Prometheus needs the authority's certificate in the namespace {{ $
 {{- if and (include "weirlog.wantsHttps" .) (or .Values.metrics.plaintext (include "weirlog.monitorObstacle" .)) }}true{{ end -}}
 {{- end -}}
 
-{{/* Nodes serve plaintext metrics beside HTTPS only from 0.4 on, and only to the metrics token. */}}
+{{/* Nodes serve plaintext metrics beside HTTPS only to the metrics token. */}}
 {{- define "weirlog.httpScheme" -}}
-{{- $servesBoth := and (include "weirlog.metricsSecret" .) (not (include "weirlog.isImageBefore04" .)) -}}
-{{- if and (include "weirlog.wantsHttps" .) (or $servesBoth (not (include "weirlog.needsPlaintextMetrics" .))) }}https{{ else }}http{{ end -}}
+{{- if and (include "weirlog.wantsHttps" .) (or (include "weirlog.metricsSecret" .) (not (include "weirlog.needsPlaintextMetrics" .))) }}https{{ else }}http{{ end -}}
 {{- end -}}
 
 {{- define "weirlog.monitorScheme" -}}
@@ -43,7 +42,7 @@ WARNING: Prometheus reads /metrics without TLS, because {{ . }}
 {{- fail (printf "%s. With tls.http=auto it reads /metrics without TLS instead" .) -}}
 {{- end -}}
 {{- if and (include "weirlog.wantsHttps" .) (eq (include "weirlog.httpScheme" .) "http") -}}
-{{- fail "with tls.http=true, metrics.plaintext needs auth.enabled and Weirlog 0.4 or newer" -}}
+{{- fail "with tls.http=true, metrics.plaintext needs auth.enabled" -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

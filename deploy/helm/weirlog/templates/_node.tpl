@@ -3,9 +3,7 @@
 weirlog.yaml: |
   cluster.id: {{ include "weirlog.clusterId" . | quote }}
   controller.quorum: {{ include "weirlog.quorum" . | quote }}
-  {{- if and .Values.clusterDefaults (not (hasKey .Values.config "cluster.defaults")) }}
-  cluster.defaults: {{ .Values.clusterDefaults }}
-  {{- end }}
+  auth.mode: {{ include "weirlog.authMode" . | quote }}
   data.dir: /var/lib/weirlog
   {{- if or (has "IPv6" .Values.service.ipFamilies) (default "" .Values.service.ipFamilyPolicy | hasSuffix "DualStack") }}
   # Of both families, if the machine has both.
@@ -107,7 +105,6 @@ firstNodeId, volumes. */}}
 {{- end }}
 {{- $kafka := include "weirlog.kafka" .root | fromJson }}
 {{- if $kafka.enabled }}
-{{- /* Not in the file: pods of an older version, which do not know the key, may start with it during an upgrade. */}}
 - name: WEIRLOG_KAFKA_PORT
   value: {{ $kafka.port | quote }}
 {{- end }}
@@ -148,9 +145,6 @@ firstNodeId, volumes. */}}
 {{- end }}
 {{- if (include "weirlog.auth" .root | fromJson).enabled }}
 {{ include "weirlog.nodeAuthEnv" .root }}
-{{- else }}
-- name: WEIRLOG_AUTH_MODE
-  value: "off"
 {{- end }}
 {{- if and (eq .kind "broker") (default dict $values.archive).url }}
 {{ include "weirlog.archiveEnv" $values.archive }}

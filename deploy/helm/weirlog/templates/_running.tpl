@@ -28,6 +28,15 @@ cluster, so the nodes refuse it too.
 {{- if ne $first (index $after "controller.quorum" | splitList "," | first) -}}
 {{- fail (printf "the metadata are kept by %s and others, who keep their names: controllers.separate and clusterDomain cannot be changed where a release runs. Set them back, or install a second release and move the data" $first) -}}
 {{- end -}}
+{{- $unchosen := list -}}
+{{- range $value, $state := include "weirlog.defaulted" . | fromJson -}}
+{{- if not (has (get $running.data $value) (list "on" $state)) -}}
+{{- $unchosen = append $unchosen (print $value ".enabled") -}}
+{{- end -}}
+{{- end -}}
+{{- with $unchosen -}}
+{{- fail (printf "the defaults would switch on %s, which can lock clients out of this running release: set each to false to go on as before, or to true (docs/guides/kubernetes.md#users-and-rights)" (join " and " .)) -}}
+{{- end -}}
 {{- end -}}
 {{- end -}}
 
@@ -97,5 +106,7 @@ pods: {{ toJson $pods | sha256sum | quote }}
 volumes: {{ toJson $volumes | sha256sum | quote }}
 port: {{ .Values.listeners.client.port | quote }}
 tls: {{ include "weirlog.tlsMode" . | quote }}
+auth: {{ include "weirlog.authMode" . | quote }}
+networkPolicy: {{ include "weirlog.isOn" .Values.networkPolicy | empty | ternary "off" "on" | quote }}
 held: {{ join " " (default dict .Values.maintenance).pods | quote }}
 {{- end -}}

@@ -3,16 +3,6 @@ Certificates and tokens. `helm upgrade --reuse-values` leaves out the values tha
 these have their defaults here too.
 */}}
 
-{{/* "true" for an image of 0.1 or 0.2, which refuses variables that it does not know. A rollback may set such a tag. */}}
-{{- define "weirlog.isOlderImage" -}}
-{{- if regexMatch "^v?0[.][12]([^0-9]|$)" (toString .Values.image.tag) }}true{{ end -}}
-{{- end -}}
-
-{{/* "true" for an image that lacks http.metrics.plaintext, and the commands for tokens, zones and maintenance. */}}
-{{- define "weirlog.isImageBefore04" -}}
-{{- if regexMatch "^v?0[.][123]([^0-9]|$)" (toString .Values.image.tag) }}true{{ end -}}
-{{- end -}}
-
 {{- define "weirlog.tlsMode" -}}
 {{- ternary (dig "mode" "on" .Values.tls) "off" .Values.tls.enabled -}}
 {{- end -}}
@@ -52,7 +42,6 @@ these have their defaults here too.
   value: /etc/weirlog-tls/tls.key
 {{- end -}}
 
-{{/* These are variables, because a pod of the step before may start with the new file during an upgrade. */}}
 {{- define "weirlog.nodeTlsEnv" -}}
 - name: WEIRLOG_TLS_MODE
   value: {{ include "weirlog.tlsMode" . | quote }}
@@ -110,14 +99,33 @@ urn:weirlog:node:{{ include "weirlog.clusterId" . }}
 {{- $uris = append $uris (trim . | substr 4 -1 | replace "*" (include "weirlog.clusterId" $)) -}}
 {{- end -}}
 {{- end -}}
-{{- if dig "defaultMark" true .Values.tls.certManager -}}
-{{- $uris = append $uris "urn:weirlog:node" -}}
-{{- end -}}
 {{- uniq $uris | toJson -}}
 {{- end -}}
 
+{{/* Given: auth or networkPolicy. Each is on unless its `enabled` is false. */}}
+{{- define "weirlog.isOn" -}}
+{{- if ne (toString (default dict .).enabled) "false" }}true{{ end -}}
+{{- end -}}
+
 {{- define "weirlog.auth" -}}
-{{- mergeOverwrite (dict "enabled" false "mode" "on" "existingSecret" "" "existingMetricsSecret" "") (default dict .Values.auth) | toJson -}}
+{{- $auth := mergeOverwrite (dict "mode" "on" "existingSecret" "" "existingMetricsSecret" "") (default dict .Values.auth) -}}
+{{- set $auth "enabled" (include "weirlog.isOn" .Values.auth | eq "true") | toJson -}}
+{{- end -}}
+
+{{- define "weirlog.authMode" -}}
+{{- $auth := include "weirlog.auth" . | fromJson -}}
+{{- ternary $auth.mode "off" $auth.enabled -}}
+{{- end -}}
+
+{{/* The protections that are on only by default, with their states. They may not change a running release (ADR 127). */}}
+{{- define "weirlog.defaulted" -}}
+{{- $states := dict -}}
+{{- range $name, $state := dict "auth" (include "weirlog.authMode" .) "networkPolicy" "on" -}}
+{{- if not (kindIs "bool" (get $.Values $name | default dict).enabled) -}}
+{{- $_ := set $states $name $state -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $states -}}
 {{- end -}}
 
 {{- define "weirlog.authSecret" -}}
@@ -127,7 +135,7 @@ urn:weirlog:node:{{ include "weirlog.clusterId" . }}
 {{/* The secret with the token that reads only /metrics; empty if the nodes have none. */}}
 {{- define "weirlog.metricsSecret" -}}
 {{- $auth := include "weirlog.auth" . | fromJson -}}
-{{- if and $auth.enabled (not (include "weirlog.isOlderImage" .)) -}}
+{{- if $auth.enabled -}}
 {{- default (printf "%s-metrics" (include "weirlog.fullname" .)) $auth.existingMetricsSecret -}}
 {{- end -}}
 {{- end -}}
@@ -143,21 +151,14 @@ urn:weirlog:node:{{ include "weirlog.clusterId" . }}
       optional: true
 {{- end -}}
 
-{{/* These are variables, because pods of an older version may start with the new file during an upgrade. */}}
 {{- define "weirlog.nodeAuthEnv" -}}
-- name: WEIRLOG_AUTH_MODE
-  value: {{ (include "weirlog.auth" . | fromJson).mode | quote }}
 - name: WEIRLOG_AUTH_ADMIN_TOKEN_FILE
   value: /etc/weirlog-auth/token
-{{- if include "weirlog.isOlderImage" . }}
-{{ include "weirlog.authEnv" . }}
-{{- else }}
 - name: WEIRLOG_AUTH_METRICS_TOKEN_FILE
   value: /etc/weirlog-metrics/token
 # For the drain and other commands in the pod. Unlike a variable, the file follows a replaced token.
 - name: WEIRLOG_TOKEN_FILE
   value: /etc/weirlog-auth/token
-{{- end }}
 {{- end -}}
 
 {{/*
@@ -175,8 +176,7 @@ which is empty for the ports that follow the node's settings.
 {{- end -}}
 {{- end -}}
 {{- end -}}
-{{- $auth := include "weirlog.auth" .root | fromJson -}}
-{{- $logins := or $own.mechanisms (and $auth.enabled (eq $auth.mode "on") (not $own.user)) -}}
+{{- $logins := or $own.mechanisms (and (eq (include "weirlog.authMode" .root) "on") (not $own.user)) -}}
 {{- $tls := has (get $own "tls.mode" | default (include "weirlog.tlsMode" .root)) (list "on" "true") -}}
 {{- $clientAuth := get $own "tls.client.auth" | default (ternary .root.Values.tls.clientAuth "none" .root.Values.tls.enabled) -}}
 {{- if not (or $logins (and $tls (eq $clientAuth "required"))) -}}true{{- end -}}
@@ -220,9 +220,6 @@ WARNING: anybody who reaches the outside address ({{ join ", " $open }})
 {{- $identity := index .Values.config "tls.node.identity" | default "" | lower -}}
 {{- if and .Values.tls.certManager.enabled $identity (not (regexMatch "(^|,) *(uri|dns):" $identity)) -}}
 {{- fail "config.tls.node.identity needs a mark with uri: or dns:, because the chart's certificate has no common name" -}}
-{{- end -}}
-{{- if and (include "weirlog.isOlderImage" .) (ne (include "weirlog.tlsMode" .) "on") -}}
-{{- fail (printf "tls.mode %s needs Weirlog 0.3 or newer, but image.tag is %s" .Values.tls.mode .Values.image.tag) -}}
 {{- end -}}
 {{- $given := default dict .Values.tls.authorities -}}
 {{- if and $given.configMap $given.secret -}}

@@ -53,10 +53,8 @@ spec:
       annotations:
         {{- include "weirlog.fileAnnotations" $files | nindent 8 }}
         checksum/config: {{ include "weirlog.files" $root | sha256sum }}
-        {{- if not (include "weirlog.isOlderImage" $root) }}
         # The ServiceMonitor reads each pod by its own scheme, which differs while pods restart with another tls.http.
         weirlog.io/metrics: {{ include "weirlog.monitorScheme" $root }}
-        {{- end }}
         {{- with $values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -182,8 +180,6 @@ spec:
             - name: auth
               mountPath: /etc/weirlog-auth
               readOnly: true
-            {{- end }}
-            {{- if include "weirlog.metricsSecret" $root }}
             - name: metrics-token
               mountPath: /etc/weirlog-metrics
               readOnly: true

@@ -13,7 +13,7 @@
 
 {{/* "true" if jobs draw the tokens, because each rendering would otherwise have new ones. */}}
 {{- define "weirlog.hasTokenJob" -}}
-{{- if and .Values.rbac.create (not (include "weirlog.isImageBefore04" .)) (not (include "weirlog.isConnected" .)) }}true{{ end -}}
+{{- if and .Values.rbac.create (not (include "weirlog.isConnected" .)) }}true{{ end -}}
 {{- end -}}
 
 {{/* Given: root, namespace, name. */}}
@@ -31,7 +31,7 @@ object that has left it but exists.
 {{- range $name, $namespaces := include "weirlog.tokenSecrets" . | fromJson -}}
 {{- $live := include "weirlog.liveSecret" (dict "root" $ "namespace" $.Release.Namespace "name" $name) | fromJson -}}
 {{- $token := dig "data" "token" "" $live -}}
-{{- /* Charts before 0.4 wrote no digest. */ -}}
+{{- /* A token that a job has drawn has no digest. */ -}}
 {{- $unchanged := dig "metadata" "annotations" "weirlog.io/rendered-token" (sha256sum $token) $live | eq (sha256sum $token) -}}
 {{- if or (not $token) $unchanged (rest $namespaces) -}}
 {{- $_ := set $secrets $name $namespaces -}}

@@ -1,9 +1,6 @@
 {{- /* `helm upgrade --reuse-values` from an older chart brings no defaults for these values. */}}
 {{- $canary := default dict .Values.canary }}
 {{- if $canary.enabled }}
-{{- if include "weirlog.isImageBefore04" . }}
-{{- fail "canary.enabled needs Weirlog 0.4 or newer" }}
-{{- end }}
 {{- $brokers := printf "--bootstrap-server=%s:%v" (include "weirlog.fullname" .) .Values.listeners.client.port }}
 {{- $command := list "weirlog" "canary" $brokers "--metrics-host=0.0.0.0" "--metrics-port=7170" }}
 {{- /* The pod may reach the first broker before the others have joined, and the default would be 1 then. */}}

@@ -8,9 +8,7 @@
 {{- $appliedByHelm = $connected }}
 {{- end }}
 {{- $files := pick (include "weirlog.files" . | fromYaml) "weirlog.yaml" "start.sh" }}
-{{- range list "check.sh" "fewer-brokers.sh" }}
-{{- $_ := set $files . ($.Files.Get (print "files/" .)) }}
-{{- end }}
+{{- $_ := set $files "check.sh" (.Files.Get "files/check.sh") }}
 {{- range $action := ternary (list "upgrade") (list "upgrade" "rollback") (empty $connected) }}
 {{- $name := print (include "weirlog.fullname" $) (ternary "-check" "-check-rollback" (eq $action "upgrade")) }}
 {{- $variables := include "weirlog.checkedVariables" $ | fromJsonArray }}
@@ -24,11 +22,12 @@
 {{- range $fact, $value := include "weirlog.facts" $ | fromYaml }}
 {{- $_ := set $env (print "NEXT_" (upper $fact)) $value }}
 {{- end }}
-{{- if include "weirlog.isImageBefore04" $ }}
-{{- /* Version 0.N supports the feature levels up to N. */}}
-{{- $_ := set $env "LEVEL_MAX" (regexFind "[123]" (toString $.Values.image.tag)) }}
-{{- end }}
 {{- if eq $action "upgrade" }}
+{{- $defaulted := list }}
+{{- range $value, $state := include "weirlog.defaulted" $ | fromJson }}
+{{- $defaulted = append $defaulted (printf "%s=%s" $value $state) }}
+{{- end }}
+{{- $_ := set $env "DEFAULTED" (join " " $defaulted) }}
 {{- with include "weirlog.replicasBefore" $ | int }}
 {{- $_ := set $env "REPLICAS_BEFORE" . }}
 {{- end }}

@@ -2,7 +2,6 @@
 {{- if .Release.IsUpgrade -}}
 {{- include "weirlog.checkRunning" . -}}
 {{- end -}}
-{{- $live := (include "weirlog.liveConfigMap" . | fromJson).data -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -15,10 +14,5 @@ data:
   {{- range (default dict .Values.maintenance).pods | default list | compact | uniq }}
   hold-{{ . }}: "true"
   {{- end }}
-  {{- /* Only the pods of charts before 0.4 start from these files. */}}
-  {{- if and $live (or (not $live.pods) $live.frozen) }}
-  frozen: The files here are those of the chart before 0.4. Newer pods have theirs in their annotations.
-  {{- pick $live "weirlog.yaml" "start.sh" "drain.sh" | toYaml | nindent 2 }}
-  {{- else }}
-  {{- include "weirlog.files" . | nindent 2 }}
-  {{- end }}
+  {{- /* The next upgrade compares this file. Pods have theirs in their annotations. */}}
+  {{- pick (include "weirlog.files" . | fromYaml) "weirlog.yaml" | toYaml | nindent 2 }}

@@ -2,9 +2,6 @@
 {{- $mirror := default dict .Values.mirror }}
 {{- if $mirror.from }}
 {{- $guide := "docs/guides/mirror.md#on-kubernetes" }}
-{{- if regexMatch "^v?0[.][1-5]([^0-9]|$)" (toString .Values.image.tag) }}
-{{- fail "mirror.from needs Weirlog 0.6 or newer" }}
-{{- end }}
 {{- $fromTls := dig "fromTls" true $mirror }}
 {{- $fromToken := dig "fromToken" true $mirror }}
 {{- if and (or $fromTls $fromToken) (not $mirror.existingSecret) }}

@@ -52,11 +52,11 @@ spec:
         keySecret: {name: {{ . }}, key: tls.key}
         {{- end }}
       {{- end }}
-      {{- if (include "weirlog.auth" $ | fromJson).enabled }}
-      # In the namespace of the ServiceMonitor. An image before 0.3 knows only the super user's token.
+      {{- if $token }}
+      # In the namespace of the ServiceMonitor.
       authorization:
         credentials:
-          name: {{ default (include "weirlog.authSecret" $) $token }}
+          name: {{ $token }}
           key: token
       {{- end }}
       relabelings:
@@ -66,16 +66,16 @@ spec:
         # What tells apart several clusters under one Prometheus.
         - targetLabel: cluster
           replacement: {{ include "weirlog.clusterId" $ | quote }}
-        # Pods that an upgrade has not restarted yet may speak the other scheme, and those of older versions have no
-        # annotation. Those that this endpoint cannot read are left out, so that WeirlogNodeDown does not fire.
+        # Pods that an upgrade has not restarted yet may speak the other scheme. Those that this endpoint cannot read
+        # are left out, so that WeirlogNodeDown does not fire.
         {{- if eq $scheme "https" }}
         - sourceLabels: [__meta_kubernetes_pod_annotation_weirlog_io_metrics]
-          regex: http|
+          regex: http
           targetLabel: __scheme__
           replacement: http
         {{- end }}
         - sourceLabels: [__meta_kubernetes_pod_annotation_weirlog_io_metrics]
-          regex: http{{ if eq $scheme "https" }}|https{{ end }}{{ if not $token }}|{{ end }}
+          regex: http{{ if eq $scheme "https" }}|https{{ end }}
           action: keep
 {{- end }}
 {{- end }}

@@ -1,6 +1,6 @@
 {{- $kafka := include "weirlog.kafka" . | fromJson }}
 {{- $schemas := include "weirlog.schemas" . | fromJson }}
-{{- if .Values.networkPolicy.enabled }}
+{{- if include "weirlog.isOn" .Values.networkPolicy }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -38,6 +38,11 @@ spec:
         {{- end }}
         {{- if $schemas.enabled }}
         - {port: {{ $schemas.port }}, protocol: TCP}
+        {{- end }}
+        {{- range $key, $port := .Values.config }}
+        {{- if and (regexMatch "^kafka[.]listeners[.][^.]+[.]port$" $key) (int $port) }}
+        - {port: {{ int $port }}, protocol: TCP}
+        {{- end }}
         {{- end }}
       {{- with .Values.networkPolicy.clients }}
       from:

@@ -32,7 +32,8 @@ public final class BuiltImage {
         var files = released.files();
         var archive = files.resolve("deploy/target/image/weirlog-" + released.version() + ".oci.tar");
         if (!Files.exists(archive)) {
-            try (var build = Run.of(new ProcessBuilder(files.resolve("deploy/image/build").toString()))) {
+            try (var build = Run.of(
+                    new ProcessBuilder(files.resolve("deploy/image/build").toString()))) {
                 build.success(2 * Bundle.BUILD_SECONDS);
             }
         }

@@ -22,6 +22,7 @@ class ChartCanaryTest {
         assertEquals(List.of(), Chart.render().all("Deployment"));
         var chart = Chart.render(
                 ENABLED,
+                "canary.existingSecret=own",
                 "metrics.serviceMonitor.enabled=true",
                 "networkPolicy.enabled=true",
                 "networkPolicy.clients[0].podSelector.matchLabels.app=shop");
@@ -39,7 +40,8 @@ class ChartCanaryTest {
     @ParameterizedTest
     @CsvSource({"replicas=5, 3", "canary.extraArgs[0]=--replication-factor=2, 2"})
     void itsReplicasDoNotDependOnWhichPodStartsFirst(String value, int replicas) {
-        var container = Chart.container(Chart.render(ENABLED, value).get("Deployment", NAME));
+        var container = Chart.container(
+                Chart.render(ENABLED, "auth.enabled=false", value).get("Deployment", NAME));
         assertEquals(
                 List.of("--replication-factor=" + replicas),
                 Documents.strings(container, "command").stream()
@@ -74,10 +76,9 @@ class ChartCanaryTest {
 
     @ParameterizedTest
     @CsvSource({
-        "auth.enabled=true, canary.existingSecret",
+        "replicas=3, auth.enabled=false",
         "auth.enabled=true tls.enabled=true tls.existingSecret=a canary.clientCertificateSecret=b, canary.existingSecret",
-        "tls.enabled=true tls.existingSecret=nodes tls.clientAuth=required, canary.clientCertificateSecret",
-        "image.tag=0.3.0, canary.enabled needs"
+        "auth.enabled=false tls.enabled=true tls.existingSecret=nodes tls.clientAuth=required, canary.clientCertificateSecret"
     })
     void aCanaryThatCannotWorkIsRefused(String values, String named) {
         var refused = assertThrows(RuntimeException.class, () -> Chart.text((ENABLED + " " + values).split(" ", -1)));

@@ -27,8 +27,6 @@ class ChartCheckTest {
             #!/bin/sh
             case $2 in
             --config) [ "$ANSWER" != invalid ] ;;
-            --help) [ "$ANSWER" = older ] || echo check-change ;;
-            info) echo '{"feature_level":3}' ;;
             check-change) echo "$WEIRLOG_BOOTSTRAP_SERVER $*;" && exit "$ANSWER" ;;
             esac
             """;
@@ -53,9 +51,6 @@ class ChartCheckTest {
         check          | maintenance.pods[0]=weirlog-0                 | 1       | 0 | stops no pod
         check          | maintenance.pods[0]=weirlog-0 config.shards=2 | 1       | 1 | REFUSED
         check          | maintenance.pods[0]=weirlog-0 replicas=3      | 1       | 1 | REFUSED
-        check          | image.tag=0.3.0                               | older   | 0 | WARNING
-        check          | image.tag=0.2.0                               | older   | 1 | feature level 3
-        check          | image.tag=0.3.0 replicas=3                    | older   | 1 | still needed
         check-rollback | replicas=3                                    | 1       | 1 | status=pending-rollback
         check-rollback | maintenance.pods[0]=weirlog-0                 | 0       | 1 | would hold weirlog-0
         check-rollback | persistence.size=50Gi                         | 0       | 1 | other volumes
@@ -63,9 +58,39 @@ class ChartCheckTest {
         """)
     void theJobJudgesAChange(String name, String values, String answer, int exitCode, String printed) throws Exception {
         var next = new Chart(List.of()).upgrade(folder, ("replicas=4 " + values).split(" ", -1));
-        var job = next.get("Job", "weirlog-" + name);
+        var running = new Chart(List.of()).upgrade(folder, "replicas=4");
+        assertVerdict(running, next.get("Job", "weirlog-" + name), answer, exitCode, printed);
+    }
+
+    /// Argo CD only renders the chart, so the job alone sees the running release. One of 0.6.0 lacks two facts.
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        none                        | replicas=3                                    | 0 | check-change
+        replicas=3                  | replicas=3                                    | 0 | check-change
+        auth.mode=observe           | auth.mode=observe                             | 0 | check-change
+        auth.mode=observe           | replicas=3                                    | 1 | switch on auth.enabled,
+        auth.enabled=false          | replicas=3                                    | 1 | switch on auth.enabled,
+        auth.enabled=false          | auth.enabled=true                             | 0 | check-change
+        networkPolicy.enabled=false | auth.enabled=false                            | 1 | switch on networkPolicy.enabled,
+        0.6.0                       | replicas=3                                    | 1 | auth.enabled and networkPolicy
+        0.6.0                       | auth.enabled=false networkPolicy.enabled=true | 0 | check-change
+        """)
+    void theJobLetsNoDefaultLockClientsOut(String running, String values, int exitCode, String printed)
+            throws Exception {
+        var live = running.contains("=") ? Chart.render(running) : Chart.render();
+        var facts = live.get("ConfigMap", "weirlog").getAsJsonObject("data").keySet();
+        facts.removeIf(
+                fact -> running.equals("none") || (running.equals("0.6.0") && fact.matches("auth|networkPolicy")));
+        var job = Chart.render(values.split(" ", -1)).all("Job").stream()
+                .filter(one -> Documents.string(one, "metadata.name").startsWith("weirlog-check-"))
+                .findFirst();
+        assertVerdict(live, job.orElseThrow(), "0", exitCode, printed);
+    }
+
+    private void assertVerdict(Chart running, JsonObject job, String answer, int exitCode, String printed)
+            throws Exception {
         var files = mount("weirlog", job, "spec.template.metadata.annotations");
-        mount("weirlog-release", Chart.render("replicas=4").get("ConfigMap", "weirlog"), "data");
+        mount("weirlog-release", running.get("ConfigMap", "weirlog"), "data");
         Files.setPosixFilePermissions(
                 Files.writeString(files.resolve("weirlog"), WEIRLOG), PosixFilePermissions.fromString("rwxr-xr-x"));
         var builder = new ProcessBuilder("sh", files.resolve("check.sh").toString());

@@ -26,6 +26,7 @@ class ChartMirrorTest {
                 FROM,
                 SECRET,
                 "canary.enabled=true",
+                "canary.existingSecret=own",
                 "metrics.serviceMonitor.enabled=true",
                 "networkPolicy.enabled=true",
                 "networkPolicy.clients[0].podSelector.matchLabels.app=shop");
@@ -54,6 +55,7 @@ class ChartMirrorTest {
     void topicsAndConfigsArriveAsTheyWereGiven() {
         var command = command(Chart.render(
                 FROM,
+                "auth.enabled=false",
                 "mirror.fromTls=false",
                 "mirror.fromToken=false",
                 "mirror.skipTopics[0]=tmp-.*$",
@@ -100,7 +102,6 @@ class ChartMirrorTest {
         "mirror.fromTls=false mirror.fromToken=false auth.enabled=true, mirror.existingSecret",
         "mirror.existingSecret=a tls.enabled=true tls.existingSecret=b tls.clientAuth=required, mirror.clientCertificateSecret",
         "mirror.existingSecret=a mirror.fromTls=false mirror.fromCertificateSecret=b, mirror.fromTls",
-        "mirror.existingSecret=a image.tag=0.5.0, mirror.from needs",
         "mirror.existingSecret=a mirror.from=east, from"
     })
     void aMirrorThatCannotWorkIsRefused(String values, String named) {

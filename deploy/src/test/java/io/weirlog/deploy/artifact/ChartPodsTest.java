@@ -7,6 +7,9 @@ import com.google.gson.JsonObject;
 import io.weirlog.deploy.DevNode;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
+import io.weirlog.server.config.AuthMode;
+import io.weirlog.server.config.ConfigOrigin;
+import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.ListenerConfig;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.RequestKeys;
@@ -29,6 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What the pods of the chart run: each becomes the node that it should be, and leaves as it should.
 @Tag("side-by-side")
@@ -106,6 +111,25 @@ class ChartPodsTest {
         assertEquals(Set.of(Role.BROKER), config(chart, brokers(chart), 4, "").roles());
         assertEquals(
                 Optional.empty(), config(chart, brokers(chart), 4, "").cluster().rack());
+    }
+
+    /// The defaults of topics, queues and the trash are the node's own, because the chart sets none.
+    @ParameterizedTest
+    @CsvSource({"replicas=3, ON", "clusterDefaults=safe, ON", "auth.mode=observe, OBSERVE", "auth.enabled=false, OFF"})
+    void everyNodeHasAChoiceAboutLoginsAndNoOtherDefaults(String value, AuthMode mode) throws Exception {
+        var chart = Chart.render(value, "controllers.separate=true");
+        for (var pods : chart.all("StatefulSet")) {
+            var config = config(chart, pods, 0, "");
+            assertEquals(mode, config.network().auth().mode());
+            assertEquals("0.0.0.0", config.network().clientHost());
+            assertEquals(
+                    List.of(),
+                    config.settings().stream()
+                            .filter(one -> !(one.origin() instanceof ConfigOrigin.Default))
+                            .map(ConfigResult.Setting::key)
+                            .filter(key -> !key.matches("auth\\..*|.*\\.(id|port|host|dir|quorum)|roles"))
+                            .toList());
+        }
     }
 
     @Test
@@ -279,68 +303,6 @@ class ChartPodsTest {
     void aCommandThatHangsCountsTowardsTheWait() throws Exception {
         var calls = drain(Map.of("DRAIN_WAIT_SECONDS", "4"), "false", "case $2 in describe) sleep 2 ;; esac");
         assertEquals(List.of("broker describe 2 -o json", "broker drain 2 --timeout 60s"), calls);
-    }
-
-    /// What runs before an upgrade to fewer brokers.
-    ///
-    /// @param voter a node that votes on the metadata
-    /// @param answers what the command says of the brokers 3 and 4
-    private Run fewerBrokers(int voter, String... answers) throws Exception {
-        var environment = Map.of("REPLICAS_BEFORE", "5", "REPLICAS", "3");
-        var script = Documents.text(Chart.FOLDER.resolve("files/fewer-brokers.sh"));
-        return start(
-                script,
-                environment,
-                "case $3 in 3) echo '" + answers[0] + "' ;; 4) echo '" + answers[1]
-                        + "' ;; *) echo '{\"term\":1,\"controllers\":[{\"node_id\":" + voter
-                        + ",\"role\":\"voter\"}]}' ;; esac");
-    }
-
-    @Test
-    void brokersGoOnlyOnceTheyAreEmpty() throws Exception {
-        var empty = "{\"led_partitions\":0,\"replicas\":0,\"feature_level_max\":2}";
-        try (var run = fewerBrokers(1003, empty, "weirlog: there is no broker 4: see weirlog broker list")) {
-            assertEquals(List.of("broker 3 keeps nothing"), run.success());
-        }
-        try (var run = fewerBrokers(1, empty, empty.replace("\"replicas\":0", "\"replicas\":10"))) {
-            assertEquals(1, run.exitCode());
-            assertTrue(run.output().contains("empty it by 'weirlog broker evacuate 4'"), run::output);
-        }
-        try (var run = fewerBrokers(3, empty, empty)) {
-            assertEquals(1, run.exitCode());
-            assertTrue(run.output().contains("'weirlog controller remove 3'"), run::output);
-        }
-        try (var run = fewerBrokers(1, "weirlog: no broker answers", empty)) {
-            assertEquals(1, run.exitCode());
-            assertTrue(run.output().contains("broker 3: weirlog: no broker answers"), run::output);
-        }
-    }
-
-    @Test
-    void anEmptyBrokerIsCordonedAndCheckedAgain() throws Exception {
-        var script = Documents.text(Chart.FOLDER.resolve("files/fewer-brokers.sh"));
-        var weirlog = """
-                case $2 in
-                list) echo '{"controllers":[]}' ;;
-                cordon) echo '{"replicas":PLACED,"cordoned":true}' >"$CALLS" ;;
-                *) cat "$CALLS" ;;
-                esac""";
-        for (int placedMeanwhile : List.of(0, 1)) {
-            Files.writeString(folder.resolve("calls"), "{\"replicas\":0,\"cordoned\":false}");
-            try (var run = start(
-                    script,
-                    Map.of(
-                            "REPLICAS_BEFORE",
-                            "4",
-                            "REPLICAS",
-                            "3",
-                            "CALLS",
-                            folder.resolve("calls").toString()),
-                    weirlog.replace("PLACED", Integer.toString(placedMeanwhile)))) {
-                assertEquals(placedMeanwhile, run.exitCode(), run::output);
-                assertTrue(run.output().contains("broker 3 keeps"), run::output);
-            }
-        }
     }
 
     @Test

@@ -62,7 +62,6 @@ class ChartSchemasTest {
         schemas.port=7180          | schemas.port is 7180, which is listeners.http.port too
         schemas.port=9092          | schemas.port is 9092, which is kafka.port too
         schemas.external=true      | schemas.external needs schemas.enabled and external.enabled
-        image.tag=0.3.0            | schemas.enabled needs Weirlog 0.4
         config.schemas\\.port=8081 | config.schemas.port is set by the chart
         """)
     void whatMakesNoSenseIsRefused(String value, String named) {

@@ -93,6 +93,29 @@ class ChartSecurityTest {
     }
 
     @Test
+    void withoutValuesClientsLogInAndOnlyNodesReachThePortsForNodes() {
+        var chart = Chart.render();
+        assertTrue(chart.file("weirlog.yaml").contains("auth.mode: \"on\"\n"));
+        assertEquals(
+                "weirlog-admin",
+                Documents.string(volumeOf(brokers(chart), "WEIRLOG_AUTH_ADMIN_TOKEN_FILE"), "secret.secretName"));
+        assertEquals(List.of("7171", "http"), portsForEverybody(chart));
+
+        var listeners = render("kafka.enabled=true config.kafka\\.listeners\\.a\\.port=9095"
+                + " config.kafka\\.listeners\\.b\\.port=off");
+        assertEquals(List.of("7171", "9092", "9095", "http"), portsForEverybody(listeners));
+        assertEquals(List.of(), render("networkPolicy.enabled=false").all("NetworkPolicy"));
+    }
+
+    private static List<String> portsForEverybody(Chart chart) {
+        return Documents.objects(chart.get("NetworkPolicy", "weirlog"), "spec.ingress").stream()
+                .filter(rule -> !rule.has("from"))
+                .flatMap(rule -> Documents.objects(rule, "ports").stream())
+                .map(port -> Documents.string(port, "port"))
+                .toList();
+    }
+
+    @Test
     void prometheusGetsATokenOfItsOwnInItsNamespace() {
         var chart = render(MONITORED + "metrics.serviceMonitor.namespace=monitoring rbac.create=false");
         assertEquals("weirlog-metrics", Documents.string(endpoint(chart), "authorization.credentials.name"));
@@ -125,14 +148,6 @@ class ChartSecurityTest {
         assertEquals(Optional.of("http"), scheme(secured, plain));
         assertEquals(Optional.of("http"), scheme(plain, plain));
         assertEquals(Optional.empty(), scheme(plain, secured));
-
-        // That version refuses variables that it does not know, and has no metrics token.
-        var older = render(ISSUER + MONITORED + "tls.http=true image.tag=0.2.0");
-        for (var name : List.of("WEIRLOG_HTTP_TLS", "WEIRLOG_AUTH_METRICS_TOKEN_FILE", "WEIRLOG_TOKEN_FILE")) {
-            assertFalse(variables(brokers(older)).containsKey(name), name);
-        }
-        assertEquals(Optional.of("http"), scheme(older, older));
-        assertEquals(Optional.empty(), scheme(secured, older));
     }
 
     @ParameterizedTest
@@ -155,12 +170,10 @@ class ChartSecurityTest {
         assertEquals(Optional.of("https"), scheme(mended, mended));
         assertEquals(Optional.of("http"), scheme(mended, chart));
 
-        for (var unable : List.of("image.tag=0.3.0", "image.tag=0.2.0", "auth.enabled=false")) {
-            var plain = production(obstacle + " " + unable);
-            assertFalse(variables(brokers(plain)).containsKey(PLAINTEXT), unable);
-            assertFalse(variables(brokers(plain)).containsKey("WEIRLOG_HTTP_TLS"), unable);
-            assertEquals(Optional.of("http"), scheme(plain, plain));
-        }
+        var plain = production(obstacle + " auth.enabled=false");
+        assertFalse(variables(brokers(plain)).containsKey(PLAINTEXT));
+        assertFalse(variables(brokers(plain)).containsKey("WEIRLOG_HTTP_TLS"));
+        assertEquals(Optional.of("http"), scheme(plain, plain));
     }
 
     @Test
@@ -170,17 +183,15 @@ class ChartSecurityTest {
         assertEquals(Optional.of("https"), scheme(chart, chart));
     }
 
-    /// Pods of the chart's former version accept only the default mark, and share the certificate with the new ones.
     @Test
     void eachReleaseAcceptsOnlyItsOwnMark() {
         var chart = render(ISSUER + "clusterId=orders");
         assertEquals(
-                List.of("urn:weirlog:node:orders", "urn:weirlog:node"),
+                List.of("urn:weirlog:node:orders"),
                 Documents.strings(chart.get("Certificate", "weirlog"), "spec.uris"));
         assertTrue(chart.file("weirlog.yaml").contains("tls.node.identity: \"uri:urn:weirlog:node:orders\"\n"));
 
-        var chosen = render(ISSUER
-                + "clusterId=orders tls.certManager.defaultMark=false config.tls\\.node\\.identity=uri:urn:shop:*");
+        var chosen = render(ISSUER + "clusterId=orders config.tls\\.node\\.identity=uri:urn:shop:*");
         assertEquals(
                 List.of("urn:weirlog:node:orders", "urn:shop:orders"),
                 Documents.strings(chosen.get("Certificate", "weirlog"), "spec.uris"));
@@ -202,7 +213,9 @@ class ChartSecurityTest {
         external.enabled=false                                                      | false
         """)
     void anOpenOutsideAddressCausesAWarning(String values, boolean warns) {
-        assertEquals(warns, Chart.text(values.split(" ", -1)).contains("WARNING: anybody"));
+        assertEquals(
+                warns,
+                Chart.text(("auth.enabled=false " + values).split(" ", -1)).contains("WARNING: anybody"));
     }
 
     @ParameterizedTest
@@ -218,9 +231,10 @@ class ChartSecurityTest {
         external.enabled=true                       | external.mechanisms=SCRAM-SHA-512 | external
         """)
     void aListenerWithoutLoginsCausesTheWarning(String values, String listener, @Nullable String services) {
-        var all = "kafka.enabled=true kafka.external.enabled=true kafka.external.type=NodePort tls.enabled=true"
-                + " tls.existingSecret=mine " + values + " config."
-                + ("kafka.listeners." + listener).replace(".", "\\.");
+        var all =
+                "auth.enabled=false kafka.enabled=true kafka.external.enabled=true kafka.external.type=NodePort tls.enabled=true"
+                        + " tls.existingSecret=mine " + values + " config."
+                        + ("kafka.listeners." + listener).replace(".", "\\.");
         assertEquals(
                 services == null ? List.of() : List.of(services),
                 Documents.matches("WARNING: anybody[^(]*\\(([^)]*)\\)", Chart.text(all.split(" ", -1))));
@@ -267,7 +281,7 @@ class ChartSecurityTest {
     void theValuesOfTheFormerChartMeanTheDefaults() {
         var secrets = "auth.existingSecret=mine ";
         var former = render(ISSUER + MONITORED + secrets
-                + "tls.mode=null tls.http=null tls.authorities=null tls.certManager.defaultMark=null"
+                + "tls.mode=null tls.http=null tls.authorities=null"
                 + " auth.existingMetricsSecret=null metrics.serviceMonitor.clientCertificateSecret=null");
         var today = render(ISSUER + MONITORED + secrets);
         for (var kind : List.of("StatefulSet", "Certificate", "ServiceMonitor", "ConfigMap")) {
@@ -279,11 +293,9 @@ class ChartSecurityTest {
     @CsvSource(delimiter = '|', textBlock = """
         tls.http=true tls.clientAuth=required                    | clientCertificateSecret
         tls.http=true metrics.serviceMonitor.namespace=other     | tls.authorities
-        tls.http=true metrics.plaintext=true image.tag=0.3.0     | metrics.plaintext needs
         tls.http=true metrics.plaintext=true auth.enabled=false  | metrics.plaintext needs
         tls.authorities.secret=a tls.authorities.configMap=b     | not both
         config.tls\\.node\\.identity=cn:node                     | no common name
-        tls.mode=allow image.tag=0.2.0                           | tls.mode
         auth.existingSecret=mine auth.existingMetricsSecret=mine | a token of its own
         """)
     void whatCannotWorkIsRefused(String values, String named) {

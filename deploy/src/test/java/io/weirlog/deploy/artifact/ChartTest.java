@@ -61,12 +61,13 @@ class ChartTest {
                                 + " tls.certManager.extraDnsNames[0]=log.example.org controllers.separate=true",
                         "metrics.serviceMonitor.enabled=true metrics.prometheusRule.enabled=true"
                                 + " metrics.dashboards.enabled=true metrics.dashboards.namespace=monitoring",
-                        "networkPolicy.enabled=true",
+                        "auth.enabled=false networkPolicy.enabled=false",
+                        "auth=null networkPolicy.enabled=null",
                         "networkPolicy.enabled=true networkPolicy.clients[0].podSelector.matchLabels.app=shop"
                                 + " networkPolicy.monitoring[0].namespaceSelector.matchLabels.name=monitoring",
                         "rack.lookup.enabled=true rack.lookup.image=kubectl:1",
                         "rack.lookup.enabled=true rack.lookup.image=kubectl:1 rbac.create=false"
-                                + " serviceAccount.create=false serviceAccount.name=mine",
+                                + " serviceAccount.create=false serviceAccount.name=mine auth.enabled=false",
                         "rack.label=",
                         "rack.lookup.enabled=true updateStrategy.partition=2 maintenance.pods[0]=weirlog-1"
                                 + " config.logging\\.level\\.io\\.weirlog\\.Node=debug",
@@ -123,20 +124,11 @@ class ChartTest {
     }
 
     @Test
-    void theValuesForProductionSwitchProtectionOn() throws Exception {
+    void theValuesForProductionKeepCopiesApart() throws Exception {
         var chart = Chart.renderFile("values-production.yaml");
         for (var document : chart.documents()) {
             Manifests.check(document);
         }
-        var modes = Documents.objects(Chart.container(brokers(chart)), "env").stream()
-                .filter(one -> Documents.string(one, "name").equals("WEIRLOG_AUTH_MODE"))
-                .map(one -> Documents.string(one, "value"))
-                .toList();
-        assertEquals(List.of("on"), modes);
-        var kinds = chart.documents().stream()
-                .map(one -> Documents.string(one, "kind"))
-                .toList();
-        assertTrue(kinds.containsAll(List.of("Secret", "NetworkPolicy")), kinds::toString);
         assertTrue(chart.file("weirlog.yaml").contains("topic.defaults.min.insync.replicas: \"2\""));
         var apart = "affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution";
         assertEquals(1, Documents.objects(Chart.pod(brokers(chart)), apart).size());
@@ -434,8 +426,7 @@ class ChartTest {
     }
 
     @Test
-    void theSafeDefaultsAreSetOnlyOnRequest() {
-        assertFalse(Chart.text().contains("cluster.defaults: "));
-        assertTrue(Chart.text("clusterDefaults=safe").contains("cluster.defaults: safe"));
+    void retiredValuesAreAcceptedAndIgnored() {
+        assertEquals(Chart.render(), Chart.render("clusterDefaults=safe", "tls.certManager.defaultMark=true"));
     }
 }

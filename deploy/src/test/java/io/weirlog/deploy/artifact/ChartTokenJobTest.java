@@ -73,10 +73,9 @@ class ChartTokenJobTest {
         assertNotEquals(Documents.string(job(""), "metadata.name"), Documents.string(job(change), "metadata.name"));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"image.tag=0.3.0", "rbac.create=false"})
-    void theChartDrawsTheTokenIfNoJobCanRun(String obstacle) {
-        assertEquals(64, renderedToken(Chart.text(values(obstacle))).length());
+    @Test
+    void theChartDrawsTheTokenIfNoJobCanRun() {
+        assertEquals(64, renderedToken(Chart.text(values("rbac.create=false"))).length());
     }
 
     @Test
@@ -112,10 +111,10 @@ class ChartTokenJobTest {
 
     /// Helm would delete a token that an earlier revision rendered and the next one omits.
     @Test
-    void theTokenOfAnOlderChartStaysInTheManifestUntilItIsReplaced(@TempDir Path folder) throws IOException {
+    void aTokenWithoutADigestStaysInTheManifestUntilItIsReplaced(@TempDir Path folder) throws IOException {
         var older = new Chart(Documents.yaml("""
                 kind: Secret
-                metadata: {name: weirlog-admin, namespace: streams, labels: {helm.sh/chart: weirlog-0.3.0}}
+                metadata: {name: weirlog-admin, namespace: streams}
                 data: {token: b2xk}
                 """));
         var chart = older.upgrade(folder, "auth.enabled=true").upgrade(folder, "auth.enabled=true");

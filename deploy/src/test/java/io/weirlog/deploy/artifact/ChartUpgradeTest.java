@@ -75,17 +75,18 @@ class ChartUpgradeTest {
         assertEquals("4", Chart.environment(job, "x", "").get("REPLICAS_BEFORE"));
     }
 
-    @Test
-    void podsOfAnOlderChartKeepTheirFiles() throws IOException {
-        var older = Chart.render();
-        var files = older.get("ConfigMap", "weirlog").getAsJsonObject("data");
-        files.keySet().retainAll(List.of("weirlog.yaml", "start.sh", "drain.sh"));
-        files.addProperty("start.sh", "older");
-        var chart = older.upgrade(folder, "config.shards=3").upgrade(folder, "config.shards=4");
-        assertTrue(chart.get("ConfigMap", "weirlog")
-                .getAsJsonObject("data")
-                .entrySet()
-                .containsAll(files.entrySet()));
-        assertTrue(chart.file("weirlog.yaml").contains("shards: \"4\""));
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            auth.enabled=false                             | replicas=3         | auth.enabled,
+            auth.enabled=false                             | auth.mode=observe  | auth.enabled,
+            auth.mode=observe                              | replicas=3         | auth.enabled,
+            networkPolicy.enabled=false                    | auth.enabled=false | networkPolicy.enabled,
+            auth.enabled=false networkPolicy.enabled=false | replicas=3         | auth.enabled and networkPolicy.enabled,
+            """)
+    void aDefaultLocksNoClientOut(String running, String value, String named) throws IOException {
+        var refused = assertThrows(IllegalStateException.class, () -> upgrade(running, value, "check.enabled=false"));
+        assertTrue(String.valueOf(refused.getMessage()).contains("switch on " + named), refused::toString);
+        upgrade(running, running.split(" ", -1));
+        upgrade(running, "auth.enabled=true", "networkPolicy.enabled=true").upgrade(folder);
     }
 }

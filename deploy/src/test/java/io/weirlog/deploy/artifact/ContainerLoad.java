@@ -46,8 +46,18 @@ final class ContainerLoad implements AutoCloseable {
     }
 
     private Run inContainer(String name, String command) {
-        return podman.start("run", "--rm", "--name=" + name, "--network=" + podman.network, "--tmpfs=/tmp", "--read-only",
-                "--env=WEIRLOG_BOOTSTRAP_SERVER=" + BROKERS, "--entrypoint=sh", image, "-c", command);
+        return podman.start(
+                "run",
+                "--rm",
+                "--name=" + name,
+                "--network=" + podman.network,
+                "--tmpfs=/tmp",
+                "--read-only",
+                "--env=WEIRLOG_BOOTSTRAP_SERVER=" + BROKERS,
+                "--entrypoint=sh",
+                image,
+                "-c",
+                command);
     }
 
     /// Writes 200 a second, until `/tmp/stop` exists. The keys spread them, so each fault meets a busy leader.

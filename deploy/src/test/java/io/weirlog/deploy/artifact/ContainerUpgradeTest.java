@@ -92,6 +92,7 @@ class ContainerUpgradeTest {
     }
 
     private void assertLevel(int level) throws InterruptedException {
-        assertEquals(Integer.toString(level), Documents.match("\"feature_level\":(\\d+)", weirlog("cluster info -o json")));
+        assertEquals(
+                Integer.toString(level), Documents.match("\"feature_level\":(\\d+)", weirlog("cluster info -o json")));
     }
 }

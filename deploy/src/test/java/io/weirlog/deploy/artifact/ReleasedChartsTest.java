@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Released;
@@ -18,13 +20,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/// Today's chart renders the Helm commands and values files of every release. The release's own chart is the oracle:
-/// its objects remain, their immutable fields are equal, and a repeatable rendering stays repeatable.
+/// Today's chart renders the Helm commands and values files of the latest release. That release's own chart is the
+/// oracle: its objects remain, their immutable fields are equal, and a repeatable rendering stays repeatable.
 @Tag("long")
 @Tag("side-by-side")
 @Needs(Tool.RELEASED_VERSION)
@@ -32,88 +38,85 @@ class ReleasedChartsTest {
     private static final String MONITORED = "-f values-production.yaml --set metrics.serviceMonitor.enabled=true"
             + " --set tls.enabled=true --set tls.existingSecret=tls";
     private static final String OWN_ADMIN = " --set auth.enabled=true --set auth.existingSecret=mine";
-    private static final String CERTIFIED = " --set tls.clientAuth=required";
-    private static final String CANARY = "--set canary.enabled=true --set networkPolicy.enabled=true"
+    /// With logins, which are the default now, a canary needs a token.
+    private static final String CANARY = "--set canary.enabled=true --set auth.enabled=false"
             + " --set metrics.serviceMonitor.enabled=true --set tls.enabled=true --set tls.existingSecret=tls";
-    private static final String ELSEWHERE = " --set metrics.serviceMonitor.namespace=monitoring";
 
-    /// The manuals describe these combinations in prose.
-    private static final Map<String, List<String>> COMBINATIONS = Map.of(
-            "0.2.0",
-            List.of(
-                    MONITORED,
-                    MONITORED + CERTIFIED,
-                    MONITORED + ELSEWHERE,
-                    OWN_ADMIN,
-                    MONITORED + OWN_ADMIN + ELSEWHERE,
-                    MONITORED + CERTIFIED + " --set auth.enabled=false",
-                    MONITORED + CERTIFIED + OWN_ADMIN + " --set image.tag=0.2.0"),
-            "0.3.0",
-            List.of(
-                    MONITORED,
-                    MONITORED + OWN_ADMIN + " --set image.tag=0.3.0",
-                    MONITORED + OWN_ADMIN + " --set auth.existingMetricsSecret=scrape",
-                    MONITORED + CERTIFIED + " --set metrics.serviceMonitor.clientCertificateSecret=client",
-                    MONITORED + ELSEWHERE + " --set tls.authorities.configMap=roots"),
-            "0.4.0",
-            List.of(
-                    MONITORED,
-                    MONITORED + ELSEWHERE,
-                    MONITORED + OWN_ADMIN + " --set image.tag=0.4.0",
-                    MONITORED + " --set tls.http=true --set metrics.plaintext=true",
-                    MONITORED + " --set schemas.enabled=true --set kafka.enabled=true",
-                    CANARY,
-                    "--set auth.enabled=true --set rbac.create=false",
-                    "--set check.enabled=false"),
-            "0.5.0",
-            List.of(
-                    MONITORED + " --set clusterDefaults=safe",
-                    MONITORED + OWN_ADMIN + " --set image.tag=0.5.0",
-                    MONITORED + " --set schemas.enabled=true --set kafka.enabled=true",
-                    CANARY + " --set clusterDefaults=safe",
-                    "--set podLabels.team=streams --set hooks.podLabels.team=jobs"));
+    /// The manual describes these combinations in prose.
+    private static final List<String> COMBINATIONS = List.of(
+            MONITORED + " --set clusterDefaults=safe",
+            MONITORED + " --set metrics.serviceMonitor.namespace=monitoring",
+            MONITORED + " --set tls.clientAuth=required --set auth.enabled=false",
+            MONITORED + " --set tls.http=true --set metrics.plaintext=true",
+            MONITORED + " --set schemas.enabled=true --set kafka.enabled=true",
+            MONITORED + OWN_ADMIN + " --set image.tag=" + Released.LATEST.version(),
+            CANARY + " --set networkPolicy.enabled=true",
+            "--set auth.enabled=true --set rbac.create=false",
+            "--set check.enabled=false",
+            "--set podLabels.team=streams --set hooks.podLabels.team=jobs");
 
     @TempDir
     private Path folder;
 
+    /// The chart has links to other folders of `deploy`.
+    private Path chartOf(Released release) throws Exception {
+        var files = Files.createDirectory(folder.resolve(release.version()));
+        return Chart.copy(release.extract("deploy", files).resolve("helm/weirlog"), files.resolve("chart"), Map.of());
+    }
+
+    /// `--reuse-values` puts the release's defaults in the place of today's.
+    private Path reusing(Path released) throws IOException {
+        var chart = Chart.copy(folder.resolve("reusing"), Map.of());
+        Files.copy(released.resolve("values.yaml"), chart.resolve("values.yaml"), StandardCopyOption.REPLACE_EXISTING);
+        return chart;
+    }
+
     @TestFactory
     List<DynamicTest> releasedCommandsStillRender() throws Exception {
         var today = Chart.copy(folder.resolve("today"), Map.of());
-        var tests = new ArrayList<DynamicTest>();
-        for (var release : Released.values()) {
-            var files = Files.createDirectory(folder.resolve(release.version()));
-            // The chart has links to other folders of `deploy`.
-            var released = Chart.copy(
-                    release.extract("deploy", files).resolve("helm/weirlog"), files.resolve("released"), Map.of());
-            // `--reuse-values` puts the release's defaults in the place of today's.
-            var reusing = Chart.copy(files.resolve("reusing"), Map.of());
-            Files.copy(
-                    released.resolve("values.yaml"),
-                    reusing.resolve("values.yaml"),
-                    StandardCopyOption.REPLACE_EXISTING);
-            var page = (release.compareTo(Released.V0_5_0) < 0 ? "docs" : "docs/guides") + "/kubernetes.md";
-            var commands = documented(release.extract(page, files), released);
-            commands.addAll(COMBINATIONS.getOrDefault(release.version(), List.of()));
-            for (var command : commands) {
-                var name = release.version() + ": " + command;
-                tests.add(dynamicTest(name, () -> {
+        var released = chartOf(Released.LATEST);
+        var reusing = reusing(released);
+        var commands = documented(Released.LATEST.extract("docs/guides/kubernetes.md", folder), released);
+        commands.addAll(COMBINATIONS);
+        return commands.stream()
+                .map(command -> dynamicTest("helm " + command, () -> {
                     var before = Twice.render(released, released, command);
-                    compare(before, Twice.render(today, today, command), name);
-                    compare(before, Twice.render(reusing, released, command), name + ", with reused values");
-                }));
-            }
-            tests.add(dynamicTest(release.version() + ": adding a canary and a mirror to reused values", () -> {
-                var mirror = " --set mirror.from=east:7171 --set mirror.existingSecret=logins";
-                var objects = Twice.render(reusing, released, CANARY + mirror).first();
-                objects.values().forEach(Manifests::check);
-                assertEquals(
-                        2,
-                        objects.keySet().stream()
-                                .filter(name -> name.startsWith("Deployment "))
-                                .count());
-            }));
+                    compare(before, Twice.render(today, today, command), command);
+                    var reused = Twice.render(reusing, released, command);
+                    compare(before, reused, command + ", with reused values");
+                    assertEquals(before.first().keySet(), reused.first().keySet(), "no login or policy is added");
+                }))
+                .toList();
+    }
+
+    /// A release that was always upgraded with `--reuse-values` still has the defaults of its first chart.
+    @ParameterizedTest
+    @EnumSource
+    void theDefaultsOfEveryChartAreAccepted(Released release) throws Exception {
+        var released = chartOf(release);
+        var mirror = " --set mirror.from=east:7171 --set mirror.existingSecret=logins";
+        var objects = Twice.render(reusing(released), released, CANARY + mirror).first();
+        objects.values().forEach(Manifests::check);
+        assertEquals(
+                2,
+                objects.keySet().stream()
+                        .filter(name -> name.startsWith("Deployment "))
+                        .count());
+    }
+
+    @Test
+    void theSchemaAcceptsAllThatItAccepted() throws Exception {
+        var released = Documents.json(chartOf(Released.LATEST).resolve("values.schema.json"));
+        assertAccepts(released, Documents.json(Chart.FOLDER.resolve("values.schema.json")), "");
+    }
+
+    /// A rule is the same, or has become a list that contains it.
+    private static void assertAccepts(JsonElement before, @Nullable JsonElement now, String path) {
+        if (before instanceof JsonObject rules && now instanceof JsonObject kept) {
+            rules.asMap().forEach((name, rule) -> assertAccepts(rule, kept.get(name), path + "/" + name));
+        } else if (!path.endsWith("/description")) {
+            assertTrue(before.equals(now) || (now instanceof JsonArray any && any.contains(before)), path);
         }
-        return tests;
     }
 
     /// Returns the options of each command on the page, and `-f` for each block and each file of values.
@@ -136,18 +139,12 @@ class ReleasedChartsTest {
 
     private static void compare(Twice before, Twice now, String command) {
         now.first().values().forEach(Manifests::check);
-        before.first().forEach((name, rendered) -> {
-            var object = rendered.deepCopy();
+        before.first().forEach((name, object) -> {
             var successor = now.first().get(name);
             if (successor == null) {
                 throw new AssertionError(command + " no longer renders " + name);
             }
             if (name.startsWith("StatefulSet ")) {
-                // Kubernetes adds these two fields to the claims of older charts.
-                for (var claim : Documents.objects(object, "spec.volumeClaimTemplates")) {
-                    claim.addProperty("apiVersion", "v1");
-                    claim.addProperty("kind", "PersistentVolumeClaim");
-                }
                 for (var field :
                         List.of("replicas", "selector", "serviceName", "podManagementPolicy", "volumeClaimTemplates")) {
                     assertEquals(

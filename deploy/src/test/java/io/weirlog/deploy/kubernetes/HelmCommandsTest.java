@@ -3,14 +3,10 @@ package io.weirlog.deploy.kubernetes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.deploy.Needs;
-import io.weirlog.deploy.Released;
 import io.weirlog.deploy.Tool;
-import io.weirlog.deploy.artifact.BuiltImage;
-import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,7 +15,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Needs(Tool.KUBERNETES)
 class HelmCommandsTest extends OnKubernetes {
     private static final String SINGLE = " --set replicas=1,controllers.replicas=1";
-    private static final String LOGINS = " --set auth.enabled=true";
 
     @BeforeEach
     void useAnEmptyNamespace() throws InterruptedException {
@@ -29,39 +24,28 @@ class HelmCommandsTest extends OnKubernetes {
 
     @Test
     void anInstallationWithoutHooksGetsATokenThatLasts() throws Exception {
-        release.install("--no-hooks" + SINGLE + LOGINS);
+        release.install("--no-hooks" + SINGLE);
         var token = release.token();
         release.upgrade("--force");
         release.upgrade("--install --atomic --wait-for-jobs");
         release.apply("helm rollback weirlog 1");
         release.sh("helm uninstall weirlog; kubectl wait --for=delete pod/weirlog-0 --timeout=5m");
-        release.install(SINGLE + LOGINS);
+        release.install(SINGLE);
         assertEquals(token, release.token());
         assertTokensArrive();
     }
 
     @Test
     void loginsAreSwitchedOnWithoutHooks() throws Exception {
-        release.install(SINGLE);
-        release.upgrade("--no-hooks" + LOGINS);
-        assertTokensArrive();
-    }
-
-    @Test
-    @Needs(Tool.RELEASED_VERSION)
-    void aChartWithoutAMetricsTokenIsUpgradedWithoutHooks(@TempDir Path folder) throws Exception {
-        var older = Released.V0_2_0.extract("deploy", folder).resolve("helm/weirlog");
-        release.install(older.toString(), SINGLE + LOGINS + BuiltImage.NAME.replace("weirlog:", " --set image.tag="));
-        var token = release.token();
-        release.upgrade("--no-hooks");
-        assertEquals(token, release.token());
+        release.install(SINGLE + ",auth.enabled=false");
+        release.upgrade("--no-hooks --set auth.enabled=true");
         assertTokensArrive();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "--no-hooks", "--dry-run=server"})
     void renderedManifestsAreAppliedTwice(String option) throws Exception {
-        var render = "helm template weirlog '" + release.chart + "' " + Release.SMALL + SINGLE + LOGINS + " " + option;
+        var render = "helm template weirlog '" + release.chart + "' " + Release.SMALL + SINGLE + " " + option;
         release.apply(render + " | kubectl apply -f -");
         var token = release.token();
         release.apply(render + " --set config.shards=2 | kubectl apply -f -");

@@ -17,7 +17,7 @@ class HelmFourTest extends OnKubernetes {
     void aReleaseIsChangedUnderAQuotaOnProcessors() throws Exception {
         release.sh("kubectl create quota processors --hard=limits.cpu=8");
         release.apply(HELM_4 + "helm install weirlog '" + release.chart + "' " + Release.SMALL
-                + " --set replicas=1,controllers.replicas=1,auth.enabled=true,resources.limits.cpu=2");
+                + " --set replicas=1,controllers.replicas=1,resources.limits.cpu=2");
         var token = release.token();
         release.weirlog("topic create orders");
 

@@ -42,7 +42,7 @@ class HelmNamesakeTest extends OnKubernetes {
     void install() throws Exception {
         remote = new Release(kubernetes, release.chart);
         for (var one : List.of(remote, release)) {
-            one.install("--set replicas=1,controllers.replicas=1,clusterId=default-weirlog");
+            one.install("--set replicas=1,controllers.replicas=1,clusterId=default-weirlog,auth.enabled=false");
             one.weirlog("topic create orders -p 1");
         }
     }

@@ -1,7 +1,6 @@
 package io.weirlog.deploy.kubernetes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -42,10 +41,8 @@ class HelmProductionTest extends OnKubernetes {
     void withThreeZonesAndAnArchiveTheyPassTheChecklist() throws Exception {
         assumeTrue(kubernetes.isDisposable(), "it would label the machines of a cluster that is not its own");
         var checklist = "kubectl exec weirlog-0 -- weirlog cluster health --production";
-        assertContains(release.refused(checklist), "fail     racks", "fail     backup");
+        assertContains(release.refused(checklist), "fail     racks");
 
-        release.weirlog("topic alter load-grpc -c remote.storage.enable=true");
-        release.weirlog("topic alter load-kafka -c remote.storage.enable=true");
         var label = "kubectl label nodes --all --overwrite topology.kubernetes.io/zone=zone-";
         try {
             for (var pod = 1; pod < 3; pod++) {
@@ -55,12 +52,6 @@ class HelmProductionTest extends OnKubernetes {
             release.sh(label + "a");
         }
         release.await(checklist);
-    }
-
-    @Test
-    void anAcknowledgementMeansTwoCopies() throws Exception {
-        var topic = release.weirlog("topic describe load-grpc");
-        assertTrue(topic.matches("(?s).*min\\.insync\\.replicas\\W+2\\b.*"), topic);
     }
 
     @Test

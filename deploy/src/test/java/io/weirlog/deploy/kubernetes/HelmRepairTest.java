@@ -50,8 +50,6 @@ class HelmRepairTest extends OnKubernetes {
     @Test
     @Order(3)
     void theArchiveBringsTheClusterBack() throws Exception {
-        release.weirlog("topic alter load-grpc -c remote.storage.enable=true");
-        release.weirlog("topic alter load-kafka -c remote.storage.enable=true");
         load.pause();
         release.weirlog("archive flush");
         loseVolumes("{0,1,2}");

@@ -82,7 +82,8 @@ class HelmValuesTest extends OnKubernetes {
     @Test
     void anOpenDoorToTheOutsideIsWarnedOf() throws Exception {
         // The dry run opens nothing, even in a cluster that has load balancers.
-        var output = release.sh(release.upgradeCommand("--set external.enabled=true --dry-run=server"));
+        var output =
+                release.sh(release.upgradeCommand("--set external.enabled=true,auth.enabled=false --dry-run=server"));
         assertContains(output.substring(output.lastIndexOf("NOTES:")), "WARNING", "external.allowAnyone");
     }
 

@@ -6,7 +6,6 @@ import io.weirlog.deploy.Released;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.artifact.BuiltImage;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,15 +72,7 @@ final class Kubernetes {
 
     void loadImage(Released released) throws InterruptedException {
         if (keeper != null) {
-            var files = released.files();
-            var archive = files.resolve("deploy/target/image/weirlog-" + released.version() + ".oci.tar");
-            if (!Files.exists(archive)) {
-                try (var build = Run.of(
-                        new ProcessBuilder(files.resolve("deploy/image/build").toString()))) {
-                    build.success(COMMAND_SECONDS);
-                }
-            }
-            load(archive);
+            load(BuiltImage.archiveOf(released));
         }
     }
 

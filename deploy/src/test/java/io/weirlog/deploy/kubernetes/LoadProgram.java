@@ -45,9 +45,7 @@ public final class LoadProgram {
     private static final Duration DEADLINE = Duration.ofMinutes(2);
 
     private final Map<String, Object> kafkaSettings = kafkaSettings();
-    private final WeirlogClient client =
-            (Files.exists(ADMIN_TOKEN) ? builder().login(USER, PASSWORD.toCharArray()) : builder()).build();
-    private final Producer grpc = client.producer();
+    private final Producer grpc = connect().producer();
     private final KafkaProducer<String, String> kafka =
             new KafkaProducer<>(kafkaSettings, new StringSerializer(), new StringSerializer());
     private int rounds;
@@ -67,6 +65,10 @@ public final class LoadProgram {
     private static WeirlogClient.Builder builder() {
         var builder = WeirlogClient.builder().bootstrap("weirlog:7171").requestTimeout(DEADLINE);
         return Files.exists(AUTHORITY) ? builder.tls(TlsOptions.trusting(AUTHORITY)) : builder;
+    }
+
+    private static WeirlogClient connect() {
+        return (Files.exists(ADMIN_TOKEN) ? builder().login(USER, PASSWORD.toCharArray()) : builder()).build();
     }
 
     /// The load has a user of its own, because tests replace the super user's token.
@@ -151,10 +153,14 @@ public final class LoadProgram {
         roundNanosMax = rounds++ == 0 ? 0 : Math.max(roundNanosMax, System.nanoTime() - begunNanos);
     }
 
+    /// Connects anew, as clients must after a restore.
     private void readOverGrpc() {
         var read = new int[PARTITIONS];
-        try (var consumer = client.consumer(
-                ConsumerOptions.builder().topic(GRPC).start(StartAt.earliest()).build())) {
+        try (var client = connect();
+                var consumer = client.consumer(ConsumerOptions.builder()
+                        .topic(GRPC)
+                        .start(StartAt.earliest())
+                        .build())) {
             pollToEnd(
                     GRPC,
                     read,

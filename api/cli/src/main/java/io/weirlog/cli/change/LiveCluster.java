@@ -49,7 +49,8 @@ record LiveCluster(
                                 one.id().value(),
                                 !one.fenced() && !one.draining(),
                                 one.replicas(),
-                                directories.getOrDefault(one.id(), 0L), one.featureLevelMax()))
+                                directories.getOrDefault(one.id(), 0L),
+                                one.featureLevelMax()))
                         .toList(),
                 quorum.controllers().stream()
                         .filter(one -> !one.joining())

@@ -110,7 +110,8 @@ class ChangeRulesTest {
     @ParameterizedTest
     @CsvSource({"5, ''", "6, 'PERMANENT only consecutive releases .*: 0, 1, 2. .*'"})
     void aRollingUpgradeSkipsNoRelease(int level, String verdict) {
-        var change = new Change(Set.of(), Set.of(), Optional.empty(), List.of(ids("3210")), level, Optional.empty(), Map.of());
+        var change = new Change(
+                Set.of(), Set.of(), Optional.empty(), List.of(ids("3210")), level, Optional.empty(), Map.of());
         assertVerdict(verdict, change, cluster("012", "012", 2, "3"));
     }
 
