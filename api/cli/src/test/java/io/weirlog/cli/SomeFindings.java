@@ -247,6 +247,7 @@ final class SomeFindings {
                 new QueueFinding.GoneJobs(name, 2),
                 new QueueFinding.DeletedLetters(name, 2),
                 new QueueFinding.Forbidden(name, partition.topic(), 2),
+                new QueueFinding.Holds(name, name, Duration.ofDays(8), Optional.of("a disk of broker 1")),
                 new QueueFinding.RetentionHeld(name, partition, 5, 1),
                 new QueueFinding.NoCoordinator(name, "loading"));
     }

@@ -376,7 +376,16 @@ public final class Admin {
     /// @param dryRun only checks whether the upgrade is possible
     /// @throws WeirlogException `INVALID_REQUEST` that names the nodes or partitions in its way
     public FeatureUpgrade upgradeCluster(OptionalInt featureLevel, boolean dryRun) {
-        var request = UpgradeClusterRequest.newBuilder().setDryRun(dryRun).setRequestId(ToProto.newRequestId());
+        return upgradeCluster(featureLevel, dryRun, Map.of());
+    }
+
+    /// @param queueHolds whether each named queue gets its hold at level 7. The others get theirs, but the upgrade is
+    ///     refused unless it names each queue whose oldest job is past half of its topic's retention
+    public FeatureUpgrade upgradeCluster(OptionalInt featureLevel, boolean dryRun, Map<String, Boolean> queueHolds) {
+        var request = UpgradeClusterRequest.newBuilder()
+                .setDryRun(dryRun)
+                .setRequestId(ToProto.newRequestId())
+                .putAllQueueHolds(queueHolds);
         featureLevel.ifPresent(request::setFeatureLevel);
         var answer = calls.call(ClusterServiceGrpc.getUpgradeClusterMethod(), request.build(), timeout);
         metadata.saw(answer.getMetadataIndex());
@@ -386,12 +395,15 @@ public final class Admin {
     /// Returns the feature levels above the cluster's that the responding node knows, in ascending order. Other nodes
     /// may not support them yet.
     public List<FeatureLevel> newerFeatureLevels() {
-        return checkUpgrade(OptionalInt.empty()).newer();
+        return checkUpgrade(OptionalInt.empty(), Map.of()).newer();
     }
 
     /// Returns what [#upgradeCluster] would do, or why it would be refused. It changes nothing.
-    public UpgradeCheck checkUpgrade(OptionalInt featureLevel) {
-        var request = UpgradeClusterRequest.newBuilder().setDryRun(true).setWithRefusals(true);
+    public UpgradeCheck checkUpgrade(OptionalInt featureLevel, Map<String, Boolean> queueHolds) {
+        var request = UpgradeClusterRequest.newBuilder()
+                .setDryRun(true)
+                .setWithRefusals(true)
+                .putAllQueueHolds(queueHolds);
         featureLevel.ifPresent(request::setFeatureLevel);
         var answer = calls.call(ClusterServiceGrpc.getUpgradeClusterMethod(), request.build(), timeout);
         return new UpgradeCheck(

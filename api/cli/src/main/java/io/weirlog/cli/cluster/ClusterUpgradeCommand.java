@@ -5,7 +5,11 @@ import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.client.FeatureUpgrade;
+import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -28,17 +32,31 @@ final class ClusterUpgradeCommand extends ClientCommand {
     @Option(names = "--dry-run", description = "Only check whether the upgrade is possible, and list what it changes.")
     private boolean dryRun;
 
+    @Option(
+            names = "--hold",
+            paramLabel = "QUEUE",
+            description = "Let this queue hold its topics, although its oldest job is past half of their retention; may"
+                    + " be repeated.")
+    private Set<String> holding = new TreeSet<>();
+
+    @Option(
+            names = "--no-hold",
+            paramLabel = "QUEUE",
+            description = "Give this queue no hold, so that its jobs still expire; may be repeated.")
+    private Set<String> notHolding = new TreeSet<>();
+
     @Override
     public Integer call() throws CommandFailed {
         var wanted = level == 0 ? OptionalInt.empty() : OptionalInt.of(level);
+        var holds = queueHolds();
         try (var client = bootstrap.client()) {
-            var plan = UpgradePlan.of(client.admin(), wanted);
+            var plan = UpgradePlan.of(client.admin(), wanted, holds);
             if (!plan.check().refusals().isEmpty()) {
                 streams().err().print(plan.text());
                 throw new CommandFailed(String.join("; ", plan.check().refusals()));
             }
             var possible = plan.check().upgrade();
-            if (dryRun || possible.level() == possible.before()) {
+            if (dryRun || (possible.level() == possible.before() && notHolding.isEmpty())) {
                 print(plan, plan.text(), possible);
                 return ExitCode.OK;
             }
@@ -50,9 +68,20 @@ final class ClusterUpgradeCommand extends ClientCommand {
                     "raise the feature level from %d to %d? Older versions can then no longer join"
                             .formatted(possible.before(), possible.level()),
                     "changed");
-            print(plan, "", client.admin().upgradeCluster(OptionalInt.of(possible.level()), false));
+            print(plan, "", client.admin().upgradeCluster(OptionalInt.of(possible.level()), false, holds));
         }
         return ExitCode.OK;
+    }
+
+    private Map<String, Boolean> queueHolds() throws CommandFailed {
+        var holds = new TreeMap<String, Boolean>();
+        holding.forEach(queue -> holds.put(queue, true));
+        for (var queue : notHolding) {
+            if (holds.put(queue, false) != null) {
+                throw new CommandFailed("give queue " + queue + " either --hold or --no-hold");
+            }
+        }
+        return holds;
     }
 
     private void print(UpgradePlan plan, String before, FeatureUpgrade upgrade) {

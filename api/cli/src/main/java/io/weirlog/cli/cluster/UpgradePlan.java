@@ -7,6 +7,7 @@ import io.weirlog.client.Admin;
 import io.weirlog.client.NodeDescription;
 import io.weirlog.client.UpgradeCheck;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 
 /// The facts that an operator needs before raising the feature level.
@@ -19,8 +20,8 @@ record UpgradePlan(UpgradeCheck check, List<NodeDescription> nodes) {
             .jsonOnly("feature_level_max", NodeDescription::featureLevelMax);
 
     /// @param wanted the target level, or empty for the highest that all nodes support
-    static UpgradePlan of(Admin admin, OptionalInt wanted) {
-        return new UpgradePlan(admin.checkUpgrade(wanted), admin.describeNodes());
+    static UpgradePlan of(Admin admin, OptionalInt wanted, Map<String, Boolean> queueHolds) {
+        return new UpgradePlan(admin.checkUpgrade(wanted, queueHolds), admin.describeNodes());
     }
 
     /// Lists the nodes, the upgrade's changes and the nodes that block it. Returns an empty string if no node supports

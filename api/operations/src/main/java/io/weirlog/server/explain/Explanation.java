@@ -92,6 +92,12 @@ public record Explanation(String summary, List<Root> roots, int leftOut) {
                 .toList();
     }
 
+    /// Returns this explanation with further findings, which come last.
+    public Explanation with(List<? extends Finding> more) {
+        var added = more.stream().map(one -> root(one, List.of()));
+        return new Explanation(summary, Stream.concat(roots.stream(), added).toList(), leftOut);
+    }
+
     /// Returns each cause, followed by its consequences.
     public List<Finding> findings() {
         return flat(roots);

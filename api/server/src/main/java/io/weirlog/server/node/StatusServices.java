@@ -17,6 +17,7 @@ import io.weirlog.server.grpc.admin.RecoveryApi;
 import io.weirlog.server.grpc.queue.QueueApi;
 import io.weirlog.server.health.ClusterStateCollector;
 import io.weirlog.server.health.FlappingReplicas;
+import io.weirlog.server.health.HoldChecks;
 import io.weirlog.server.health.SeparateClusters;
 import io.weirlog.server.memory.Pool;
 import io.weirlog.server.metrics.TopicRates;
@@ -109,21 +110,30 @@ final class StatusServices implements BrokerPart {
         var queues = coordinators.queues.api(
                 new QueueApi.Delays(coordinators.movers.puts()::put, observations::delayedCensus));
         var ports = OpenPorts.notices(broker.config);
+        var holds = new HoldChecks(coordinators.queues.queues(), collector);
         var cluster = new ClusterApi(
                 broker.facts,
                 metadata.requests(),
                 collector,
                 () -> queues.notices()
-                        .thenApply(more ->
-                                Stream.concat(ports.stream(), more.stream()).toList()),
+                        .thenCombine(
+                                holds.notices(),
+                                (some, more) -> Stream.of(ports, some, more)
+                                        .flatMap(List::stream)
+                                        .toList()),
                 observations,
                 broker.executor);
         var explain = new ExplainApi(
-                collector, coordinators.groups.api(), coordinators.transactionApi, queues, broker.access.fixed());
+                collector,
+                coordinators.groups.api(),
+                coordinators.transactionApi,
+                queues,
+                holds,
+                broker.access.fixed());
         var recovery = new RecoveryApi(broker.topics, reports, metadata.requests(), broker.executor);
         forClients = List.of(
                 queues.definition(),
-                cluster.definition(watches(broker), metadata.liveConfig()),
+                cluster.definition(watches(broker), metadata.liveConfig(), coordinators.queues.queues()),
                 explain.definition(),
                 quorum.definition(),
                 recovery.definition());

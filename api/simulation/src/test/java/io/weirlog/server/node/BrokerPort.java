@@ -25,6 +25,8 @@ import io.weirlog.server.security.TokenFiles;
 import io.weirlog.server.status.NodeApi;
 import io.weirlog.server.transaction.LocalMarkers;
 import io.weirlog.server.transaction.LocalTransactions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +79,11 @@ public final class BrokerPort {
         forClients = services.forClients().services().stream()
                 .map(service -> ServerInterceptors.intercept(service, RequestOrigin.reading()))
                 .toList();
+        try {
+            services.forClients().opened().accept(devices.connect(forClients, executor, services.context.resources));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         forNodes = Stream.concat(
                         services.forNodes().stream(),
                         Stream.of(node.definition(), metadata.settings().definition()))

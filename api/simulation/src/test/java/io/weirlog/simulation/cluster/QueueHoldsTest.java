@@ -3,11 +3,17 @@ package io.weirlog.simulation.cluster;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.client.WeirlogException;
 import io.weirlog.log.fault.FaultyStore;
+import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.config.StorageKeys;
+import io.weirlog.server.fixture.HistoryProposal;
 import io.weirlog.server.fixture.SomeRequests;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.simulation.VirtualCluster;
@@ -15,12 +21,15 @@ import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.CreateQueueRequest;
+import io.weirlog.v1.ExplainRequest;
+import io.weirlog.v1.FindingKind;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.QueueSettings;
 import io.weirlog.v1.QueueTopic;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -157,6 +166,91 @@ class QueueHoldsTest {
         node.write("mail", 0, 0, 5);
         cluster.runFor(EXPIRY);
         assertEquals(0, start(node, "mail"));
+    }
+
+    @Test
+    void healthAndExplainNameAHoldThatFillsAQuotaOrADisk() {
+        var cluster =
+                new VirtualCluster(1, 1).with(StorageKeys.DISK_RESERVE, "1MiB").startAll();
+        var node = cluster.node(1);
+        node.create("mail", 1, BRIEF);
+        var queue = queue(node, "mail");
+        node.write("mail", 0, 0, 100);
+        assertEquals(List.of(), holdNotices(node));
+        cluster.runFor(Duration.ofSeconds(15));
+        awaitNotice(node, "queue mail holds topic mail beyond its retention");
+
+        cluster.reportFreeBytes(1, () -> 1 << 10);
+        awaitNotice(node, "queue mail holds topic mail, which fills a disk of broker 1");
+        node.limitStoredBytes("mail", 100);
+        awaitNotice(node, "queue mail holds topic mail, which fills the quota of topics mail");
+        assertTrue(queue.findings().contains(FindingKind.FINDING_KIND_QUEUE_HOLDS_RECORDS));
+        var topic = node.explain(ExplainRequest.newBuilder().setTopic("mail")).toString();
+        assertTrue(topic.contains("FINDING_KIND_QUEUE_HOLDS_RECORDS"), topic);
+
+        queue.settle(JobOutcome.JOB_OUTCOME_DONE, queue.take(100));
+        assertEquals(List.of(), holdNotices(node));
+    }
+
+    @Test
+    void theRaiseGivesHoldsAndAsksAboutQueuesThatLookAbandoned() {
+        var cluster = new VirtualCluster(1, 1).withFeatureLevel(6).startAll();
+        var node = cluster.node(1);
+        var topics = List.of("busy", "dropped", "kept");
+        topics.forEach(topic -> node.create(topic, 1, Map.of("retention.ms", "120000")));
+        topics.forEach(topic -> queue(node, topic));
+        List.of("dropped", "kept").forEach(topic -> node.write(topic, 0, 0, 5));
+        cluster.runFor(Duration.ofSeconds(70));
+        node.write("busy", 0, 0, 5);
+        assertFalse(new TestQueue(node.channel, "busy").describe().getSettings().hasHold());
+
+        var admin = node.client().admin();
+        var check = admin.checkUpgrade(OptionalInt.empty(), Map.of("typo", false));
+        assertTrue(check.notes().toString().contains("against retention: busy, dropped, kept"), check::toString);
+        assertLinesMatch(
+                List.of("there is no queue .typo.", "queue dropped has a job .*", "queue kept has a job .*"),
+                check.refusals());
+        assertThrows(
+                WeirlogException.class, () -> admin.upgradeCluster(OptionalInt.empty(), false, Map.of("kept", true)));
+        assertEquals(6, node.image().featureLevel());
+
+        admin.upgradeCluster(OptionalInt.empty(), false, Map.of("kept", true, "dropped", false));
+        cluster.runFor(EXPIRY.plus(EXPIRY));
+        assertEquals(
+                List.of(0L, 5L, 0L),
+                topics.stream().map(topic -> start(node, topic)).toList());
+    }
+
+    @Test
+    void aRaiseThatIsKilledAfterItsCommitHoldsAllAndCanBeRepeated() {
+        var cluster = new VirtualCluster(1, 1).withFeatureLevel(6).startAll();
+        var node = cluster.node(1);
+        node.create("mail", 1, Map.of("retention.ms", "60000"));
+        queue(node, "mail");
+        node.write("mail", 0, 0, 5);
+        HistoryProposal.send(
+                node.internalChannel(),
+                node.peerCaller(),
+                new MetadataCommand.FinalizeFeatureLevel(Uuids.newRequestId(), 7));
+        cluster.crash(1);
+        cluster.startAll().runFor(EXPIRY);
+        assertEquals(0, start(cluster.node(1), "mail"));
+
+        cluster.node(1).client().admin().upgradeCluster(OptionalInt.empty(), false, Map.of("mail", false));
+        cluster.runFor(EXPIRY);
+        assertEquals(5, start(cluster.node(1), "mail"));
+    }
+
+    private static void awaitNotice(VirtualNode node, String part) {
+        await(
+                () -> holdNotices(node).toString(),
+                () -> holdNotices(node).toString().contains(part));
+    }
+
+    private static List<String> holdNotices(VirtualNode node) {
+        return node.client().admin().health().notices().stream()
+                .filter(notice -> notice.contains(" holds topic "))
+                .toList();
     }
 
     private static QueueSettings.Builder noHold() {

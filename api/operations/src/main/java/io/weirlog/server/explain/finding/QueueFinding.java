@@ -1,6 +1,7 @@
 package io.weirlog.server.explain.finding;
 
 import io.weirlog.v1.LetterObstacle;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -54,6 +55,12 @@ public sealed interface QueueFinding extends Finding {
     /// @param others the number of further partitions with earlier records
     public record RetentionHeld(String queue, PartitionName partition, long began, int others)
             implements QueueFinding {}
+
+    /// The queue's hold keeps records that would otherwise be deleted.
+    ///
+    /// @param age that of the oldest unfinished job
+    /// @param filled names the disk or the quota that has no room, if there is one
+    public record Holds(String queue, String topic, Duration age, Optional<String> filled) implements QueueFinding {}
 
     record NoCoordinator(String queue, String message) implements QueueFinding {}
 }

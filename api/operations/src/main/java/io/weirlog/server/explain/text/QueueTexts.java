@@ -41,6 +41,7 @@ public final class QueueTexts {
             case QueueFinding.GoneJobs gone -> words.gone(gone);
             case QueueFinding.Forbidden forbidden -> words.forbidden(forbidden);
             case QueueFinding.RetentionHeld held -> words.held(held);
+            case QueueFinding.Holds holds -> words.holds(holds);
             case QueueFinding.NoCoordinator silent -> words.silent(silent);
         };
     }
@@ -237,6 +238,27 @@ public final class QueueTexts {
                 "The topic has retention.queue, but the queue began at offset " + held.began()
                         + ". No worker has seen the records before it.",
                 "Give them up with weirlog topic delete-records, or run all records with weirlog queue seek.",
+                describe());
+    }
+
+    public static String notice(QueueFinding.Holds holds) {
+        return "queue " + holds.queue() + " " + predicate(holds) + ": its oldest unfinished job is "
+                + FindingTexts.time(holds.age()) + " old. See " + Commands.weirlog("explain queue", holds.queue());
+    }
+
+    private static String predicate(QueueFinding.Holds holds) {
+        return "holds topic " + holds.topic()
+                + holds.filled().map(filled -> ", which fills " + filled).orElse(" beyond its retention");
+    }
+
+    private FindingText holds(QueueFinding.Holds holds) {
+        return text(
+                FindingKind.FINDING_KIND_QUEUE_HOLDS_RECORDS,
+                predicate(holds),
+                "Retention and compaction stop at its oldest unfinished job, which is " + FindingTexts.time(holds.age())
+                        + " old.",
+                "Let workers finish the jobs. If nobody needs them, delete the queue, or let them expire with weirlog"
+                        + " queue alter --no-hold.",
                 describe());
     }
 

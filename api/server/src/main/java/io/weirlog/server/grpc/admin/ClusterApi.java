@@ -34,6 +34,7 @@ import io.weirlog.server.health.ClusterStateCollector;
 import io.weirlog.server.health.ExpiryNotices;
 import io.weirlog.server.health.ReplicaCounts;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.queue.routing.RoutedQueues;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.security.CallRights;
@@ -102,7 +103,7 @@ public final class ClusterApi {
         this.archiveRepairs = new ArchiveRepairs(topics, observations);
     }
 
-    public ServerServiceDefinition definition(BrokerWatches watches, LiveConfig config) {
+    public ServerServiceDefinition definition(BrokerWatches watches, LiveConfig config, RoutedQueues queues) {
         return new ServiceBuilder(ClusterServiceGrpc.getServiceDescriptor())
                 .async(ClusterServiceGrpc.getDescribeClusterMethod(), request -> describeCluster(request, config))
                 .add(
@@ -123,7 +124,9 @@ public final class ClusterApi {
                 .async(ClusterServiceGrpc.getAlterCordonMethod(), directories::alterCordon)
                 .async(ClusterServiceGrpc.getAlterReplicaDirectoriesMethod(), directories::alterReplicaDirectories)
                 .async(ClusterServiceGrpc.getUnregisterBrokerMethod(), this::unregisterBroker)
-                .async(ClusterServiceGrpc.getUpgradeClusterMethod(), new ClusterUpgrades(topics, requests)::upgrade)
+                .async(
+                        ClusterServiceGrpc.getUpgradeClusterMethod(),
+                        new ClusterUpgrades(topics, requests, queues)::upgrade)
                 .build();
     }
 

@@ -7,7 +7,11 @@ import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.explain.UpgradeNotes;
+import io.weirlog.server.grpc.queue.QueueUpgrade;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.queue.routing.RoutedQueues;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.security.CallRights;
 import io.weirlog.v1.FeatureLevel;
 import io.weirlog.v1.UpgradeClusterRequest;
@@ -17,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /// Raises the feature level, or says what a raise would do. The raise is one metadata command, so it is atomic.
-record ClusterUpgrades(TopicLookup topics, MetadataRequests requests) {
+record ClusterUpgrades(TopicLookup topics, MetadataRequests requests, RoutedQueues queues) {
     CompletableFuture<UpgradeClusterResponse> upgrade(UpgradeClusterRequest request) {
         var image = topics.image();
         int level = request.hasFeatureLevel() ? request.getFeatureLevel() : image.featureLevelMax();
@@ -28,23 +32,53 @@ record ClusterUpgrades(TopicLookup topics, MetadataRequests requests) {
                 .addAllNewerLevels(newerThan(image.featureLevel()))
                 .addAllNotes(UpgradeNotes.of(
                         image, level, topic -> rights.seesTopic(topic) && rights.seesTopicConfigs(topic)));
-        if (request.getDryRun()) {
-            return CompletableFuture.completedFuture(dryRun(image, request, answer));
+        var client = RequestOrigin.current().client();
+        var id = MetadataRequests.id(request.getRequestId());
+        return examineQueues(request, answer).thenCompose(step -> {
+            if (request.getDryRun()) {
+                return CompletableFuture.completedFuture(dryRun(image, request, step, answer));
+            }
+            refuse(step.refusals());
+            return requests.propose(new FinalizeFeatureLevel(id, level), answer::setMetadataIndex)
+                    .thenCompose(_ -> step.complete(client))
+                    .thenApply(_ -> answer.build());
+        });
+    }
+
+    /// A request that repeats an interrupted raise still applies its choices.
+    private CompletableFuture<QueueUpgrade> examineQueues(
+            UpgradeClusterRequest request, UpgradeClusterResponse.Builder answer) {
+        boolean begins = !Feature.QUEUE_HOLDS.isIn(answer.getFeatureLevelBefore());
+        if (!Feature.QUEUE_HOLDS.isIn(answer.getFeatureLevel()) || !(begins || request.getQueueHoldsCount() > 0)) {
+            return CompletableFuture.completedFuture(QueueUpgrade.none(queues));
         }
-        return requests.propose(
-                new FinalizeFeatureLevel(MetadataRequests.id(request.getRequestId()), level),
-                index -> answer.setMetadataIndex(index).build());
+        return QueueUpgrade.examine(queues, request.getQueueHoldsMap()).thenApply(step -> {
+            answer.addAllNotes(step.notes());
+            return step;
+        });
     }
 
     private static UpgradeClusterResponse dryRun(
-            MetadataImage image, UpgradeClusterRequest request, UpgradeClusterResponse.Builder answer) {
+            MetadataImage image,
+            UpgradeClusterRequest request,
+            QueueUpgrade step,
+            UpgradeClusterResponse.Builder answer) {
         var reply = image.dryRun(new FinalizeFeatureLevel(Uuids.newRequestId(), answer.getFeatureLevel()));
-        if (request.getWithRefusals() && reply instanceof MetadataReply.Rejected rejected) {
-            answer.addRefusals(rejected.message());
-        } else {
+        if (!request.getWithRefusals()) {
             MetadataRequests.accepted(reply, "");
+            refuse(step.refusals());
+        } else if (reply instanceof MetadataReply.Rejected rejected) {
+            answer.addRefusals(rejected.message());
         }
-        return answer.setMetadataIndex(image.index()).build();
+        return answer.addAllRefusals(step.refusals())
+                .setMetadataIndex(image.index())
+                .build();
+    }
+
+    private static void refuse(List<String> refusals) {
+        if (!refusals.isEmpty()) {
+            throw ProblemException.invalid(String.join("; ", refusals));
+        }
     }
 
     private static List<FeatureLevel> newerThan(int featureLevel) {

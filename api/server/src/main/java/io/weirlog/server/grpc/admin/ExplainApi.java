@@ -25,6 +25,7 @@ import io.weirlog.server.grpc.group.GroupsApi;
 import io.weirlog.server.grpc.queue.QueueApi;
 import io.weirlog.server.grpc.transaction.TransactionApi;
 import io.weirlog.server.health.ClusterStateCollector;
+import io.weirlog.server.health.HoldChecks;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.QueuesTopic;
 import io.weirlog.server.request.ProblemException;
@@ -47,6 +48,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -59,16 +61,19 @@ public final class ExplainApi {
     private final ClusterStateCollector collector;
     private final CoordinatorAnswers coordinators;
     private final UserExplanations users;
+    private final HoldChecks holds;
 
     public ExplainApi(
             ClusterStateCollector collector,
             GroupsApi groups,
             TransactionApi transactions,
             QueueApi queues,
+            HoldChecks holds,
             FixedRights fixed) {
         this.users = new UserExplanations(fixed, collector.clock());
         this.topics = collector.topics();
         this.collector = collector;
+        this.holds = holds;
         this.coordinators = new CoordinatorAnswers(groups, transactions, queues);
     }
 
@@ -81,18 +86,23 @@ public final class ExplainApi {
     private CompletableFuture<ExplainResponse> explain(ExplainRequest request) {
         var index = topics.image().index();
         var explanation = switch (request.getSubjectCase()) {
-            case CLUSTER -> cluster();
-            case TOPIC -> topic(request.getTopic());
+            case CLUSTER -> withHolds(cluster(), (_, _) -> true);
+            case TOPIC -> withHolds(topic(request.getTopic()), (_, topic) -> topic.equals(request.getTopic()));
             case PARTITION -> partition(request.getPartition(), Explanations::partition);
             case APPEND -> partition(request.getAppend(), Explanations::append);
             case GROUP_ID -> group(request.getGroupId());
-            case QUEUE -> queue(request.getQueue());
+            case QUEUE -> withHolds(queue(request.getQueue()), (queue, _) -> queue.equals(request.getQueue()));
             case BROKER_ID -> broker(request.getBrokerId());
             case TRANSACTIONAL_ID -> transaction(request.getTransactionalId());
             case USER -> CompletableFuture.completedFuture(users.of(request.getUser(), topics.image()));
             case SUBJECT_NOT_SET -> throw ProblemException.invalid("the request names nothing to explain");
         };
         return explanation.thenApply(found -> ExplainTranslation.message(found, index));
+    }
+
+    private CompletableFuture<Explanation> withHolds(
+            CompletableFuture<Explanation> explanation, BiPredicate<String, String> wanted) {
+        return explanation.thenCombine(holds.find(wanted), Explanation::with);
     }
 
     /// Takes a snapshot of the partitions, including the transactional ids of their open transactions.

@@ -31,7 +31,6 @@ import io.weirlog.server.queue.LocalOffers;
 import io.weirlog.server.queue.Offers;
 import io.weirlog.server.queue.QueueKind;
 import io.weirlog.server.queue.QueueRetention;
-import io.weirlog.server.queue.Queues;
 import io.weirlog.server.queue.QueuesTopic;
 import io.weirlog.server.queue.routing.QueueCalls;
 import io.weirlog.server.queue.routing.QueueListing;
@@ -212,7 +211,7 @@ public final class QueueServices implements AutoCloseable {
         return coordinators;
     }
 
-    public Queues queues() {
+    public RoutedQueues queues() {
         return queues;
     }
 
