@@ -13,6 +13,7 @@ import java.net.SocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Decides whether a dead job may be copied, by the present rights of the client that configured its queue (Q13).
 public final class LetterRights {
@@ -49,22 +50,36 @@ public final class LetterRights {
     /// Returns why jobs of `topic` must not be copied to `deadTopic`.
     ///
     /// A queue must keep working after its configurer has left, so a copy is refused only if it would let that user
-    /// evade a rule. No broker learns when a provider withdraws a claimed role. The copy must therefore reveal
-    /// nothing, both with the stored roles and without them.
+    /// evade a rule. No broker learns when a provider withdraws a claimed role, so the copy must also be
+    /// harmless with only some of the stored roles.
     Optional<String> refusal(Configurer who, String topic, String deadTopic) {
-        var client = client(who, who.roles());
+        return refusal(who, who.roles(), topic, deadTopic)
+                .or(() -> remainders(who, deadTopic)
+                        .flatMap(roles -> refusal(who, roles, topic, deadTopic).stream())
+                        .map(why -> why + ", except by a role that a token once claimed")
+                        .findFirst());
+    }
+
+    /// Returns the worst sets of roles that the user may be left with. One role is enough to read the dead topic, while
+    /// writing into it by burying may take several.
+    private Stream<List<String>> remainders(Configurer who, String deadTopic) {
+        var withoutWriters = who.roles().stream()
+                .filter(role -> !may(client(who, List.of(role)), Operation.WRITE, deadTopic))
+                .toList();
+        return Stream.concat(
+                Stream.of(List.of(), withoutWriters), who.roles().stream().map(List::of));
+    }
+
+    private Optional<String> refusal(Configurer who, List<String> roles, String topic, String deadTopic) {
+        var client = client(who, roles);
         // A user stored only by name may have the right to write from a token's roles.
         if (who.login() == Configurer.Login.USER && injects(client, topic, deadTopic)) {
             return Optional.of(
                     "user '%s', who configured the queue, may not write topic '%s'".formatted(who.user(), deadTopic));
         }
-        var why = "user '%s', who configured the queue, may read topic '%s' but not topic '%s'"
-                .formatted(who.user(), deadTopic, topic);
-        if (reveals(client, topic, deadTopic)) {
-            return Optional.of(why);
-        }
-        return reveals(client(who, List.of()), topic, deadTopic)
-                ? Optional.of(why + ", except by a role that a token once claimed")
+        return reveals(client, topic, deadTopic)
+                ? Optional.of("user '%s', who configured the queue, may read topic '%s' but not topic '%s'"
+                        .formatted(who.user(), deadTopic, topic))
                 : Optional.empty();
     }
 

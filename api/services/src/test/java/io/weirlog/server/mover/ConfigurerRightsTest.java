@@ -118,6 +118,31 @@ class ConfigurerRightsTest {
     }
 
     @Test
+    void noWithdrawnRoleLetsItsUserReadDeadJobs() {
+        var ann = user("ann", LoginMethod.OPENID, "payroll", "support");
+        access = access.evolve(new AccessEvent.RoleCreated("payroll")).evolve(new AccessEvent.RoleCreated("support"));
+        add(reads("", "pay").forRole("payroll"));
+        add(reads("", "dead").forRole("payroll"));
+        assertTrue(copies(ann));
+        add(reads("", "dead").forRole("support"));
+        assertFalse(copies(ann), "the provider may have left her only the role support");
+        add(reads("", "pay").forRole("support"));
+        assertTrue(copies(ann));
+    }
+
+    @Test
+    void noWithdrawnRoleLetsItsUserWriteTheDeadTopic() {
+        var ann = user("ann", LoginMethod.OPENID, "reader", "writer", "owner");
+        ann.roles().forEach(role -> access = access.evolve(new AccessEvent.RoleCreated(role)));
+        add(reads("", "pay").forRole("reader"));
+        add(writes("", "pay", true).forRole("writer"));
+        add(writes("", "dead", true).forRole("owner"));
+        assertFalse(copies(ann));
+        add(writes("", "dead", true).forRole("writer"));
+        assertTrue(copies(ann));
+    }
+
+    @Test
     void theRolesOfATokenAndTheAddressAreKept() {
         assertEquals(
                 new Configurer("ann", Configurer.Login.USER, List.of("a", "b"), NOBODY.peerHost()),
