@@ -24,9 +24,8 @@ brokerTest('jobs are retried, dropped and accounted for', {}, async ({ client: {
   assert.equal((await queues.take(topic))[0].text, 'b');
 });
 
-brokerTest('dead jobs can be redriven or kicked', {}, async ({ client: { queues, topics }, topic, fill }) => {
-  await topics.create(`${topic}.dead`);
-  await queues.create(topic, { deadTopic: `${topic}.dead` });
+brokerTest('dead jobs can be redriven or kicked', {}, async ({ client: { queues }, topic, fill }) => {
+  await queues.create(topic);
   await fill(['a']);
   let [job] = await queues.take(topic);
   for (const redrive of [true, false]) {
@@ -58,15 +57,15 @@ brokerTest('a crashed job is a suspect, and dies at the crash limit', {}, async 
   await until(queues, topic, ({ dead }) => dead === 1);
 });
 
-brokerTest('a queue gets no dead topic by default, and warns unless it was declined', {}, async ({ t, client, topic, warnings }) => {
+brokerTest('a queue gets a dead topic unless it declines, and neither causes a warning', {}, async ({ t, client, topic, warnings }) => {
   const emitted = [];
   const listener = ({ name, message }) => name === 'WeirlogWarning' && emitted.push(message);
   process.on('warning', listener);
   t.after(() => process.off('warning', listener));
   await client.queues.create(`${topic}-declined`, { topics: [topic], deadTopic: '' });
   await client.queues.create(topic);
-  await client.topics.create(`${topic}.dead`);
-  assert.equal(emitted.length, 1);
-  assert.match(emitted[0], new RegExp(`'${topic}' has no dead topic`));
+  await assert.rejects(client.topics.create(`${topic}.dead`), { reason: 'TOPIC_EXISTS' });
+  await client.topics.create(`${topic}-declined.dead`);
+  assert.deepEqual(emitted, []);
   assert.deepEqual(warnings, []);
 });

@@ -1,18 +1,15 @@
 import threading
 
+import weirlog
 from fake_broker import FakeBrokerTest, refuse
 from support import DEADLINE, BrokerTest, until
 
 
 class NewQueueTest(FakeBrokerTest):
-    def test_missing_topics_are_created_after_the_first_refusal(self):
-        calls = self.broker.calls
-        self.broker.before["CreateQueue"] = lambda call: (
-            "CreateTopic" in calls or refuse(call, "NOT_FOUND", "UNKNOWN_TOPIC")
-        )
-        self.client().create_queue("mail")
-        creations = [method for method in calls if method.startswith("Create")]
-        self.assertEqual(["CreateQueue", "CreateTopic", "CreateTopic", "CreateQueue"], creations)
+    def test_a_broker_that_creates_no_topics_gets_no_queue_without_its_dead_topic(self):
+        self.broker.before["CreateQueue"] = lambda call: refuse(call, "NOT_FOUND", "UNKNOWN_TOPIC")
+        self.assertRaises(weirlog.NotFoundError, self.client().create_queue, "mail")
+        self.assertEqual(["CreateQueue"], [method for method in self.broker.calls if method.startswith("Create")])
 
 
 class QueueControlTest(BrokerTest):

@@ -1,4 +1,4 @@
-"""An operator's calls about a queue. All but describe_queue and a plain kick_queue need feature level 4."""
+"""An operator's calls about a queue. """
 
 from dataclasses import dataclass
 from operator import index

@@ -46,7 +46,7 @@ public final class QueueStatus {
         return settings.hasMaxCrashes() ? OptionalInt.of(settings.getMaxCrashes()) : OptionalInt.empty();
     }
 
-    /// Returns the jobs that have entered the queue's topics, or empty below feature level 4.
+    /// Returns the jobs that have entered the queue's topics, if the broker has counted them.
     public OptionalLong put() {
         return jobs.hasPut() ? OptionalLong.of(jobs.getPut()) : OptionalLong.empty();
     }
@@ -71,13 +71,13 @@ public final class QueueStatus {
         return jobs.getDelayedGone();
     }
 
-    /// Returns the dead letters that expired or were deleted before a kick. They are counted from feature level 5 on.
+    /// Returns the dead letters that expired or were deleted before a kick.
     public long deletedLetters() {
         return jobs.getDeletedLetters();
     }
 
     /// Returns the gone jobs by reason: `retention`, `compaction`, `seek`, `operator`, `deletion`, `truncation`, and
-    /// `unknown` for those from below feature level 4. Reasons without jobs are left out.
+    /// `unknown` for those whose reason was not stored. Reasons without jobs are left out.
     public Map<String, Long> goneBy() {
         var reasons = new LinkedHashMap<String, Long>();
         jobs.getGoneBy().getAllFields().forEach((reason, count) -> reasons.put(reason.getName(), (Long) count));

@@ -147,13 +147,13 @@ public final class Queues {
                 .getKicked();
     }
 
-    /// Like [#kick], but appends the jobs to their original topics, where all readers get them. Needs feature level 4.
+    /// Like [#kick], but appends the jobs to their original topics, where all readers get them.
     public long redrive(String queue, long maxJobs) {
         return admin.control(
                 queue, request -> request.getRedriveBuilder().setMaxJobs(Checks.atLeast("maxJobs", maxJobs, 1)));
     }
 
-    /// Stops handing out jobs until [#resume]. Puts and settlements go on. Needs feature level 4.
+    /// Stops handing out jobs until [#resume]. Puts and settlements go on.
     public void pause(String queue) {
         admin.control(queue, request -> request.setPause(ControlQueueRequest.Pause.getDefaultInstance()));
     }
@@ -162,17 +162,17 @@ public final class Queues {
         admin.control(queue, request -> request.setResume(ControlQueueRequest.Resume.getDefaultInstance()));
     }
 
-    /// Removes a job, which then counts as gone. Returns false if it was finished. Needs feature level 4.
+    /// Removes a job, which then counts as gone. Returns false if it was finished.
     public boolean drop(String queue, PartitionRef partition, long offset) {
         return admin.control(queue, request -> request.setDropJob(QueueAdmin.position(partition, offset))) > 0;
     }
 
-    /// Ends a job's wait for its retry. Returns false if it was not waiting for one. Needs feature level 4.
+    /// Ends a job's wait for its retry. Returns false if it was not waiting for one.
     public boolean retry(String queue, PartitionRef partition, long offset) {
         return admin.control(queue, request -> request.setRetryJob(QueueAdmin.position(partition, offset))) > 0;
     }
 
-    /// Ends the waits of all jobs for their retries, and returns their number. Needs feature level 4.
+    /// Ends the waits of all jobs for their retries, and returns their number.
     public long retryAll(String queue) {
         return admin.control(queue, request -> request.setRetryAll(ControlQueueRequest.RetryAll.getDefaultInstance()));
     }

@@ -93,6 +93,21 @@ class ShareConsumerTest {
     }
 
     @Test
+    void aRecordOutlastsMoreFailuresThanKafkaAllows() throws Exception {
+        NODE.get().append(name, 0, "a");
+        ShareClients.configure(NODE.get(), name, EARLIEST);
+        try (var consumer = consumer("explicit")) {
+            for (int delivery = 1; delivery <= 6; delivery++) {
+                assertEquals(List.of("a" + delivery), work(consumer, AcknowledgeType.RELEASE));
+            }
+            assertEquals(List.of("a7"), work(consumer, AcknowledgeType.ACCEPT));
+        }
+        var settings = new TestQueue(NODE.get().channel, name).describe().getSettings();
+        assertEquals(60, settings.getMaxBackoff().getSeconds());
+        assertEquals(0, settings.getMaxCrashes());
+    }
+
+    @Test
     void aGroupConfigPausesTheQueue() throws Exception {
         NODE.get().append(name, 0, "a");
         ShareClients.configure(NODE.get(), name, EARLIEST, "weirlog.paused=true");
@@ -104,7 +119,7 @@ class ShareConsumerTest {
                 return summary.getIdleWorkers() > 0 && summary.getFigures().hasOldestAge();
             });
             assertEquals(0, queue.figures().getLeased());
-            assertEquals(5, queue.describe().getSettings().getMaxAttempts());
+            assertEquals(300, queue.describe().getSettings().getMaxAttempts());
             ShareClients.configure(NODE.get(), name, "weirlog.paused=false");
             assertEquals(List.of("a1"), work(consumer));
         }

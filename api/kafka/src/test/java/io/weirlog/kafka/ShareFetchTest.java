@@ -105,7 +105,7 @@ class ShareFetchTest {
                 int count = Admins.known(counts.remove(offset)) + 1;
                 assertEquals(new Delivery(offset, values.get((int) offset), count), deliveries.get(i));
                 var type = random.nextInt(12) == 0 ? RELEASE : random.nextInt(12) == 0 ? REJECT : ACCEPT;
-                if (type == RELEASE && count < 5) {
+                if (type == RELEASE) {
                     counts.put(offset, count);
                 }
                 acknowledgements[i] = batch(offset, offset, type);

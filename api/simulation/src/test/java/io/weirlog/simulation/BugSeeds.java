@@ -157,10 +157,8 @@ final class BugSeeds {
                 commitsInAbsence(plan) && plan.has(Operation.BROKER_MOVES) && plan.replicas() < plan.nodes();
             case SHORT_LOG_TRUSTED -> plan.has(Fault.LOST_FOLDER) && needsAll(plan);
             case OLDER_DIRECTORY_TRUSTED -> plan.has(Fault.OLDER_DISK) && needsAll(plan);
-            case LEASED_DURING_RESTORE, DELAYED_JOBS_NOT_RESTORED ->
+            case LEASED_DURING_RESTORE, DELAYED_JOBS_NOT_RESTORED, DELAYED_JOBS_LEFT_IN_BACKUP ->
                 plan.has(Workload.QUEUES) && QueuePlan.isArchived(plan);
-            case DELAYED_JOBS_LEFT_IN_BACKUP ->
-                plan.has(Workload.QUEUES) && QueuePlan.isArchived(plan) && !plan.has(Operation.RISING_LEVEL);
             case GRACE_IGNORED -> plan.has(Variation.WRONG_TIMES);
             case LATE_COMMIT_NOT_RESTORED -> undoes(plan, Route.DELETED_TOPIC, Trait.TRANSACTIONS);
             case RESTORE_ENDS_COMPACTION -> undoes(plan, Route.DELETED_TOPIC, Trait.COMPACTED, Trait.SWITCHED);

@@ -64,7 +64,8 @@ final class MirrorWorkers {
                         .setLease(millis(1_000))
                         .setBackoff(millis(200))
                         .setMaxBackoff(millis(400))
-                        .setMaxAttempts(1_000))
+                        .setMaxAttempts(1_000)
+                        .setMaxCrashes(0))
                 .build();
     }
 

@@ -72,7 +72,7 @@ final class QueueAudit {
     }
 
     /// Checks a description of any moment: each job that had arrived before the request is in a figure.
-    /// Compacted jobs count only when the queue passes them. Below feature level 4 a seek counts nothing.
+    /// Compacted jobs count only when the queue passes them.
     static void checkRunning(QueueOracle oracle, DescribeQueueResponse queue, long requestedMillis) {
         var figures = queue.getSummary().getFigures();
         var partitions = queue.getPartitionsList().stream()
@@ -86,20 +86,14 @@ final class QueueAudit {
                 .filter(job ->
                         job.arrivedMillis < requestedMillis && !(oracle.plan.compactsUnfinished() && job.sharesKey))
                 .count();
-        var isWhole = partitions.size() == (oracle.operator.grownMillis == QueueInterventions.NEVER ? 1 : 2)
-                && (oracle.plan.controlled() || oracle.operator.soughtMillis == 0);
+        var isWhole = partitions.size() == (oracle.operator.grownMillis == QueueInterventions.NEVER ? 1 : 2);
         check(!isWhole || counted >= arrived, "Q3: %s jobs have arrived, but the queue has %s", arrived, text(figures));
         check(balances(figures), "Q3: the books do not balance: %s", text(figures));
     }
 
     private static boolean balances(QueueFigures figures) {
         var entered = figures.getPut() + figures.getRepeated() + figures.getKicked();
-        return !figures.hasPut() || entered == unfinished(figures) + finished(figures);
-    }
-
-    /// Below feature level 4 no figure shows the jobs that compaction removes ahead of the queue.
-    private static boolean mayVanish(QueuePlan plan, JobHistory job) {
-        return plan.compacted() && !plan.controlled() && job.sharesKey;
+        return entered == unfinished(figures) + finished(figures);
     }
 
     static String text(MessageOrBuilder message) {
@@ -201,7 +195,6 @@ final class QueueAudit {
     private void follow(Life life, Optional<ConsumedRecord> outcome) {
         var end = outcome.map(QueueAudit::endOf).orElse(End.DONE);
         var mayBeGone = operator.mayBeGone(life);
-        var isCounted = !mayVanish(oracle.plan, life.job);
         var isFinished = requireEnd(life, outcome.isPresent());
         var isGoneWhileDying = mayBeGone && outcome.isEmpty() && life.confirmed.equals(List.of(End.LETTER));
         if (!life.confirmed.isEmpty() && !life.confirmed.equals(List.of(end)) && !isGoneWhileDying) {
@@ -212,22 +205,20 @@ final class QueueAudit {
         }
         done.add(isFinished && end != End.LETTER, !mayBeGone || outcome.isPresent());
         dead.add(end == End.LETTER, true);
-        gone.add(mayBeGone && outcome.isEmpty(), !isFinished && isCounted);
-        ended.add(true, isCounted);
+        gone.add(mayBeGone && outcome.isEmpty(), !isFinished);
+        ended.add(true, true);
     }
 
     /// The job may end once before the seek and once after it. A seek also voids the receipts of open transactions.
     private void followRepeated(Life life, List<ConsumedRecord> outcomes) {
-        var isCounted = !mayVanish(oracle.plan, life.job);
         var isFinished = requireEnd(life, !outcomes.isEmpty());
         if (outcomes.size() > 2) {
             objections.add("Q9: one seek has let " + life + " end " + outcomes.size() + " times");
         }
         done.max += life.reported.contains(JobOutcome.JOB_OUTCOME_DONE) ? 2 : 0;
         outcomes.forEach(each -> (endOf(each) == End.LETTER ? dead : done).add(true, false));
-        // Below feature level 4 a seek does not count the jobs that it passes.
-        gone.add(true, !isFinished && isCounted && oracle.plan.controlled());
-        ended.add(true, isCounted && (oracle.plan.controlled() || !operator.mayBeGone(life)));
+        gone.add(true, !isFinished);
+        ended.add(true, true);
     }
 
     /// Returns whether a worker or a mover may have finished it.

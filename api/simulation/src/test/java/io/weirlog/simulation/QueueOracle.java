@@ -160,7 +160,6 @@ final class QueueOracle {
         }
     }
 
-    /// Below feature level 4 a key counts only within its partition.
     private boolean keepsOrder(Delivery earlier, Delivery next) {
         var one = earlier.life.place;
         var other = next.life.place;
@@ -172,7 +171,7 @@ final class QueueOracle {
                 && next.life.job.arrivedMillis < operator.grownMillis
                 && earlier.precedes(next)
                 && plan.repetition() != QueuePlan.Repetition.REDRIVE;
-        return !plan.controlled() || !(overlap(earlier, next) || isOvertaken);
+        return !(overlap(earlier, next) || isOvertaken);
     }
 
     void settling(Delivery delivery, JobOutcome outcome) {

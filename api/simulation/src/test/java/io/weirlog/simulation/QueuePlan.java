@@ -12,7 +12,6 @@ import java.util.Random;
 /// @param retains whether the topic has `retention.queue`
 /// @param deletes whether the operator deletes records of the topic
 /// @param waitsLong whether some retries wait until the operator ends their wait
-/// @param controlled whether the run has the highest feature level from its start
 record QueuePlan(
         boolean ordered,
         int keys,
@@ -22,7 +21,6 @@ record QueuePlan(
         boolean retains,
         boolean deletes,
         boolean waitsLong,
-        boolean controlled,
         Repetition repetition) {
 
     /// The way in which the operator lets jobs run again. A run has one, so that each repetition has a known cause.
@@ -37,9 +35,8 @@ record QueuePlan(
         // The operator would have to repeat the deletions of a lost history.
         var mayDelete = !(archived && plan.rollsBack());
         var retains = mayDelete && random.nextInt(plan.compacted() ? 2 : 4) == 0;
-        var controlled = !plan.has(Operation.RISING_LEVEL);
         var seeks = random.nextInt(5) == 0;
-        var deletes = mayDelete && (controlled || !seeks) && plan.has(Operation.RECORD_DELETIONS);
+        var deletes = mayDelete && plan.has(Operation.RECORD_DELETIONS);
         // Only the whole topic tells the oracle how often a job was appended again.
         var redrives = !retains && !deletes && !plan.compacted() && random.nextBoolean();
         var forLetters = redrives ? Repetition.REDRIVE : Repetition.KICK;
@@ -52,7 +49,6 @@ record QueuePlan(
                 retains,
                 deletes,
                 random.nextInt(3) == 0,
-                controlled,
                 seeks ? Repetition.SEEK : forLetters);
     }
 
@@ -61,7 +57,7 @@ record QueuePlan(
     }
 
     boolean compactsUnfinished() {
-        return compacted && !(retains && controlled);
+        return compacted && !retains;
     }
 
     Map<String, String> outcomeConfigs() {

@@ -88,13 +88,12 @@ final class QueueSequel {
             var life = oracle.history(record).at(place);
             var isEndLost = !ended.contains(life.job)
                     && !life.reported.contains(JobOutcome.JOB_OUTCOME_DONE)
-                    && oracle.plan.controlled()
                     && !scene.first().plan.has(Fault.CLOCK_STEP);
             if (!oracle.operator.mayBeGone(life) && (life.unfinishedMillis > scene.millis() || isEndLost)) {
                 owed.add(place);
             }
         });
-        if (isQueueRestored && oracle.plan.controlled()) {
+        if (isQueueRestored) {
             outcomes.entrySet().stream()
                     .filter(each -> each.getValue().getHeadersCount() > 0)
                     .skip(oracle.operator.kickedMax)
@@ -180,7 +179,7 @@ final class QueueSequel {
     /// With this many attempts no job dies of lost deliveries.
     private void startWorker() {
         var alter = AlterQueueRequest.newBuilder().setQueue(NAME);
-        alter.getSettingsBuilder().setMaxAttempts(1_000);
+        alter.getSettingsBuilder().setMaxAttempts(1_000).setMaxCrashes(0);
         site.insist(QueueServiceGrpc.getAlterQueueMethod(), alter.build());
         if (site.repeat("describe the queue", calls::describe).getSummary().getPaused()) {
             var resume = ControlQueueRequest.newBuilder().setQueue(NAME);

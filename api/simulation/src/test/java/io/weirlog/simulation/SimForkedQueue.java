@@ -42,7 +42,8 @@ final class SimForkedQueue extends SimForkedTopic {
             create.getSettingsBuilder()
                     .setLease(Durations.fromMillis(SimQueues.LEASE_MILLIS))
                     .setBackoff(Durations.fromMillis(50))
-                    .setMaxAttempts(1_000);
+                    .setMaxAttempts(1_000)
+                    .setMaxCrashes(0);
             var _ = caller.call(QueueServiceGrpc.getCreateQueueMethod(), create.build());
             exists = true;
         }

@@ -42,6 +42,7 @@ final class SimLedgerQueue {
         request.getSettingsBuilder()
                 .setLease(Durations.fromMillis(SimQueues.LEASE_MILLIS))
                 .setMaxAttempts(100)
+                .setMaxCrashes(0)
                 .setBackoff(Durations.fromMillis(20))
                 .setMaxBackoff(Durations.fromMillis(20))
                 .setMaxOpenJobs(1)

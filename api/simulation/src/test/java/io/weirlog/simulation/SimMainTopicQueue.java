@@ -43,7 +43,8 @@ final class SimMainTopicQueue {
         create.getSettingsBuilder()
                 .setLease(Durations.fromMillis(SimQueues.LEASE_MILLIS))
                 .setBackoff(Durations.fromMillis(300))
-                .setMaxAttempts(1_000);
+                .setMaxAttempts(1_000)
+                .setMaxCrashes(0);
         // No job dies, and no activity would wait for the replicas of a dead topic.
         create.getSettingsBuilder().setDeadTopic("");
         while (goesOn.getAsBoolean() && !isCreated) {

@@ -7,7 +7,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractStub;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.simulation.JobHistory.Place;
 import io.weirlog.v1.ConsumedRecord;
@@ -71,17 +70,11 @@ record SimQueueCalls(ClusterSim cluster, Random random) {
                 return Optional.of(call.get());
             } catch (StatusRuntimeException e) {
                 var code = e.getStatus().getCode();
-                // A broker may not have heard of the new feature level yet.
-                var isEarly = code == Status.Code.UNIMPLEMENTED && cluster.plan.has(Operation.RISING_LEVEL);
-                ClusterOracle.check(!WRONG.contains(code) || isEarly, "queue: a valid call ends with %s", e);
+                ClusterOracle.check(!WRONG.contains(code), "queue: a valid call ends with %s", e);
                 pause(300);
             }
         }
         return Optional.empty();
-    }
-
-    boolean hasControls() {
-        return cluster.metadata.latest().has(Feature.QUEUE_CONTROLS);
     }
 
     /// A creation first asks the groups' coordinator whether a group has the queue's name.

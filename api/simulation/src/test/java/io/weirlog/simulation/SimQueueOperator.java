@@ -82,7 +82,7 @@ final class SimQueueOperator {
             seek(random.nextInt(3) == 0 ? offset / 2 : offset);
         } else if (plan.deletes() && isStartConfirmed(first) && random.nextInt(3) == 0) {
             deleteBefore(offset);
-        } else if (calls.hasControls()) {
+        } else {
             var job = QueuePosition.newBuilder()
                     .setTopic(SimQueues.NAME)
                     .setOffset(
@@ -102,7 +102,7 @@ final class SimQueueOperator {
         if (queue.getPaused()) {
             control(ControlQueueRequest.Builder::getResumeBuilder);
         }
-        if (plan.waitsLong() && queue.getFigures().getWaiting() > 0 && calls.hasControls()) {
+        if (plan.waitsLong() && queue.getFigures().getWaiting() > 0) {
             wake(ControlQueueRequest.Builder::getRetryAllBuilder);
         }
         if (noted.grownMillis != NEVER && calls.partitions(SimQueues.NAME) == 1) {
@@ -118,7 +118,7 @@ final class SimQueueOperator {
     }
 
     private void kick() {
-        if (plan.repetition() == Repetition.SEEK || (plan.repetition() == Repetition.REDRIVE && !calls.hasControls())) {
+        if (plan.repetition() == Repetition.SEEK) {
             return;
         }
         var wanted = random.nextBoolean() ? 1 : ALL_LETTERS;

@@ -65,9 +65,8 @@ record SimWorker(ClusterSim cluster, SimQueueCalls calls, QueueOracle oracle, Bo
         if (outcome == JobOutcome.JOB_OUTCOME_RETRY
                 && !hurries.getAsBoolean()
                 && calls.random().nextInt(3) == 0) {
-            var waitsLong = oracle.plan.waitsLong() && calls.hasControls();
             settlement.setDuration(Durations.fromMillis(
-                    waitsLong ? HOUR_MILLIS : calls.random().nextInt(1_500)));
+                    oracle.plan.waitsLong() ? HOUR_MILLIS : calls.random().nextInt(1_500)));
         }
         oracle.settling(delivery, outcome);
         if (settle.test(settlement.build())) {

@@ -48,6 +48,7 @@ final class QueueOperations {
         var settings = QueueSettings.builder()
                 .lease(Duration.ofSeconds(10))
                 .maxAttempts(1000)
+                .maxCrashes(0)
                 .maxBackoff(Duration.ofSeconds(1))
                 .deadTopic(dead.name);
         ensure(

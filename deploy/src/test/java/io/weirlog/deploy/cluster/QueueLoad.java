@@ -57,6 +57,7 @@ final class QueueLoad extends SteppedLoad {
         List.of(QUEUE, DEAD_TOPIC, RESULTS).forEach(topic -> cluster.createTopic(topic, 2, Map.of()));
         var settings = QueueSettings.builder()
                 .lease(Duration.ofSeconds(15))
+                .maxAttempts(5)
                 .backoff(Duration.ofMillis(100))
                 .deadTopic(DEAD_TOPIC);
         operator.queues().create(QUEUE, Map.of(QUEUE, 0), settings.build());

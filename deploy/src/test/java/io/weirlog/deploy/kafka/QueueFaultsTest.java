@@ -117,7 +117,10 @@ class QueueFaultsTest {
             this.queue = queue;
             this.ofEffects = createTopic(queue, effects);
             this.ofLetters = createTopic(queue + ".dead", letters);
-            var settings = QueueSettings.builder().lease(Duration.ofSeconds(5)).backoff(Duration.ofMillis(20));
+            var settings = QueueSettings.builder()
+                    .lease(Duration.ofSeconds(5))
+                    .maxAttempts(5)
+                    .backoff(Duration.ofMillis(20));
             nodes.client
                     .queues()
                     .create(

@@ -6,6 +6,7 @@ import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.metadata.core.TopicNames;
 import io.weirlog.server.Positions;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.queue.ConfigQueues;
 import io.weirlog.v1.Isolation;
 import io.weirlog.v1.QueueSettings;
 import java.time.Duration;
@@ -24,7 +25,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
-/// The configs of a group, with Kafka's names and defaults. A value that was set is stored in the queue's
+/// The configs of a group, with Kafka's names. A value that was set is stored in the queue's
 /// `share_configs`. If the queue has a setting with the same meaning, that is changed too, and takes precedence.
 enum GroupConfigKey {
     OFFSET_RESET(
@@ -38,7 +39,11 @@ enum GroupConfigKey {
             "read_uncommitted",
             "With read_committed, the records of open and aborted transactions are left out."),
     LOCK_DURATION("share.record.lock.duration.ms", ConfigType.INT, "30000", "How long a member may hold a record."),
-    DELIVERY_LIMIT("share.delivery.count.limit", ConfigType.INT, "5", "How often a record is delivered at most."),
+    DELIVERY_LIMIT(
+            ConfigQueues.DELIVERY_LIMIT,
+            ConfigType.INT,
+            Integer.toString(ConfigQueues.SHARE_RETRIES.getMaxAttempts()),
+            "How often a record is delivered at most."),
     RENEW("share.renew.acknowledge.enable", ConfigType.BOOLEAN, "true", "Whether members may renew their locks."),
     SESSION_TIMEOUT(
             "share.session.timeout.ms", ConfigType.INT, "45000", "How long a silent member stays in the group."),
@@ -102,7 +107,7 @@ enum GroupConfigKey {
 
     /// Returns the settings of a queue that behaves like a share group without configs.
     static QueueSettings defaults() {
-        var settings = QueueSettings.newBuilder().setBackoff(ProtoTimes.duration(0));
+        var settings = ConfigQueues.SHARE_RETRIES.toBuilder();
         Stream.of(values()).forEach(one -> one.reset(settings));
         return settings.clearShareConfigs().clearPaused().build();
     }

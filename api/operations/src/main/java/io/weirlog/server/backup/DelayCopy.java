@@ -55,7 +55,7 @@ final class DelayCopy {
         lost = chunks.unlisted(DelayChunks.of(earlier));
     }
 
-    /// Returns the copy with the new parcels, which is still to be settled. Below feature level 5 it has only counts.
+    /// Returns the copy with the new parcels, which is still to be settled.
     static Optional<CheckpointDelays> next(
             BackupContext context, BackupFolder backup, MetadataImage image, CheckpointDelays previous, Effort effort)
             throws IOException {

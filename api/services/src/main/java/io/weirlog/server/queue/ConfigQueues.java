@@ -1,15 +1,17 @@
 package io.weirlog.server.queue;
 
+import static io.weirlog.coordinator.queue.message.QueueSettings.DEFAULT;
 import static io.weirlog.coordinator.queue.message.QueueSettings.KAFKA_CONFIGS;
 import static io.weirlog.coordinator.queue.message.QueueSettings.KAFKA_GROUP;
 import static io.weirlog.coordinator.queue.message.QueueSettings.KAFKA_LABEL;
 
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.QueueSettings;
 import io.weirlog.v1.QueueTopic;
 import java.util.List;
 
-/// Recognizes the queues in which the Kafka port stores the configs of a group, which may be a consumer group.
+/// Describes the queues of the Kafka port: share groups, and those that only store the configs of a group.
 public final class ConfigQueues {
     /// The entry of `share_configs` that marks the queues which the Kafka port has created. Its values are stored.
     public static final String MARK = KAFKA_LABEL;
@@ -17,6 +19,19 @@ public final class ConfigQueues {
     public static final String MARK_CONFIGS = KAFKA_CONFIGS;
 
     public static final String MARK_GROUP = KAFKA_GROUP;
+
+    /// The entry of `share_configs` that says that a client has set a share group's attempts.
+    public static final String DELIVERY_LIMIT = "share.delivery.count.limit";
+
+    /// The retries of a share group. The first ones follow each other about as fast as in Kafka, and all of them
+    /// outlast an outage of hours. There is no crash limit, because Kafka has no config to change it.
+    public static final QueueSettings SHARE_RETRIES = QueueSettings.newBuilder()
+            .setMaxAttempts(DEFAULT.attemptsMax())
+            .setBackoff(ProtoTimes.duration(20))
+            .setMaxBackoff(ProtoTimes.duration(DEFAULT.backoffMillisMax()))
+            .setMaxCrashes(0)
+            .setJitter(true)
+            .build();
 
     private ConfigQueues() {}
 

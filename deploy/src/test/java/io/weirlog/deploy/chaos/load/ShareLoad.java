@@ -28,6 +28,7 @@ final class ShareLoad extends Load {
         var settings = QueueSettings.builder()
                 .lease(Duration.ofSeconds(10))
                 .maxAttempts(1000)
+                .maxCrashes(0)
                 .maxBackoff(Duration.ofSeconds(1))
                 .deadTopic("");
         createQueue(QUEUE, settings.build());

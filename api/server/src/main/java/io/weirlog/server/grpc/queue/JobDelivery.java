@@ -92,8 +92,6 @@ final class JobDelivery {
     ///
     /// @param call describes the call that has got the ranges, once they are read; empty if no other call can have
     ///     the take's id
-    /// @throws ProblemException below feature level 4, if the worker may not read one of the topics. All ranges are
-    ///     given back, because an older coordinator would lease them to each take
     Delivered deliver(
             String queue,
             List<LeasedRange> ranges,
