@@ -218,14 +218,6 @@ class Client {
             call(left, !sequence, [&](grpc::ClientContext& context, int millis) {
                 wait(*request.mutable_timeout(), millis);
                 check(v1::ProducerService::NewStub(channel())->Append(&context, request, &response));
-                for (auto& result : response.results()) {
-                    // Brokers before 0.5.0 ignore fail_if_any_fails.
-                    if (result.has_failure()) {
-                        auto refused = explain(result.failure().problem());
-                        refused.outcome = "UNKNOWN";  // Other partitions may have appended their records.
-                        throw refused;
-                    }
-                }
             });
         } catch (Refused&) {
             if (own) {  // What comes next must not be taken for a repetition.

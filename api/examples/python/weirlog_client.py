@@ -72,12 +72,7 @@ def append(channel, topic, partition):
         response = producer.Append(producer_pb2.AppendRequest(
             topic=topic, partition=partition, acks=common_pb2.ACKS_ALL, fail_if_any_fails=True,
             records=common_pb2.RecordList(records=records)), timeout=TIMEOUT_SECONDS)
-        for result in response.results:
-            # Brokers before 0.5.0 ignore fail_if_any_fails.
-            if result.HasField("failure"):
-                outcome = common_pb2.AppendOutcome.Name(result.failure.outcome)
-                sys.exit(f"partition {result.partition}: {result.failure.problem.message} ({outcome})")
-            count += result.appended.record_count
+        count += sum(result.appended.record_count for result in response.results)
     print(f"{count} records appended", file=sys.stderr)
 
 

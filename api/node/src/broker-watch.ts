@@ -168,8 +168,8 @@ export class BrokerWatch {
       if (!this.#watches.has(watch)) return;
       const error = asFailure(thrown);
       const refused = !watch.last && !isTransient(error);
-      // All brokers of an older cluster would refuse, and so would all others for this login.
-      if (refused && this.#messages.length === 0 && (error.reason === 'UNSUPPORTED' || error instanceof AccessError)) {
+      // All other brokers would refuse this login too.
+      if (refused && this.#messages.length === 0 && error instanceof AccessError) {
         this.#refusedUntil = performance.now() + PAUSE_MS.refused;
       }
       this.#giveUp(watch, refused);

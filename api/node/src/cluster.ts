@@ -28,7 +28,7 @@ const WARNED_TOPICS_MAX = 10;
 /** Another address may not share these refusals. */
 const OF_ADDRESS = new Set<Reason>(['TLS_FAILED', 'CLUSTER_MISMATCH']);
 const OF_BROKER = new Set<Reason>([...OF_ADDRESS, 'UNREACHABLE', 'TIMED_OUT', 'SHUTTING_DOWN', 'METADATA_UNAVAILABLE']);
-/** A broker that is cut off from the controllers may be alone with these, and so may an older one that starts. */
+/** A broker that is cut off from the controllers may be alone with these. */
 const OF_STALE_BROKER = new Set<Reason>(['NO_LEADER', 'NOT_LEADER', 'NOT_COORDINATOR']);
 /** Any broker gives one or two of those during an election. */
 const STALE_REFUSALS_MAX = 3;

@@ -92,7 +92,7 @@ export function toSettings(names: string | readonly string[], options: ConsumerO
   };
 }
 
-/** @internal Returns what all streams of a consumer have in their first request. Older brokers send plain records. */
+/** @internal Returns what all streams of a consumer have in their first request. */
 export function toInitial(clientId: string, { committedOnly, bufferBytes, rack, compression }: Settings) {
   return {
     clientId, rack, isolation: isolation(committedOnly), columns: true, gzip: compression === 'gzip',

@@ -4,9 +4,8 @@ import type { BrokerStanding, WatchBrokersResponse } from './contract';
 /** What a client knows of the brokers at the other end of a connection. */
 export interface Peers {
   readonly address: string;
-  /** The brokers that have answered. Older ones do not name themselves. */
+  /** The brokers that have answered. */
   readonly seen: ReadonlySet<number>;
-  readonly answered: boolean;
 }
 
 /** The cluster's judgement of its brokers. It follows from the last message of each open watch, and from nothing else. */
@@ -35,7 +34,6 @@ export class Verdict {
     const hasChoice = messages.some(({ brokerId }) => !this.fenced.has(brokerId) && !shunned.has(brokerId));
     this.shunned = hasChoice ? shunned : new Set();
     this.brokers = (newest ?? messages.at(0))?.brokers ?? [];
-    // A broker before 0.6.0 names no racks, but the other message may.
     const racked = messages.flatMap(({ brokers }) => brokers).filter(({ rack }) => rack);
     const home = racked.find(({ brokerId }) => brokerId === messages[0].brokerId);
     this.far = new Set(racked.filter(({ rack, fenced }) => home && rack !== home.rack && !fenced).map(({ brokerId }) => brokerId));
@@ -69,11 +67,11 @@ export class Verdict {
   }
 
   /** Returns whether a connection leads to a fenced broker. `perhaps` means that it may also lead to others. */
-  leads({ address, seen, answered }: Peers, id: number): 'surely' | 'perhaps' | undefined {
+  leads({ address, seen }: Peers, id: number): 'surely' | 'perhaps' | undefined {
     if (seen.has(id)) return seen.size === 1 ? 'surely' : 'perhaps';
     if (seen.size > 0) return undefined;
     const ids = this.at(address);
     if (ids.includes(id) && this.isFencedAt(address)) return 'surely';
-    return !answered && (ids.length === 0 || ids.includes(id)) ? 'perhaps' : undefined;
+    return ids.length === 0 || ids.includes(id) ? 'perhaps' : undefined;
   }
 }

@@ -42,9 +42,6 @@ class ScriptedCluster {
   fenced = [];
   demoted = [];
   racks = [];
-  /** Older brokers have neither the watch nor the header that names them. */
-  isOld = false;
-  refusedWatches = 0;
   /** The id of a broker that answers no commit. */
   mute;
   /** The id of the broker that took each append. */
@@ -90,7 +87,7 @@ class ScriptedCluster {
     const server = (this.servers[id] = new grpc.Server());
     const introducing = (handler) => (call, answer) => {
       const headers = new grpc.Metadata();
-      if (!this.isOld) headers.set('weirlog-broker-id', `${id}`);
+      headers.set('weirlog-broker-id', `${id}`);
       call.sendMetadata(headers);
       handler(call, answer);
     };
@@ -102,7 +99,6 @@ class ScriptedCluster {
       topics: [{ ...PLACE, topicId, partitions: [{ leader: this.#broker(this.leader) }] }],
     }));
     serve('ClusterService', 'WatchBrokers', 'serverStream', (call) => {
-      if (this.isOld) return ++this.refusedWatches && call.emit('error', { code: grpc.status.UNIMPLEMENTED });
       const watch = { id, call };
       this.watches.add(watch);
       call.on('cancelled', () => this.watches.delete(watch));
@@ -128,7 +124,7 @@ class ScriptedCluster {
     serve('QueueService', 'Work', 'bidi', (call) => call.on('data', ({ initial, update }) => {
       if (update) return call.write({ settled: { updateId: update.updateId } });
       const number = this.workers.push({ id, call, initial });
-      call.write({ initial: {}, resumeToken: this.isOld ? undefined : Buffer.from(`stream ${number}`) });
+      call.write({ initial: {}, resumeToken: Buffer.from(`stream ${number}`) });
     }));
     const port = await promisify(server.bindAsync).call(server, '127.0.0.1:0', grpc.ServerCredentials.createInsecure());
     this.addresses[id] = `127.0.0.1:${port}`;

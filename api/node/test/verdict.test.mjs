@@ -54,15 +54,14 @@ test('the newest word of another broker decides', () => {
 
 test('answers say more about a connection than its address', () => {
   const verdict = new Verdict([message(1, 1, { fenced: [0] })]);
-  for (const [address, seen, answered, expected] of [
-    ['balancer', [0], true, 'surely'],
-    ['balancer', [0, 1], true, 'perhaps'],
-    ['b0', [1], true, undefined],
-    ['b0', [], true, 'surely'],
-    ['balancer', [], false, 'perhaps'],
-    ['balancer', [], true, undefined],
-    ['b1', [], false, undefined],
-  ]) assert.equal(verdict.leads({ address, seen: new Set(seen), answered }, 0), expected, `${address} ${seen} ${answered}`);
+  for (const [address, seen, expected] of [
+    ['balancer', [0], 'surely'],
+    ['balancer', [0, 1], 'perhaps'],
+    ['b0', [1], undefined],
+    ['b0', [], 'surely'],
+    ['balancer', [], 'perhaps'],
+    ['b1', [], undefined],
+  ]) assert.equal(verdict.leads({ address, seen: new Set(seen) }, 0), expected, `${address} ${seen}`);
 });
 
 function join(socket, address) {
@@ -222,16 +221,6 @@ describe('a cluster that judges its brokers', { concurrency: true }, () => {
     await eventually(async () => await producer.send('t', { value: 'v' }) && cluster.appendedAt.at(-1) === 0);
     await client.close();
     await eventually(() => cluster.watches.size === 0);
-  });
-
-  judged('older brokers refuse the watch unnoticed', async ({ cluster, open, warnings }) => {
-    cluster.isOld = true;
-    const client = open(false);
-    void client.work('q', () => {});
-    await eventually(() => cluster.refusedWatches > 0);
-    await client.producer().send('t', { value: 'v' });
-    assert.deepEqual([cluster.workers.length, client.metrics().retries, warnings], [1, 0, []]);
-    assert.ok(cluster.refusedWatches < 10);
   });
 
   judged('a stream over TLS keeps a process alive, but the watch beside it does not', async ({ t, cluster }) => {

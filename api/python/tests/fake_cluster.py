@@ -80,7 +80,7 @@ class Node(FakeBroker):
         method = details.method.rpartition("/")[2]
         if method == "WatchBrokers":
             self._cluster.watch_calls += 1
-            return None if self._cluster.is_old else grpc.unary_stream_rpc_method_handler(self._watch)
+            return grpc.unary_stream_rpc_method_handler(self._watch)
         if method == "Consume":
             return grpc.stream_stream_rpc_method_handler(self._consume)
         if method == "Work":
@@ -95,8 +95,7 @@ class Node(FakeBroker):
         return grpc.unary_unary_rpc_method_handler(serve)
 
     def _introduce(self, call: grpc.ServicerContext) -> None:
-        if not self._cluster.is_old:
-            call.send_initial_metadata([("weirlog-broker-id", str(self.number))])
+        call.send_initial_metadata([("weirlog-broker-id", str(self.number))])
 
     def _describe(self, request: bytes) -> cluster_pb2.DescribeClusterResponse:
         self.advertised = self._cluster.nodes[0].front.address
@@ -141,8 +140,6 @@ class FakeCluster:
     def __init__(self) -> None:
         self.log = Log([0] * 3)
         self.lock = threading.Lock()
-        # Brokers before 0.5.0 have neither the watch nor the header.
-        self.is_old = False
         self.watch_calls = 0
         # This many watches fail at first.
         self.failing_watches = 0

@@ -45,16 +45,15 @@ class RulesTest(unittest.TestCase):
 
     def test_answers_say_more_about_a_connection_than_its_address(self) -> None:
         verdict = Verdict([message(1, 1, [0])])
-        for address, seen, answered, expected in (
-            ("balancer", {0}, True, "surely"),
-            ("balancer", {0, 1}, True, "perhaps"),
-            ("b0", {1}, True, None),
-            ("b0", set(), True, "surely"),
-            ("balancer", set(), False, "perhaps"),
-            ("balancer", set(), True, None),
-            ("b1", set(), False, None),
+        for address, seen, expected in (
+            ("balancer", {0}, "surely"),
+            ("balancer", {0, 1}, "perhaps"),
+            ("b0", {1}, None),
+            ("b0", set(), "surely"),
+            ("balancer", set(), "perhaps"),
+            ("b1", set(), None),
         ):
-            self.assertEqual(expected, verdict.leads(0, address, seen, answered), (address, seen, answered))
+            self.assertEqual(expected, verdict.leads(0, address, seen), (address, seen))
 
 
 class SearchTest(unittest.IsolatedAsyncioTestCase):
@@ -229,13 +228,3 @@ class VerdictTest(LoggingTest):
                 (consumer if end == "the consumer" else client).close()
                 until(lambda: not self.watched())
         self.assertEqual((0, 0), (client.metrics().retries, client.metrics().failures))
-
-    def test_older_brokers_refuse_the_watch_unnoticed(self) -> None:
-        self.cluster.is_old = True
-        client = self.client()
-        with self.assertNoLogs("weirlog", "DEBUG"):
-            self.assertTrue(client.consumer("t", group="g").poll(DEADLINE))
-            until(lambda: self.cluster.watch_calls)
-            client.producer().send("t", "a").result(DEADLINE)
-        self.assertEqual((0, 1), (client.metrics().retries, len(self.first.reader.initials)))
-        self.assertLess(self.cluster.watch_calls, 10)

@@ -31,7 +31,7 @@ _ATTEMPT_SECONDS = 10.0
 _PROPAGATION_SECONDS = 1.0
 # A topic counts as unknown if no broker says within this time why the metadata leaves it out.
 _REASON_SECONDS = 2.0
-# A broker that is cut off from the controllers may be alone with these, and so may an older one that starts.
+# A broker that is cut off from the controllers may be alone with these.
 _OF_STALE_BROKER = {"NO_LEADER", "NOT_LEADER", "NOT_COORDINATOR"}
 # Any broker gives one or two of those during an election.
 _STALE_REFUSALS_MAX = 3

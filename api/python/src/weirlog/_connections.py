@@ -99,7 +99,7 @@ class Connections:
     def _leave(self, broker: int) -> None:
         reached = {one.address for one in self.watch.sound}
         for connection in list(self._open):
-            if leads := self.watch.verdict.leads(broker, connection.address, connection.seen, connection.answered):
+            if leads := self.watch.verdict.leads(broker, connection.address, connection.seen):
                 if connection.address not in reached:
                     self.avoid(connection)
                 if self.in_use.get(connection.address) is connection:

@@ -24,7 +24,6 @@ class Verdict:
         if not any(self.is_sound(one.broker_id) for one in messages):
             self.shunned.clear()
         self.brokers = list((current or messages)[0].brokers) if messages else []
-        # A broker before 0.6.0 names no racks, but the other message may.
         racked = [one for message in messages for one in message.brokers if one.rack]
         home = next((one.rack for one in racked if one.broker_id == messages[0].broker_id), None)
         # These brokers are in service, and in another rack than the sender of the first message.
@@ -51,14 +50,14 @@ class Verdict:
     def is_fenced_at(self, address: str) -> bool:
         return bool(brokers := self.at(address)) and brokers <= self.fenced
 
-    def leads(self, fenced: int, address: str, seen: set[int], answered: bool) -> Literal["surely", "perhaps"] | None:
+    def leads(self, fenced: int, address: str, seen: set[int]) -> Literal["surely", "perhaps"] | None:
         """Returns whether a connection leads to a fenced broker. "perhaps" means that it may also lead to others.
 
-        `seen` has the brokers that have answered on the connection. Older ones do not name themselves.
+        `seen` has the brokers that have answered on the connection.
         """
         if seen:
             return None if fenced not in seen else "surely" if len(seen) == 1 else "perhaps"
         brokers = self.at(address)
         if fenced in brokers and self.is_fenced_at(address):
             return "surely"
-        return "perhaps" if not answered and (not brokers or fenced in brokers) else None
+        return "perhaps" if not brokers or fenced in brokers else None

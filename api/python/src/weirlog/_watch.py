@@ -199,9 +199,8 @@ class BrokerWatch:
                 self._login.on_failure(connection, token, failure, watch.began)
             if watch in self._watches:
                 refused = not (watch.last or failure.transient)
-                # All brokers of an older cluster would refuse, and so would all others for this login.
-                general = failure.reason == "UNSUPPORTED" or isinstance(failure.error(), AccessError)
-                if refused and general and not self._messages:
+                # All other brokers would refuse this login too.
+                if refused and isinstance(failure.error(), AccessError) and not self._messages:
                     self._refused_until = monotonic() + _REFUSED_SECONDS
                 self._give_up(watch, refused=refused)
                 self._judge(by_message=False)

@@ -5,42 +5,29 @@ import functools
 import inspect
 from collections.abc import Awaitable, Callable, Sequence
 from time import monotonic
-from typing import Concatenate, ParamSpec, Self, Unpack
+from typing import Self, Unpack
 
-from . import _admin, _partitions, _queue_control, _queues, _write
 from ._aio_consumer import Consumer
-from ._base import BaseClient, ProducerOptions
+from ._base import ProducerOptions
 from ._base_consumer import ConsumerOptions
 from ._closing import close_async, keep_interruption
-from ._cluster import Cluster
 from ._consumer import ConsumerCore
 from ._delivery import Delivery, TracedSend
 from ._handlers import Handled, check_handler, check_returned, failed
-from ._handover import drain_async
+from ._operations import Operations, run_async
 from ._producer import ProducerCore
 from ._queues import Job, settlement
 from ._records import Data, Headers, Timestamp, encode, to_bytes
-from ._runtime import T, Work, waking_for_signals
+from ._runtime import waking_for_signals
 from ._serialize import entry
 from ._session import Session
 from ._subscription import Subscription
 from ._worker import Worker
 
-P = ParamSpec("P")
-
 __all__ = ["Client", "Consumer", "Producer"]
 
 # A loop that never has to wait lets other tasks run after so many records.
 _RECORDS_PER_TURN = 256
-
-
-async def _run(session: Session, work: Work[T]) -> T:
-    """A program may rely on the spans of a call having ended when it returns."""
-    try:
-        return await session.runtime.run_async(work)
-    finally:
-        if session.cluster.tracing:
-            await drain_async()
 
 
 class _Turns(asyncio.Lock):
@@ -79,7 +66,7 @@ class Producer:
 
     async def flush(self) -> None:
         """Waits for all records sent so far. Raises a failure that no Delivery has raised yet."""
-        await _run(self._session, self._core.flush())
+        await run_async(self._session, self._core.flush())
 
     async def close(self, timeout: float | None = None) -> None:
         """Refuses further records, and flushes. Records that are not acknowledged within `timeout` fail."""
@@ -113,44 +100,8 @@ class Producer:
                 del self._turns[topic]
 
 
-def _method(call: Callable[Concatenate[Cluster, P], Work[T]]) -> Callable[Concatenate[BaseClient, P], Work[T]]:
-    @functools.wraps(call)
-    async def method(client: BaseClient, /, *args: P.args, **kwargs: P.kwargs) -> T:
-        session = client._session
-        return await _run(session, session.counted(lambda: call(session.cluster, *args, **kwargs)))
-
-    return method
-
-
-class Client(BaseClient):
+class Client(Operations, awaits=True):
     """The connections to one cluster. Tasks may share it."""
-
-    write = _method(_write.write)
-    append = _method(_partitions.append)
-    fetch = _method(_partitions.fetch)
-    find_offset = _method(_partitions.find_offset)
-    create_topic = _method(_admin.create_topic)
-    list_topics = _method(_admin.list_topics)
-    describe_topic = _method(_admin.describe_topic)
-    alter_topic = _method(_admin.alter_topic)
-    grow_topic = _method(_admin.grow_topic)
-    delete_topic = _method(_admin.delete_topic)
-    list_groups = _method(_admin.list_groups)
-    describe_group = _method(_admin.describe_group)
-    seek_group = _method(_admin.seek_group)
-    delete_group = _method(_admin.delete_group)
-    create_queue = _method(_queues.create_queue)
-    delete_queue = _method(_queues.delete_queue)
-    describe_queue = _method(_queue_control.describe_queue)
-    pause_queue = _method(_queue_control.pause_queue)
-    resume_queue = _method(_queue_control.resume_queue)
-    kick_queue = _method(_queue_control.kick_queue)
-    drop_job = _method(_queue_control.drop_job)
-    retry_job = _method(_queue_control.retry_job)
-    retry_all_jobs = _method(_queue_control.retry_all_jobs)
-    put = _method(_queues.put)
-    take = _method(_queues.take)
-    settle = _method(_queues.settle)
 
     def producer(self, **options: Unpack[ProducerOptions]) -> Producer:
         """Creates a producer for any topics."""

@@ -12,6 +12,8 @@ import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.v1.BalanceServiceGrpc;
+import io.weirlog.v1.StartRebalanceRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,7 +98,8 @@ class HealingClusterTest extends CommandsBase {
         cluster.stop(2);
         try (var client = WeirlogClient.connect(cluster.node(1).clientAddress())) {
             // The rebalance waits for the stopped broker.
-            client.rebalances().start(List.of());
+            client.calls()
+                    .call(BalanceServiceGrpc.getStartRebalanceMethod(), StartRebalanceRequest.getDefaultInstance());
         }
         done("cluster rebalance --pause");
         awaitHealed("t");

@@ -1,6 +1,5 @@
 package io.weirlog.client;
 
-import io.grpc.Status;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AlterQuotaRequest;
 import io.weirlog.v1.AlterRulesRequest;
@@ -8,7 +7,6 @@ import io.weirlog.v1.AlterUserRequest;
 import io.weirlog.v1.CreateTokenRequest;
 import io.weirlog.v1.CreateUserRequest;
 import io.weirlog.v1.DeleteUserRequest;
-import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ExplainAccessRequest;
 import io.weirlog.v1.ListCapacityQuotasRequest;
 import io.weirlog.v1.ListQuotasRequest;
@@ -21,7 +19,6 @@ import io.weirlog.v1.UserSummary;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +30,7 @@ import java.util.stream.Collectors;
 /// these calls send neither to a broker. Every call blocks for at most the client's request timeout and throws a
 /// [WeirlogException] if it fails. A call retried after a lost response takes effect once. Thread-safe.
 public final class Access {
-    /// This key is no [QuotaKey], because programs switch over those, and send all of them to older brokers.
+    /// This key is no [QuotaKey], because that enum is closed.
     private static final String REQUEST_PERCENTAGE = "request_percentage";
 
     private final UnaryCalls calls;
@@ -185,8 +182,7 @@ public final class Access {
 
     /// @throws WeirlogException `UNKNOWN_ROLE`
     public List<AccessRule> listRoleRules(String role) {
-        // An older broker skips `role`. With the empty principal it returns no rules, instead of all.
-        return listRules(ListRulesRequest.newBuilder().setPrincipal("").setRole(role));
+        return listRules(ListRulesRequest.newBuilder().setRole(role));
     }
 
     private List<AccessRule> listRules(ListRulesRequest.Builder request) {
@@ -246,7 +242,7 @@ public final class Access {
 
     /// Stores Kafka's quota `request_percentage`, or removes it if `percent` is empty. It limits nothing.
     ///
-    /// @throws WeirlogException `INVALID_QUOTA`, or `INVALID_REQUEST` below feature level 4
+    /// @throws WeirlogException `INVALID_QUOTA`
     public void setRequestPercentage(QuotaSubject subject, OptionalDouble percent) {
         var request = AlterQuotaRequest.newBuilder()
                 .setSubject(AccessProtos.subject(subject))
@@ -286,40 +282,20 @@ public final class Access {
     /// @param set the new limits, each above 0
     /// @param delete the limits to remove
     /// @param owner the user who owns the quota, only for topics; empty to keep the current owner
-    /// @throws WeirlogException `INVALID_QUOTA`, or `INVALID_REQUEST` below feature level 3
+    /// @throws WeirlogException `INVALID_QUOTA`
     public void alterCapacityQuota(
             CapacitySubject subject, Map<CapacityKey, Long> set, Set<CapacityKey> delete, Optional<String> owner) {
         var request = CapacityProtos.request(subject, set, delete, owner);
-        try {
-            metadata.saw(calls.call(AccessServiceGrpc.getAlterCapacityQuotaMethod(), request, timeout)
-                    .getMetadataIndex());
-        } catch (WeirlogException e) {
-            // Programs delete all keys at once. An older cluster has no such limit, and refuses this key: for its
-            // feature level as an invalid request, and before version 0.5.0 as an invalid quota.
-            boolean isInvalid = e.reason() == ErrorReason.ERROR_REASON_INVALID_REQUEST
-                    || e.reason() == ErrorReason.ERROR_REASON_INVALID_QUOTA;
-            if (!isInvalid || !delete.contains(CapacityKey.SCHEMA_BYTES)) {
-                throw e;
-            }
-            var older = EnumSet.copyOf(delete);
-            older.remove(CapacityKey.SCHEMA_BYTES);
-            alterCapacityQuota(subject, set, older, owner);
-        }
+        metadata.saw(calls.call(AccessServiceGrpc.getAlterCapacityQuotaMethod(), request, timeout)
+                .getMetadataIndex());
     }
 
-    /// Lists the capacity quotas with their usage. A broker of version 0.2.0 has none.
+    /// Lists the capacity quotas with their usage.
     public List<CapacityQuota> listCapacityQuotas() {
         var quotas = new ArrayList<CapacityQuota>();
         var request = ListCapacityQuotasRequest.getDefaultInstance();
-        try {
-            for (var page : calls.pages(AccessServiceGrpc.getListCapacityQuotasMethod(), request, timeout)) {
-                page.getQuotasList()
-                        .forEach(quota -> CapacityProtos.quota(quota).ifPresent(quotas::add));
-            }
-        } catch (WeirlogException e) {
-            if (e.code() != Status.Code.UNIMPLEMENTED) {
-                throw e;
-            }
+        for (var page : calls.pages(AccessServiceGrpc.getListCapacityQuotasMethod(), request, timeout)) {
+            page.getQuotasList().forEach(quota -> CapacityProtos.quota(quota).ifPresent(quotas::add));
         }
         return quotas;
     }

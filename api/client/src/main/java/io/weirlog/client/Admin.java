@@ -5,7 +5,6 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterTopicRequest;
-import io.weirlog.v1.AlterTopicResponse;
 import io.weirlog.v1.Broker;
 import io.weirlog.v1.CheckHealthRequest;
 import io.weirlog.v1.CheckStopRequest;
@@ -20,7 +19,6 @@ import io.weirlog.v1.DrainBrokerRequest;
 import io.weirlog.v1.ElectLeadersRequest;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.ProductionCheck;
-import io.weirlog.v1.ProductionStatus;
 import io.weirlog.v1.SkipLostRecordsRequest;
 import io.weirlog.v1.UnregisterBrokerRequest;
 import io.weirlog.v1.UpgradeClusterRequest;
@@ -39,7 +37,6 @@ import java.util.stream.IntStream;
 /// [WeirlogException] if it fails. A call retried after a lost response takes effect once. Thread-safe.
 public final class Admin {
     private static final int ELECTIONS_PER_REQUEST = 1_000;
-    private static final Duration VERSION_WAIT_MAX = Duration.ofSeconds(2);
 
     private final UnaryCalls calls;
     private final MetadataCache metadata;
@@ -140,8 +137,7 @@ public final class Admin {
     }
 
     /// Counts the records that [#alterTopic] would delete, and changes nothing. It throws what that method would throw.
-    ///
-    /// @return empty if the broker is older than version 0.5.0
+    /// The result is always present.
     public Optional<DeletionEstimate> estimateDeletion(String topic, Map<String, String> set, Set<String> delete) {
         var request = AlterTopicRequest.newBuilder()
                 .setName(topic)
@@ -149,16 +145,14 @@ public final class Admin {
                 .addAllDeleteConfigs(delete)
                 .setValidateOnly(true)
                 .setEstimateDeletion(true);
-        var answer = calls.call(AdminServiceGrpc.getAlterTopicMethod(), request.build(), timeout);
-        return Optional.of(answer)
-                .filter(AlterTopicResponse::hasDeletion)
-                .map(AlterTopicResponse::getDeletion)
-                .map(deletion -> new DeletionEstimate(
-                        deletion.getRecords(),
-                        deletion.getRecordsMax(),
-                        deletion.getTotalRecords(),
-                        deletion.getUncountedPartitions(),
-                        deletion.getWarningsList()));
+        var deletion = calls.call(AdminServiceGrpc.getAlterTopicMethod(), request.build(), timeout)
+                .getDeletion();
+        return Optional.of(new DeletionEstimate(
+                deletion.getRecords(),
+                deletion.getRecordsMax(),
+                deletion.getTotalRecords(),
+                deletion.getUncountedPartitions(),
+                deletion.getWarningsList()));
     }
 
     /// Adds partitions to a topic. Existing records do not move.
@@ -212,23 +206,9 @@ public final class Admin {
         return delete(DeleteTopicRequest.newBuilder().setName(topic));
     }
 
-    /// Works like [#deleteTopicWithWarning], and keeps nothing in the trash. It needs feature level 5.
+    /// Works like [#deleteTopicWithWarning], and keeps nothing in the trash.
     public Optional<String> eraseTopic(String topic) {
-        requireErasure();
         return delete(DeleteTopicRequest.newBuilder().setName(topic).setErase(true));
-    }
-
-    /// An older broker would ignore the option. No cluster at this level has one.
-    private void requireErasure() {
-        int level = calls.call(
-                        ClusterServiceGrpc.getDescribeClusterMethod(),
-                        DescribeClusterRequest.getDefaultInstance(),
-                        timeout)
-                .getFeatureLevel();
-        if (level < Trash.FEATURE_LEVEL) {
-            throw Backups.unsupported("erasing needs feature level " + Trash.FEATURE_LEVEL
-                    + ", and the cluster works at " + level + ": raise the level with: weirlog cluster upgrade");
-        }
     }
 
     private Optional<String> delete(DeleteTopicRequest.Builder request) {
@@ -246,7 +226,8 @@ public final class Admin {
                 ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance(), timeout));
     }
 
-    /// Returns the random id that tells this cluster from others with the same cluster id; empty below feature level 4.
+    /// Returns the random id that tells this cluster from others with the same cluster id.
+    /// It is empty while a starting broker does not know it.
     public Optional<String> clusterIdentity() {
         var answer = calls.call(
                 ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance(), timeout);
@@ -266,7 +247,7 @@ public final class Admin {
     public List<NodeDescription> describeNodes() {
         var request = DescribeClusterRequest.newBuilder().setWithVersions(true).build();
         var answer = calls.call(ClusterServiceGrpc.getDescribeClusterMethod(), request, timeout);
-        return Nodes.of(answer, this::versionAt);
+        return Nodes.of(answer);
     }
 
     /// Returns the brokers with all their addresses for clients, and the last error of each that does not respond.
@@ -275,17 +256,6 @@ public final class Admin {
         var request = DescribeClusterRequest.newBuilder().setWithVersions(true).build();
         return calls.call(ClusterServiceGrpc.getDescribeClusterMethod(), request, timeout)
                 .getBrokersList();
-    }
-
-    private Optional<String> versionAt(Address broker) {
-        var request = DescribeClusterRequest.getDefaultInstance();
-        try {
-            return Optional.of(
-                    calls.callAt(broker, ClusterServiceGrpc.getDescribeClusterMethod(), request, VERSION_WAIT_MAX)
-                            .getVersion());
-        } catch (WeirlogException e) {
-            return Optional.empty();
-        }
     }
 
     /// Returns the cluster's problems, most severe first. The list is empty for a healthy cluster.
@@ -301,19 +271,11 @@ public final class Admin {
                 health.getProblemsList().stream().map(FromProto::problem).toList(), health.getNoticesList());
     }
 
-    /// Runs the production checklist. A broker before 0.4.0 yields one check, `version`, whose status is unknown.
+    /// Runs the production checklist.
     public List<ProductionCheck> checkProduction() {
         var request = CheckHealthRequest.newBuilder().setProduction(true).build();
-        var checks = calls.call(ClusterServiceGrpc.getCheckHealthMethod(), request, timeout)
+        return calls.call(ClusterServiceGrpc.getCheckHealthMethod(), request, timeout)
                 .getProductionChecksList();
-        return checks.isEmpty()
-                ? List.of(ProductionCheck.newBuilder()
-                        .setName("version")
-                        .setStatus(ProductionStatus.PRODUCTION_STATUS_UNKNOWN)
-                        .setMessage("The answering broker is older than 0.4.0, and has no checklist.")
-                        .setRemedy("Upgrade it.")
-                        .build())
-                : checks;
     }
 
     /// Returns whether the brokers reach the archive's store, and how far each topic is archived.
@@ -444,9 +406,8 @@ public final class Admin {
     }
 
     /// Works like [#deleteRecords], and also erases all records before those offsets from the trash and from all other
-    /// files. It needs feature level 5.
+    /// files.
     public Map<PartitionRef, DeletionOutcome> eraseRecords(Map<PartitionRef, Long> before) {
-        requireErasure();
         return new RecordDeletion(calls, before, true).run(timeout);
     }
 

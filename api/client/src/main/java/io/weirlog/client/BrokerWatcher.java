@@ -139,7 +139,7 @@ final class BrokerWatcher {
         for (var connection : all) {
             var seen = connection.seen();
             for (var broker : fenced) {
-                if (next.mayLeadTo(broker, connection.address(), seen, connection.hasAnswered())) {
+                if (next.mayLeadTo(broker, connection.address(), seen)) {
                     leavings.add(() -> leave(connection, broker));
                     reroute(connection, broker);
                 }

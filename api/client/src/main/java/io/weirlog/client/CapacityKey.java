@@ -8,6 +8,6 @@ public enum CapacityKey {
     PARTITIONS,
     /// The bytes stored on all replicas of the topics.
     STORED_BYTES,
-    /// The bytes that the subjects with the prefix take in the schema registry. It needs feature level 5.
+    /// The bytes that the subjects with the prefix take in the schema registry.
     SCHEMA_BYTES
 }

@@ -69,7 +69,7 @@ final class Connection extends ManagedChannel {
         return spare.compareAndSet(true, false);
     }
 
-    /// Returns the ids of the brokers that have answered here. Brokers before 0.5.0 give none.
+    /// Returns the ids of the brokers that have answered here.
     Set<Integer> seen() {
         return Set.copyOf(seen);
     }

@@ -63,18 +63,15 @@ public final class Controllers {
     }
 
     /// Removes a voter, whether or not the node is running. The call's own retries leave a node alone that has joined
-    /// again (servers from 0.4.0 on). A new call removes it again.
+    /// again. A new call removes it again.
     ///
     /// @return the voters after the change; they include the node if it has already joined again
     /// @throws WeirlogException `QUORUM_CHANGE_REFUSED`, `METADATA_UNAVAILABLE`
     public List<BrokerId> remove(BrokerId node) {
         var activeOnly = DescribeQuorumRequest.newBuilder().setActiveOnly(true).build();
         var seen = calls.call(QuorumServiceGrpc.getDescribeQuorumMethod(), activeOnly, CHANGE_MAX);
-        var request = RemoveControllerRequest.newBuilder().setNodeId(node.value());
-        // An older server also answers if it is not the active controller, and its log may then be far behind.
-        if (seen.hasActiveNodeId() && seen.getActiveNodeId() == seen.getNodeId()) {
-            request.setSeenCommitEnd(seen.getCommitEnd());
-        }
+        var request =
+                RemoveControllerRequest.newBuilder().setNodeId(node.value()).setSeenCommitEnd(seen.getCommitEnd());
         return FromProto.brokerIds(
                 calls.call(QuorumServiceGrpc.getRemoveControllerMethod(), request.build(), CHANGE_MAX)
                         .getVoterNodeIdsList());

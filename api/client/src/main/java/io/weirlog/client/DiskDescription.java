@@ -4,7 +4,7 @@ import io.weirlog.common.BrokerId;
 import java.util.List;
 import java.util.Optional;
 
-/// A data directory of a broker. Brokers before 0.3.0 report no id, replicas or moves.
+/// A data directory of a broker.
 ///
 /// @param id empty text if the directory could not be read
 /// @param failure why it is offline

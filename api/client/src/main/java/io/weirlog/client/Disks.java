@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Cordons brokers and their data directories, and moves replicas between the directories of one broker. Changes need
-/// feature level 3. A directory is named by its entry in `data.dirs`, or by the path or id that [#list] returns.
+/// Cordons brokers and their data directories, and moves replicas between the directories of one broker.
+/// A directory is named by its entry in `data.dirs`, or by the path or id that [#list] returns.
 ///
 /// Every call blocks for at most the client's request timeout and throws a [WeirlogException] if it fails. Thread-safe.
 public final class Disks {

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /// Diagnoses problems, giving the symptom, start time, cause and remedy of each. Every call blocks for at most the
-/// client's request timeout and throws a [WeirlogException] if it fails. Older brokers return `UNSUPPORTED`.
+/// client's request timeout and throws a [WeirlogException] if it fails.
 /// Thread-safe.
 public final class Explain {
     private final UnaryCalls calls;

@@ -48,7 +48,7 @@ public final class Groups {
     }
 
     /// Returns a view whose [#commit] and [#committed] accept all of Kafka's group ids, such as the empty one.
-    /// It is meant for moving groups from Kafka. Brokers before 0.3.0 still refuse such ids.
+    /// It is meant for moving groups from Kafka.
     public Groups withAnyId() {
         return new Groups(calls, true);
     }

@@ -114,7 +114,7 @@ record RetryPolicy(Backoff backoff) {
     }
 
     /// Whether other brokers may not share the refusal. A broker that is cut off from the controllers keeps its last
-    /// metadata, and a starting one before version 0.4.0 answers `NO_LEADER`.
+    /// metadata.
     static boolean mayBeLocal(Problem problem) {
         return LOCAL_REASONS.contains(problem.getReason());
     }

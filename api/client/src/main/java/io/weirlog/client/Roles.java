@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Manages roles and their grants; [AccessRule#allowRole] makes a role's rules. Needs feature level 3. Calls block and
+/// Manages roles and their grants; [AccessRule#allowRole] makes a role's rules. Calls block and
 /// fail as those of [Access] do. Thread-safe.
 public final class Roles {
     private final UnaryCalls calls;

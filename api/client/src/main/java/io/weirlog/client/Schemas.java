@@ -148,7 +148,7 @@ public final class Schemas {
                 .setForce(force));
     }
 
-    /// Sets whether registrations are normalized although they do not ask for it. `true` needs feature level 5.
+    /// Sets whether registrations are normalized although they do not ask for it.
     ///
     /// @param subject empty: the registry
     /// @param normalize empty removes the setting

@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Manages the password and tokens of the user who has logged in, without a right on the cluster. Changes need feature
-/// level 3. Calls block and fail as those of [Access] do. Thread-safe.
+/// Manages the password and tokens of the user who has logged in, without a right on the cluster.
+/// Calls block and fail as those of [Access] do. Thread-safe.
 public final class SelfService {
     private final UnaryCalls calls;
     private final MetadataCache metadata;

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Reads and changes node settings at run time, for the cluster or for [one node][#ofNode]. Changes need feature level
-/// 3 and are atomic. Every call blocks. Thread-safe.
+/// Reads and changes node settings at run time, for the cluster or for [one node][#ofNode]. Changes are atomic.
+/// Every call blocks. Thread-safe.
 public final class Settings {
     private final UnaryCalls calls;
     private final Optional<BrokerId> node;

@@ -53,7 +53,6 @@ record Standings(List<BrokerStanding> brokers, Set<Integer> fenced, Set<Integer>
 
     /// Returns the brokers in service whose rack differs from that of the first message's sender.
     static Set<Integer> inOtherRacks(List<WatchBrokersResponse> messages) {
-        // A broker before 0.6.0 names no racks, but the other message may.
         var racked = messages.stream()
                 .flatMap(message -> message.getBrokersList().stream())
                 .filter(broker -> !broker.getRack().isEmpty())
@@ -101,12 +100,11 @@ record Standings(List<BrokerStanding> brokers, Set<Integer> fenced, Set<Integer>
     /// Returns whether a connection may lead to a fenced broker.
     ///
     /// @param seen the brokers that have named themselves on the connection
-    /// @param answered whether any broker has answered on it, which one before 0.5.0 does without its id
-    boolean mayLeadTo(int broker, Address address, Set<Integer> seen, boolean answered) {
+    boolean mayLeadTo(int broker, Address address, Set<Integer> seen) {
         if (!seen.isEmpty()) {
             return seen.contains(broker);
         }
         return address(broker).equals(Optional.of(address))
-                || (!answered && advertisers(address).size() != 1);
+                || advertisers(address).size() != 1;
     }
 }

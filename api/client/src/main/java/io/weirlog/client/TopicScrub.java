@@ -25,7 +25,7 @@ public final class TopicScrub {
 
     /// Starts the scrub at the first call, and returns its progress without waiting for its end.
     ///
-    /// @throws WeirlogException `UNKNOWN_TOPIC`, `UNKNOWN_PARTITION`; `UNSUPPORTED` from an older broker
+    /// @throws WeirlogException `UNKNOWN_TOPIC`, `UNKNOWN_PARTITION`
     public ScrubProgress poll() {
         var answer = calls.call(ClusterServiceGrpc.getScrubTopicMethod(), request, timeout);
         return new ScrubProgress(

@@ -14,8 +14,6 @@ import java.util.function.Consumer;
 /// Lists, restores and erases the deleted topics and records that the brokers still keep. `trash.proto` describes the
 /// fields of the results. Every call blocks, and throws a [WeirlogException] if it fails. Thread-safe.
 public final class Trash {
-    static final int FEATURE_LEVEL = 5;
-
     private final UnaryCalls calls;
     private final Duration requestTimeout;
     private final boolean routine;
@@ -31,8 +29,7 @@ public final class Trash {
     }
 
     /// Returns a trash whose lists and restores include the routine records: the jobs that `retention.queue` has
-    /// deleted, whether they ran or were skipped, and a mirror's deletions. The brokers keep these from feature
-    /// level 6 on.
+    /// deleted, whether they ran or were skipped, and a mirror's deletions.
     public Trash withRoutine() {
         return new Trash(calls, true);
     }
@@ -91,6 +88,6 @@ public final class Trash {
     }
 
     private RestoreReport run(RestoreTrashRequest request, Duration timeout, Consumer<RestoreProgress> progress) {
-        return Backups.report(calls, TrashServiceGrpc.getRestoreTrashMethod(), request, timeout, progress);
+        return new Calls(calls).restore(TrashServiceGrpc.getRestoreTrashMethod(), request, timeout, progress);
     }
 }

@@ -36,7 +36,7 @@ final class Watches {
     private static final long FIRST_MESSAGE_MILLIS_MAX = 3_000;
     /// A watch that has lasted this long resets its place's backoff.
     private static final long PROVEN_MILLIS = 10_000;
-    /// The pause after a refusal that a retry would not change, such as that of a broker before 0.5.0.
+    /// The pause after a refusal that a retry would not change, such as that of a proxy or of a login.
     private static final long REFUSED_MILLIS = 60_000;
 
     /// The pause grows long, because a tunnel or a sticky balancer never leads to a second broker.

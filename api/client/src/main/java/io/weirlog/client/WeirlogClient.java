@@ -66,11 +66,6 @@ public final class WeirlogClient implements AutoCloseable {
         return new Settings(calls, Optional.empty());
     }
 
-    /// Returns the API for recovering from a rollback of the cluster's metadata.
-    public Recoveries recoveries() {
-        return new Recoveries(calls);
-    }
-
     /// Returns the API for administering the controllers, which store the metadata.
     public Controllers controllers() {
         return controllers;
@@ -86,19 +81,14 @@ public final class WeirlogClient implements AutoCloseable {
         return reassignments;
     }
 
-    /// Returns the API for rebalancing the whole cluster.
-    public Rebalances rebalances() {
-        return new Rebalances(calls);
-    }
-
     /// Returns the API of the schema registry.
     public Schemas schemas() {
         return new Schemas(calls);
     }
 
-    /// Returns the API for backups and for restores from the archive.
-    public Backups backups() {
-        return new Backups(calls);
+    /// Returns the API for the remaining calls of the gRPC contract, such as those for backups and rebalances.
+    public Calls calls() {
+        return new Calls(calls);
     }
 
     /// Returns the API for the deleted topics and records that can still be restored.

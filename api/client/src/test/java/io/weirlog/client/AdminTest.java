@@ -12,7 +12,6 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,13 +47,6 @@ class AdminTest extends BrokerAndClient {
     void leavesDefaultsToTheCluster() {
         admin.createTopic(NewTopic.named("t").withConfig("a", "b"));
         assertEquals(1, admin.describeTopic("t").partitions().size());
-    }
-
-    @Test
-    void deletesAllLimitsThatAnOlderBrokerKnows() {
-        var all = EnumSet.allOf(CapacityKey.class);
-        admin.access().alterCapacityQuota(new CapacitySubject.Topics("shop-"), Map.of(), all, Optional.empty());
-        assertEquals(TestQuotas.KEYS, broker.quotas().deleted());
     }
 
     @Test

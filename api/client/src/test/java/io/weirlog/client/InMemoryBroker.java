@@ -60,7 +60,6 @@ final class InMemoryBroker implements AutoCloseable {
     private final List<TestConsumeStream> consumeStreams = new ArrayList<>();
     private final List<TestProduceStream> produceStreams = new ArrayList<>();
     private final TestTransactions transactions = new TestTransactions();
-    private final TestQuotas quotas = new TestQuotas();
     private final Server server;
     private final int port;
     private final AtomicInteger connectionsAccepted = new AtomicInteger();
@@ -111,7 +110,7 @@ final class InMemoryBroker implements AutoCloseable {
                             answer.onCompleted();
                         }))
                         .build());
-        logins.ifPresentOrElse(door -> builder.addService(door).intercept(door), () -> builder.addService(quotas));
+        logins.ifPresent(door -> builder.addService(door).intercept(door));
         doors.forEach(builder::intercept);
         server = builder.intercept(new Gate()).build().start();
         this.port = server.getPort();
@@ -174,10 +173,6 @@ final class InMemoryBroker implements AutoCloseable {
 
     int port() {
         return port;
-    }
-
-    TestQuotas quotas() {
-        return quotas;
     }
 
     TestTransactions transactions() {

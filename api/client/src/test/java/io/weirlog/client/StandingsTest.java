@@ -64,17 +64,10 @@ class StandingsTest {
     void theAnswersOnAConnectionCountMoreThanItsAddress() {
         var standings = of(from(1, 9, "..f"));
         var third = Address.parse("broker-3");
-        assertTrue(standings.mayLeadTo(3, BALANCER, Set.of(1, 3), true));
-        assertFalse(standings.mayLeadTo(3, third, Set.of(1), true));
-        assertTrue(standings.mayLeadTo(3, BALANCER, Set.of(), false));
-        assertFalse(standings.mayLeadTo(3, Address.parse("broker-2"), Set.of(), false));
-    }
-
-    @Test
-    void anOlderBrokerIsKnownOnlyByItsAddress() {
-        var standings = of(from(1, 9, "..f"));
-        assertTrue(standings.mayLeadTo(3, Address.parse("broker-3"), Set.of(), true));
-        assertFalse(standings.mayLeadTo(3, BALANCER, Set.of(), true));
+        assertTrue(standings.mayLeadTo(3, BALANCER, Set.of(1, 3)));
+        assertFalse(standings.mayLeadTo(3, third, Set.of(1)));
+        assertTrue(standings.mayLeadTo(3, BALANCER, Set.of()));
+        assertFalse(standings.mayLeadTo(3, Address.parse("broker-2"), Set.of()));
     }
 
     @Test

@@ -24,8 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A client whose token function fails, whose broker stops, or whose addresses lead to another cluster. These brokers
-/// ignore the headers that name a cluster, as those of 0.3.0 do.
+/// A client whose token function fails, whose broker stops, or whose addresses lead to another cluster.
 class TroubledClientTest {
     private static final Duration WAIT = Duration.ofSeconds(20);
     private static final Duration SHORT = Duration.ofMillis(300);

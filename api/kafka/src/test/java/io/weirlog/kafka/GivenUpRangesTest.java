@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.JobResult;
-import io.weirlog.client.RestoreOptions;
-import io.weirlog.client.RestoreSettings;
 import io.weirlog.client.StartAt;
 import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.fixture.Backups;
+import io.weirlog.server.fixture.RestoreOptions;
+import io.weirlog.server.fixture.RestoreSettings;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.ArchiveRange;
+import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.RepairArchiveRequest;
@@ -74,7 +76,7 @@ class GivenUpRangesTest {
         var objects = new LinkedHashMap<Path, String>();
         for (int offset = 0; offset < END; offset++) {
             var value = KafkaClients.write(node, TOPIC, 1, offset, offset + 1).getFirst();
-            node.client().backups().flush(Optional.of(TOPIC), TIMEOUT);
+            new Backups(node.client()).flush(Optional.of(TOPIC), TIMEOUT);
             try (var files = Files.walk(store)) {
                 files.filter(file -> file.toString().endsWith(".records"))
                         .forEach(file -> objects.putIfAbsent(file, value));
@@ -105,7 +107,7 @@ class GivenUpRangesTest {
                     .setPartition(0)
                     .setGiveUp(ArchiveRange.newBuilder().setEndOffset(END));
             await(() -> {
-                var progress = node.client().backups().repair(request.build());
+                var progress = node.client().calls().call(ClusterServiceGrpc.getRepairArchiveMethod(), request.build());
                 request.setRequestId(progress.getRequestId());
                 return progress.getDone();
             });
@@ -125,7 +127,7 @@ class GivenUpRangesTest {
         var client = node.client();
         client.admin().deleteTopic(TOPIC);
         var options = new RestoreOptions(Optional.empty(), Optional.of(TOPIC), Optional.empty(), true);
-        client.backups().restore(options, RestoreSettings.DEFAULT.acceptingLoss(), TIMEOUT, _ -> {});
+        new Backups(client).restore(options, RestoreSettings.DEFAULT.acceptingLoss(), TIMEOUT, _ -> {});
         assertReadersPass("restored");
         client.admin().alterTopic(TOPIC, Map.of("local.retention.bytes", "-2"), Set.of());
         await("the download", () -> offset(OffsetSpec.earliestLocal()) <= 1);

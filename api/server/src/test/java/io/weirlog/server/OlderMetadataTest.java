@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.JobResult;
 import io.weirlog.client.PartitionRef;
-import io.weirlog.client.Recoveries;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
@@ -19,14 +18,18 @@ import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.inspect.MetadataFiles;
 import io.weirlog.metadata.inspect.SoleVoter;
+import io.weirlog.server.fixture.Backups;
 import io.weirlog.server.fixture.HistoryProposal;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.Folders;
 import io.weirlog.v1.AlterReassignmentsRequest;
+import io.weirlog.v1.ChooseLogRequest;
+import io.weirlog.v1.ConflictingLog;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.PartitionMove;
+import io.weirlog.v1.RecoveryServiceGrpc;
 import io.weirlog.v1.Replicas;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -170,10 +173,23 @@ class OlderMetadataTest {
 
         cluster.start(2);
 
-        var recoveries = cluster.node(1).client().recoveries();
+        var client = cluster.node(1).client();
         var chosen = new HashSet<PartitionRef>();
         await(() -> {
-            chosen.addAll(recoveries.choose(Recoveries.History.CURRENT));
+            for (var stopped : new Backups(client).recovery().getStoppedPartitionsList()) {
+                var logs = stopped.getLogsList();
+                var current = logs.stream()
+                        .filter(log -> log.getMostComplete() && !log.getLostHistory())
+                        .findFirst();
+                if (current.isPresent() && logs.stream().anyMatch(ConflictingLog::getLostHistory)) {
+                    var choice = ChooseLogRequest.newBuilder()
+                            .setTopic(stopped.getTopic())
+                            .setPartition(stopped.getPartition())
+                            .setBrokerId(current.get().getBrokerId());
+                    client.calls().call(RecoveryServiceGrpc.getChooseLogMethod(), choice.build());
+                    chosen.add(new PartitionRef(stopped.getTopic(), stopped.getPartition()));
+                }
+            }
             return !partition("jobs").lineage().forks().isEmpty()
                     && image().partitions(each -> each.review().isPending()).isEmpty();
         });

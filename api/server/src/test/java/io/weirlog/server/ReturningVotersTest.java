@@ -15,6 +15,7 @@ import io.weirlog.metadata.inspect.SoleVoter;
 import io.weirlog.metadata.quorum.VoterMark;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.RequestKeys;
+import io.weirlog.server.fixture.Backups;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.node.Node;
 import io.weirlog.testing.Folders;
@@ -165,7 +166,7 @@ class ReturningVotersTest {
         cluster.start(2, 3);
 
         assertRejoined();
-        assertFalse(cluster.node(3).client().recoveries().describe().open(), "the metadata did not go back");
+        assertFalse(new Backups(cluster.node(3).client()).recovery().getOpen(), "the metadata did not go back");
     }
 
     private boolean firstKnowsNoneActive() {

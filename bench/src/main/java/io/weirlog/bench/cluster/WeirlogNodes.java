@@ -2,7 +2,6 @@ package io.weirlog.bench.cluster;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -161,19 +160,10 @@ public final class WeirlogNodes extends Nodes {
         var options = Optional.ofNullable(System.getenv("WEIRLOG_JAVA_OPTS")).orElse("-Xmx1g");
         environment.put("WEIRLOG_JAVA_OPTS", String.join(" ", options, NodeProcess.LOCAL_JMX, extras.javaOptions()));
         // A deleted topic must free its memory and its disk for the next round, as it does at Kafka.
-        if (hasTrash(Path.of(environment.get("WEIRLOG_HOME")))) {
-            all.putIfAbsent("trash.keep.ms", "0");
-        }
+        all.putIfAbsent("trash.keep.ms", "0");
         var command = new ArrayList<>(List.of(launcher().toString(), "server"));
         all.forEach((key, value) -> command.addAll(List.of("-c", key + "=" + value)));
         launch(id, command, environment);
-    }
-
-    /// Versions before 0.5.0 refuse the trash's setting.
-    private static boolean hasTrash(Path home) throws IOException {
-        try (var older = Files.newDirectoryStream(home.resolve("lib"), "weirlog-cli-0.[1-4].*.jar")) {
-            return !older.iterator().hasNext();
-        }
     }
 
     private String quorum() {

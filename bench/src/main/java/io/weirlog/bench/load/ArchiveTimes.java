@@ -4,8 +4,9 @@ import io.weirlog.bench.Figures;
 import io.weirlog.bench.cluster.DelayedBucket;
 import io.weirlog.bench.cluster.Polling;
 import io.weirlog.bench.cluster.TemporaryDirectory;
-import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.v1.BackupServiceGrpc;
+import io.weirlog.v1.RestoreRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -141,8 +142,9 @@ record ArchiveTimes(Path folder, String heap, int rounds) {
         try (var cluster = TieredCluster.ofWeirlog(folder.resolve("new"), 1, heap, settings);
                 var client = WeirlogClient.connect(cluster.own().nodes().address(1))) {
             long beganNanos = System.nanoTime();
-            var problems = client.backups()
-                    .restore(RestoreOptions.cluster(backup), Duration.ofMinutes(5), _ -> {})
+            var request = RestoreRequest.newBuilder().setBackup(backup).build();
+            var problems = client.calls()
+                    .restore(BackupServiceGrpc.getRestoreMethod(), request, Duration.ofMinutes(5), _ -> {})
                     .problems();
             if (!problems.isEmpty()) {
                 throw new IllegalStateException("the restore failed: " + problems);

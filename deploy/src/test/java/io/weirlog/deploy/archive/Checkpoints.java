@@ -5,6 +5,8 @@ import static io.weirlog.testing.Await.await;
 
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.v1.Backup;
+import io.weirlog.v1.BackupServiceGrpc;
+import io.weirlog.v1.ListBackupsRequest;
 import io.weirlog.v1.PartitionArchiveStatus;
 import java.util.HashSet;
 import java.util.Optional;
@@ -36,7 +38,11 @@ public final class Checkpoints {
     public static void awaitCurrent(WeirlogClient client) {
         var seen = new HashSet<Backup>();
         eventually("three checkpoints", () -> {
-            client.backups().list().getBackupsList().stream()
+            client
+                    .calls()
+                    .call(BackupServiceGrpc.getListBackupsMethod(), ListBackupsRequest.getDefaultInstance())
+                    .getBackupsList()
+                    .stream()
                     .filter(Backup::getOwn)
                     .forEach(seen::add);
             return seen.size() > 3;

@@ -8,20 +8,24 @@ import io.weirlog.client.Admin;
 import io.weirlog.client.BrokerDescription;
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.ProducerRecord;
-import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
 import io.weirlog.deploy.chaos.load.Loads;
+import io.weirlog.v1.BackupServiceGrpc;
+import io.weirlog.v1.BalanceServiceGrpc;
+import io.weirlog.v1.DescribeRebalanceRequest;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.FlushArchiveRequest;
 import io.weirlog.v1.RebalanceState;
+import io.weirlog.v1.RestoreRequest;
+import io.weirlog.v1.StartRebalanceRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -108,16 +112,20 @@ final class Operations {
     private void rebalanceUntil(String what, List<BrokerId> removed, BrokerId broker, Predicate<BrokerDescription> goal)
             throws Exception {
         until(what, () -> {
-            var status = operator.rebalances().status();
-            if (status.filter(it -> it.state() == RebalanceState.REBALANCE_STATE_RUNNING)
-                    .isPresent()) {
+            var status = operator.calls()
+                    .call(
+                            BalanceServiceGrpc.getDescribeRebalanceMethod(),
+                            DescribeRebalanceRequest.getDefaultInstance());
+            if (status.getRebalance().getState() == RebalanceState.REBALANCE_STATE_RUNNING) {
                 return false;
             }
             if (admin.describeCluster().brokers().stream()
                     .anyMatch(it -> it.id().equals(broker) && goal.test(it))) {
                 return true;
             }
-            operator.rebalances().start(removed);
+            var start = StartRebalanceRequest.newBuilder();
+            removed.forEach(one -> start.addRemovedBrokerIds(one.value()));
+            operator.calls().call(BalanceServiceGrpc.getStartRebalanceMethod(), start.build());
             return false;
         });
     }
@@ -199,15 +207,24 @@ final class Operations {
         own.write(values.stream().map(value -> ProducerRecord.of(topic, value)).toList());
         until(
                 "the topic is archived",
-                () -> operator.backups().flush(Optional.of(topic), CALL_TIMEOUT).getUnflushedCount() == 0);
+                () -> operator.calls()
+                                .callOnce(
+                                        BackupServiceGrpc.getFlushArchiveMethod(),
+                                        FlushArchiveRequest.newBuilder()
+                                                .setTopic(topic)
+                                                .build(),
+                                        CALL_TIMEOUT)
+                                .getUnflushedCount()
+                        == 0);
         // The deletion must upload this record itself, or warn.
         own.write(List.of(ProducerRecord.of(topic, "last")));
         var unwarned = own.delete();
-        var restore = new RestoreOptions(Optional.empty(), Optional.of(topic), Optional.empty(), true);
+        var restore = RestoreRequest.newBuilder().setTopic(topic).build();
         var restored = new ArrayList<String>();
         until("the topic is restored", () -> {
-            var problems =
-                    operator.backups().restore(restore, CALL_TIMEOUT, _ -> {}).problems();
+            var problems = operator.calls()
+                    .restore(BackupServiceGrpc.getRestoreMethod(), restore, CALL_TIMEOUT, _ -> {})
+                    .problems();
             if (!problems.isEmpty()) {
                 throw new IOException(problems.toString());
             }

@@ -6,15 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.PartitionRef;
-import io.weirlog.client.RecoveryDescription;
 import io.weirlog.client.TransactionOptions;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.testing.PageCommand;
+import io.weirlog.v1.ChooseLogRequest;
+import io.weirlog.v1.DescribeRecoveryRequest;
+import io.weirlog.v1.DescribeRecoveryResponse;
+import io.weirlog.v1.EndRecoveryRequest;
+import io.weirlog.v1.RecoveryServiceGrpc;
+import io.weirlog.v1.StopReason;
+import io.weirlog.v1.StoppedPartition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -209,13 +214,16 @@ class LostMetadataTest {
 
             assertRejoined(client, 3, Set.of(1));
             await(
-                    () -> client.recoveries().describe().toString(),
-                    () -> client.recoveries().describe().stopped().stream()
-                            .map(RecoveryDescription.Stopped::reason)
+                    () -> recovery(client).toString(),
+                    () -> recovery(client).getStoppedPartitionsList().stream()
+                            .map(StoppedPartition::getReason)
                             .toList()
-                            .equals(List.of(RecoveryDescription.Reason.CONFLICT)));
+                            .equals(List.of(StopReason.STOP_REASON_CONFLICT)));
             topics.assertContinues("lost", 60);
-            assertTrue(client.recoveries().choose(new PartitionRef("both", 0), new BrokerId(1)));
+            var choice = ChooseLogRequest.newBuilder().setTopic("both").setBrokerId(1);
+            assertTrue(client.calls()
+                    .call(RecoveryServiceGrpc.getChooseLogMethod(), choice.build())
+                    .getChanged());
             topics.assertContinues("both", 60);
             end(client, "both");
             assertEquals(60, batches(2, "both-0.stray").size());
@@ -232,10 +240,10 @@ class LostMetadataTest {
 
     private void end(WeirlogClient client, String topic) {
         await(topic + " in sync", () -> servers.areInSync(client, topic));
-        await(
-                () -> client.recoveries().describe().toString(),
-                () -> client.recoveries().describe().stoppedCount() == 0);
-        assertTrue(client.recoveries().end());
+        await(() -> recovery(client).toString(), () -> recovery(client).getStoppedPartitionCount() == 0);
+        assertTrue(client.calls()
+                .call(RecoveryServiceGrpc.getEndRecoveryMethod(), EndRecoveryRequest.getDefaultInstance())
+                .getChanged());
     }
 
     private List<RecordBatch> batches(int broker, String log) throws IOException {
@@ -247,5 +255,10 @@ class LostMetadataTest {
 
     private Run launchOfFive(int id) {
         return id == 1 ? servers.launch(id) : servers.launchApart(id, 1, 2, 3);
+    }
+
+    private static DescribeRecoveryResponse recovery(WeirlogClient client) {
+        return client.calls()
+                .call(RecoveryServiceGrpc.getDescribeRecoveryMethod(), DescribeRecoveryRequest.getDefaultInstance());
     }
 }

@@ -15,7 +15,7 @@ final class EnumComments {
     private EnumComments() {}
 
     /// @param root of a version's files
-    /// @param name the binary name without `io.weirlog.`, such as `client.Recoveries$History`
+    /// @param name the binary name without `io.weirlog.`, such as `client.Acks`
     static boolean says(Path root, String name, String sentence) {
         if (name.startsWith("v1.")) {
             return contractSays(root, name.replaceFirst(".*[.$]", ""), sentence);

@@ -3,22 +3,21 @@ package io.weirlog.deploy.compatibility;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.protobuf.util.Timestamps;
 import io.weirlog.client.GroupPosition;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
-import io.weirlog.client.RestoreOptions;
-import io.weirlog.client.RestoreSettings;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.deploy.archive.Checkpoints;
+import io.weirlog.v1.BackupServiceGrpc;
+import io.weirlog.v1.RestoreRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -75,7 +74,12 @@ final class KeptArchive {
                 "only the archive has the first records",
                 () -> nodes.stream().noneMatch(node -> Files.exists(KeptData.firstSegment(node, TIERED))));
         Checkpoints.awaitCurrent(client);
-        restore(client, RestoreOptions.copyOf(TIERED, COPY), RestoreSettings.DEFAULT.at(Instant.now()));
+        restore(
+                client,
+                RestoreRequest.newBuilder()
+                        .setTopic(TIERED)
+                        .setNewName(COPY)
+                        .setAt(Timestamps.fromMillis(System.currentTimeMillis())));
         client.admin().deleteTopic(DELETED);
     }
 
@@ -87,7 +91,7 @@ final class KeptArchive {
     /// Reads the archive, restores the deleted topic, and adds an upload to the release's manifest.
     static void goOn(WeirlogClient client) {
         check(client);
-        restore(client, RestoreOptions.deletedTopic(DELETED));
+        restore(client, RestoreRequest.newBuilder().setTopic(DELETED));
         checkTiered(client, DELETED);
         try (var producer = client.producer()) {
             producer.send(ProducerRecord.of(TIERED, "later")).join();
@@ -99,7 +103,7 @@ final class KeptArchive {
 
     /// Restores the release's last checkpoint into an empty cluster.
     static void restoreCluster(WeirlogClient client) {
-        restore(client, RestoreOptions.cluster("processes"));
+        restore(client, RestoreRequest.newBuilder().setBackup("processes"));
         check(client);
     }
 
@@ -114,8 +118,11 @@ final class KeptArchive {
             for (var topic : List.of(TIERED, COMPACTED)) {
                 restore(
                         client,
-                        new RestoreOptions(
-                                Optional.of(name), Optional.of(topic), Optional.of("foreign-" + topic), false));
+                        RestoreRequest.newBuilder()
+                                .setBackup(name)
+                                .setTopic(topic)
+                                .setNewName("foreign-" + topic)
+                                .setWithoutOffsets(true));
             }
         }
         assertEquals(VALUES, KeptData.committedValues(client, "foreign-" + TIERED));
@@ -124,16 +131,12 @@ final class KeptArchive {
                 KeptData.committedValues(client, "foreign-" + COMPACTED).getLast());
     }
 
-    private static void restore(WeirlogClient client, RestoreOptions options) {
-        restore(client, options, RestoreSettings.DEFAULT);
-    }
-
-    private static void restore(WeirlogClient client, RestoreOptions options, RestoreSettings settings) {
+    private static void restore(WeirlogClient client, RestoreRequest.Builder request) {
         Checkpoints.awaitStore(client);
         assertEquals(
                 List.of(),
-                client.backups()
-                        .restore(options, settings, Duration.ofMinutes(2), _ -> {})
+                client.calls()
+                        .restore(BackupServiceGrpc.getRestoreMethod(), request.build(), Duration.ofMinutes(2), _ -> {})
                         .problems());
     }
 

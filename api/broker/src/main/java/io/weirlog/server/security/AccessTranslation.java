@@ -181,7 +181,6 @@ public final class AccessTranslation {
                         RESOURCE_TYPE_PREFIX + rule.resource().type().name()))
                 .setResource(rule.resource().name())
                 .setPrefix(rule.resource().prefix())
-                // Older clients skip `role`. They must not take the role for a user.
                 .setPrincipal(rule.isForRole() ? "" : rule.principal())
                 .setRole(rule.isForRole() ? rule.principal() : "")
                 .setHost(rule.host().isAny() ? "" : rule.host().toString())

@@ -115,7 +115,6 @@ final class QuotaSetCommand extends ClientCommand {
         }
         try (var client = bootstrap.client()) {
             var access = client.admin().access();
-            // This change goes first, so that nothing has changed if the feature level is too low for it.
             if (!capacity.isEmpty()) {
                 access.alterCapacityQuota(user.orElseThrow(), capacity, Set.of(), Optional.empty());
             }

@@ -5,6 +5,8 @@ import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
+import io.weirlog.v1.AdoptBackupRequest;
+import io.weirlog.v1.BackupServiceGrpc;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -35,7 +37,10 @@ final class ArchiveAdoptCommand extends ClientCommand {
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
-            var plan = client.backups().planAdoption(backup, force);
+            var request = AdoptBackupRequest.newBuilder().setBackup(backup).setForce(force);
+            var adopt = BackupServiceGrpc.getAdoptBackupMethod();
+            var plan = client.calls()
+                    .call(adopt, request.clone().setValidateOnly(true).build());
             if (plan.getLostTopicCount() > 0) {
                 streams()
                         .report("this deletes the records of " + Quantities.count(plan.getLostTopicCount(), "topic")
@@ -44,7 +49,7 @@ final class ArchiveAdoptCommand extends ClientCommand {
             }
             plan.getWarningsList().forEach(streams()::report);
             confirmation.require(streams(), "Is the cluster of " + plan.getBackup() + " gone for good?", "adopted");
-            client.backups().adopt(plan.getBackup(), force);
+            client.calls().call(adopt, request.setBackup(plan.getBackup()).build());
             print(
                     () -> "adopted " + plan.getBackup() + ": this cluster will delete its unused objects",
                     () -> Json.object("adopted", plan.getBackup()));

@@ -8,6 +8,8 @@ import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.backup.CheckpointList;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.BackupCheckpoint;
+import io.weirlog.v1.BackupServiceGrpc;
+import io.weirlog.v1.ListBackupsRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +50,10 @@ final class ArchiveCheckpointsCommand extends ClientCommand {
     private List<BackupCheckpoint> checkpoints() throws CommandFailed, IOException {
         if (!store.hasUrl()) {
             try (var client = bootstrap.client()) {
-                return client.backups().checkpoints(backup);
+                var request = ListBackupsRequest.newBuilder().setCheckpointsOf(backup.orElse(""));
+                return client.calls()
+                        .call(BackupServiceGrpc.getListBackupsMethod(), request.build())
+                        .getCheckpointsList();
             }
         }
         try (var opened = store.open()) {

@@ -5,6 +5,8 @@ import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.v1.BackupServiceGrpc;
+import io.weirlog.v1.FlushArchiveRequest;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -24,16 +26,11 @@ final class ArchiveFlushCommand extends ClientCommand {
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
-            var result = client.backups().flush(topic, TIMEOUT);
+            var request = FlushArchiveRequest.newBuilder().setTopic(topic.orElse(""));
+            var result = client.calls().callOnce(BackupServiceGrpc.getFlushArchiveMethod(), request.build(), TIMEOUT);
             result.getPartitionsList()
                     .forEach(one ->
                             streams().report(one.getTopic() + "-" + one.getPartition() + ": " + one.getProblem()));
-            long missing = result.getMissingDelayedJobs();
-            if (missing > 0) {
-                streams()
-                        .report("the checkpoint lacks " + Quantities.count(missing, "delayed job")
-                                + ": raise the feature level to 5, and flush again");
-            }
             if (result.getUnflushedCount() > 0) {
                 throw new CommandFailed("the checkpoint may lack the last records of "
                         + Quantities.count(result.getUnflushedCount(), "partition"));
@@ -41,7 +38,7 @@ final class ArchiveFlushCommand extends ClientCommand {
             var time = ProtoTimes.instant(result.getCheckpointTime()).toString();
             print(() -> "flushed " + topic.orElse("all archived topics") + " into the checkpoint of " + time, () -> {
                 var json = Json.object("checkpoint_time", time);
-                json.addProperty("missing_delayed_jobs", missing);
+                json.addProperty("missing_delayed_jobs", result.getMissingDelayedJobs());
                 return json;
             });
         }

@@ -8,7 +8,9 @@ import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.v1.Backup;
+import io.weirlog.v1.BackupServiceGrpc;
 import io.weirlog.v1.DeletedTopic;
+import io.weirlog.v1.ListBackupsRequest;
 import io.weirlog.v1.ListBackupsResponse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -31,7 +33,8 @@ final class ArchiveListCommand extends ClientCommand {
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
-            var list = client.backups().list();
+            var list = client.calls()
+                    .call(BackupServiceGrpc.getListBackupsMethod(), ListBackupsRequest.getDefaultInstance());
             print(() -> text(list), () -> json(list));
         }
         return ExitCode.OK;

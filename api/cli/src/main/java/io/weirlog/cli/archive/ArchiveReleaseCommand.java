@@ -4,6 +4,8 @@ import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Json;
+import io.weirlog.v1.BackupServiceGrpc;
+import io.weirlog.v1.ReleaseBackupRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -33,7 +35,10 @@ final class ArchiveReleaseCommand extends ClientCommand {
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
             confirmation.require(streams(), "Is the cluster of " + user + " gone for good?", "released");
-            var name = client.backups().release(backup, user).getBackup();
+            var request = ReleaseBackupRequest.newBuilder().setBackup(backup).setUser(user);
+            var name = client.calls()
+                    .call(BackupServiceGrpc.getReleaseBackupMethod(), request.build())
+                    .getBackup();
             print(
                     () -> "released " + name + ": its objects are no longer kept for " + user,
                     () -> Json.object("released", name));

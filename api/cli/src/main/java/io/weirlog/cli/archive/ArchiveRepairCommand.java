@@ -7,11 +7,12 @@ import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Polling;
-import io.weirlog.client.Backups;
+import io.weirlog.client.Calls;
 import io.weirlog.common.SafeText;
 import io.weirlog.server.status.ArchiveLosses;
 import io.weirlog.v1.ArchiveLoss;
 import io.weirlog.v1.ArchiveRange;
+import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.RepairArchiveRequest;
 import io.weirlog.v1.RepairArchiveResponse;
 import java.time.Duration;
@@ -66,13 +67,13 @@ final class ArchiveRepairCommand extends ClientCommand {
         range.ifPresent(given -> request.addOffsets(given.getStartOffset()));
         try (var client = bootstrap.client()) {
             // Every replica tries to repair before anything is given up.
-            var tried = awaitEnd(client.backups(), request.build());
+            var tried = awaitEnd(client.calls(), request.build());
             if (range.isEmpty() || tried.getLossesCount() == 0) {
                 return report(tried);
             }
             confirm(range.get(), tried);
             return report(
-                    awaitEnd(client.backups(), request.setGiveUp(range.get()).build()));
+                    awaitEnd(client.calls(), request.setGiveUp(range.get()).build()));
         }
     }
 
@@ -105,12 +106,13 @@ final class ArchiveRepairCommand extends ClientCommand {
         confirmation.require(streams(), "Are these records gone for good?", "given up");
     }
 
-    static RepairArchiveResponse awaitEnd(Backups backups, RepairArchiveRequest request) {
-        var progress = backups.repair(request);
+    static RepairArchiveResponse awaitEnd(Calls calls, RepairArchiveRequest request) {
+        var progress = calls.call(ClusterServiceGrpc.getRepairArchiveMethod(), request);
         var polling = Polling.slowingTo(PAUSE_MAX);
         while (!progress.getDone()) {
             polling.pause();
-            progress = backups.repair(
+            progress = calls.call(
+                    ClusterServiceGrpc.getRepairArchiveMethod(),
                     request.toBuilder().setRequestId(progress.getRequestId()).build());
         }
         return progress;

@@ -3,13 +3,15 @@ package io.weirlog.cli.archive;
 import com.google.gson.JsonObject;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Converters;
-import io.weirlog.client.Backups;
-import io.weirlog.client.RestoreOptions;
+import io.weirlog.client.Calls;
 import io.weirlog.client.RestoreReport;
-import io.weirlog.client.RestoreSettings;
+import io.weirlog.server.ProtoTimes;
+import io.weirlog.v1.BackupServiceGrpc;
 import io.weirlog.v1.RestoreProgress;
+import io.weirlog.v1.RestoreRequest;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -88,24 +90,38 @@ final class ArchiveRestoreCommand extends RestoreCommand {
             throw usageError(
                     newName.isPresent() ? "--as needs a TOPIC" : "name a deleted TOPIC, or a cluster with --from");
         }
-        var options = new RestoreOptions(backup, topic, newName, !withoutOffsets);
-        var settings = new RestoreSettings(
-                at, Converters.plainConfigs(configs), acceptLoss, skipReading, newerHeads, withoutSchemas);
+        // The contract reads an empty topic as the whole cluster.
+        var empty = List.of(backup, topic, newName).indexOf(Optional.of(""));
+        if (empty >= 0) {
+            throw usageError("the name of a backup or a topic cannot be empty, but "
+                    + List.of("--from", "TOPIC", "--as").get(empty) + " is");
+        }
+        var request = RestoreRequest.newBuilder()
+                .setBackup(backup.orElse(""))
+                .setTopic(topic.orElse(""))
+                .setNewName(newName.orElse(""))
+                .putAllConfigs(Converters.plainConfigs(configs))
+                .setAcceptLoss(acceptLoss)
+                .setSkipReading(skipReading)
+                .setTakeNewerHeads(newerHeads)
+                .setWithoutOffsets(withoutOffsets)
+                .setWithoutSchemas(withoutSchemas);
+        at.map(ProtoTimes::timestamp).ifPresent(request::setAt);
         try (var client = bootstrap.client()) {
-            return restoreFrom(new Backup(client.backups(), options, settings, timeout));
+            return restoreFrom(new Backup(client.calls(), request.build(), timeout));
         }
     }
 
-    private record Backup(Backups backups, RestoreOptions options, RestoreSettings settings, Duration timeout)
-            implements Source {
+    private record Backup(Calls calls, RestoreRequest request, Duration timeout) implements Source {
         @Override
         public RestoreReport plan() {
-            return backups.plan(options, settings, timeout);
+            var dry = request.toBuilder().setValidateOnly(true).build();
+            return calls.restore(BackupServiceGrpc.getRestoreMethod(), dry, timeout, _ -> {});
         }
 
         @Override
         public RestoreReport restore(Consumer<RestoreProgress> progress) {
-            return backups.restore(options, settings, timeout, progress);
+            return calls.restore(BackupServiceGrpc.getRestoreMethod(), request, timeout, progress);
         }
 
         @Override

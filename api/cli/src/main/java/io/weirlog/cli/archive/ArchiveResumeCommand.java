@@ -8,9 +8,13 @@ import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
-import io.weirlog.client.Recoveries;
+import io.weirlog.client.Calls;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.v1.BackupServiceGrpc;
+import io.weirlog.v1.DescribeRecoveryRequest;
 import io.weirlog.v1.NewerHead;
+import io.weirlog.v1.RecoveryServiceGrpc;
+import io.weirlog.v1.ResumeArchiveRequest;
 import io.weirlog.v1.ResumeArchiveResponse;
 import java.time.Duration;
 import java.util.StringJoiner;
@@ -50,7 +54,10 @@ final class ArchiveResumeCommand extends ClientCommand {
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
-            var plan = client.backups().planResumption(newerHeads, TIMEOUT);
+            var request = ResumeArchiveRequest.newBuilder().setTakeNewerHeads(newerHeads);
+            var resume = BackupServiceGrpc.getResumeArchiveMethod();
+            var plan = client.calls()
+                    .call(resume, request.clone().setValidateOnly(true).build(), TIMEOUT);
             if (dryRun) {
                 print(() -> planText(plan), () -> json(plan));
                 return ExitCode.OK;
@@ -59,9 +66,9 @@ final class ArchiveResumeCommand extends ClientCommand {
             if (plan.getNeeded()) {
                 planText(plan).lines().forEach(streams()::report);
                 confirmation.require(streams(), "Take a new folder?", "changed");
-                answer = withEarlierMove(plan, client.backups().resume(newerHeads, TIMEOUT));
+                answer = withEarlierMove(plan, client.calls().call(resume, request.build(), TIMEOUT));
             }
-            var result = withOpenRecovery(answer, client.recoveries());
+            var result = withOpenRecovery(answer, client.calls());
             print(() -> result.getNeeded() ? resultText(result) : planText(result), () -> json(result));
         }
         return ExitCode.OK;
@@ -81,12 +88,15 @@ final class ArchiveResumeCommand extends ClientCommand {
     }
 
     /// An earlier attempt or command may have taken the heads, and so have opened the recovery.
-    private ResumeArchiveResponse withOpenRecovery(ResumeArchiveResponse result, Recoveries recoveries) {
+    private ResumeArchiveResponse withOpenRecovery(ResumeArchiveResponse result, Calls calls) {
         if (!newerHeads || result.getTakenCount() > 0) {
             return result;
         }
         try {
-            return recoveries.describe().open()
+            return calls.call(
+                                    RecoveryServiceGrpc.getDescribeRecoveryMethod(),
+                                    DescribeRecoveryRequest.getDefaultInstance())
+                            .getOpen()
                     ? result.toBuilder().addNotes(RECOVERY_IS_OPEN).build()
                     : result;
         } catch (WeirlogException _) {

@@ -72,8 +72,7 @@ final class ArchiveStatusCommand extends ClientCommand {
     private String text(DescribeArchiveResponse archive) {
         var parts = new StringJoiner(System.lineSeparator().repeat(2));
         if (archive.getFolder().isEmpty()) {
-            parts.add(
-                    "The cluster has no archive. It needs feature level 3, and a working archive.url on each broker.");
+            parts.add("The cluster has no archive. It needs a working archive.url on each broker.");
             return parts.add(BROKERS.table(archive.getBrokersList())).toString();
         }
         parts.add("The cluster's folder in the store is " + archive.getFolder() + ".");

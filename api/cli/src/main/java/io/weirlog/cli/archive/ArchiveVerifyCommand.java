@@ -4,7 +4,7 @@ import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.cli.support.Progress;
-import io.weirlog.client.Backups;
+import io.weirlog.client.Calls;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.archive.ArchiveCheck;
@@ -13,6 +13,8 @@ import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.restore.ArchivedBatches;
 import io.weirlog.server.restore.BackupFinding;
 import io.weirlog.server.restore.BackupVerification;
+import io.weirlog.v1.BackupServiceGrpc;
+import io.weirlog.v1.FlushArchiveRequest;
 import io.weirlog.v1.RepairArchiveRequest;
 import java.io.IOException;
 import java.time.Duration;
@@ -142,13 +144,15 @@ final class ArchiveVerifyCommand extends ClientCommand {
                             BackupFinding.Records::partition, LinkedHashMap::new, Collectors.toList()));
             var asked = Optional.<String>empty();
             for (var partition : lost.values()) {
-                asked = requestRepair(client.backups(), partition)
+                asked = requestRepair(client.calls(), partition)
                         ? Optional.of(partition.getFirst().topic())
                         : asked;
             }
             if (asked.isPresent()) {
                 // A restore sees the repairs only in a new checkpoint, which the flush of any topic writes.
-                var _ = client.backups().flush(asked, FLUSH_TIMEOUT);
+                var flush = FlushArchiveRequest.newBuilder().setTopic(asked.get());
+                var _ = client.calls()
+                        .callOnce(BackupServiceGrpc.getFlushArchiveMethod(), flush.build(), FLUSH_TIMEOUT);
                 report.repaired(countRepaired(open(store, folder), lost));
             }
             return report;
@@ -156,7 +160,7 @@ final class ArchiveVerifyCommand extends ClientCommand {
     }
 
     /// Returns false if the cluster refuses, as it does for a topic that was deleted since the checkpoint.
-    private boolean requestRepair(Backups backups, List<BackupFinding.Records> lost) {
+    private boolean requestRepair(Calls calls, List<BackupFinding.Records> lost) {
         var request = RepairArchiveRequest.newBuilder()
                 .setTopic(lost.getFirst().topic())
                 .setPartition(lost.getFirst().partition().partition());
@@ -165,7 +169,7 @@ final class ArchiveVerifyCommand extends ClientCommand {
             for (var some :
                     offsets.gather(Gatherers.windowFixed(REQUEST_OFFSETS_MAX)).toList()) {
                 ArchiveRepairCommand.awaitEnd(
-                                backups,
+                                calls,
                                 request.clearOffsets().addAllOffsets(some).build())
                         .getProblemsList()
                         .forEach(streams()::report);

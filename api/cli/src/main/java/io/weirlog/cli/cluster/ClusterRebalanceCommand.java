@@ -7,15 +7,24 @@ import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.LiveLine;
 import io.weirlog.cli.support.Polling;
 import io.weirlog.cli.topic.ReassignOptions;
-import io.weirlog.client.RebalanceStatus;
-import io.weirlog.client.Rebalances;
+import io.weirlog.client.Calls;
 import io.weirlog.client.WeirlogException;
-import io.weirlog.common.BrokerId;
+import io.weirlog.server.Uuids;
+import io.weirlog.v1.AlterRebalanceRequest;
+import io.weirlog.v1.BalanceServiceGrpc;
+import io.weirlog.v1.DescribeRebalanceRequest;
+import io.weirlog.v1.PlanRebalanceRequest;
+import io.weirlog.v1.Rebalance;
+import io.weirlog.v1.RebalanceAction;
 import io.weirlog.v1.RebalanceState;
+import io.weirlog.v1.StartRebalanceRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -31,6 +40,8 @@ import picocli.CommandLine.Option;
 final class ClusterRebalanceCommand extends ClientCommand {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
     private static final Duration REPORT_AGAIN = Duration.ofSeconds(5);
+    private static final Set<RebalanceState> ACTIVE =
+            Set.of(RebalanceState.REBALANCE_STATE_RUNNING, RebalanceState.REBALANCE_STATE_PAUSED);
     private static final String CONTINUES =
             "; the rebalance continues: use --attach to watch it, or --cancel to stop it";
 
@@ -70,39 +81,51 @@ final class ClusterRebalanceCommand extends ClientCommand {
             throw usageError("--remove takes broker ids, which start at 0, not " + Collections.min(remove));
         }
         try (var client = bootstrap.client()) {
-            var rebalances = client.rebalances();
+            var calls = client.calls();
             if (pause) {
-                rebalances.pause();
+                alter(calls, RebalanceAction.REBALANCE_ACTION_PAUSE);
                 say("paused: moves in flight still finish", "paused");
             } else if (resume) {
-                rebalances.resume();
+                alter(calls, RebalanceAction.REBALANCE_ACTION_RESUME);
                 say("resumed", "running");
             } else if (cancel) {
-                rebalances.cancel();
+                alter(calls, RebalanceAction.REBALANCE_ACTION_CANCEL);
                 say("cancelled: finished moves and cordons stay", "cancelled");
             } else if (status || attach) {
-                describe(rebalances);
+                describe(calls);
             } else {
-                run(rebalances);
+                run(calls);
             }
         }
         return ExitCode.OK;
     }
 
-    private void describe(Rebalances rebalances) throws CommandFailed {
-        var last = rebalances.status();
+    private static void alter(Calls calls, RebalanceAction action) {
+        var request = AlterRebalanceRequest.newBuilder().setAction(action).setRequestId(Uuids.bytes(UUID.randomUUID()));
+        calls.call(BalanceServiceGrpc.getAlterRebalanceMethod(), request.build());
+    }
+
+    /// Returns the active rebalance, or else the last one, as the answering broker knows it.
+    private static Optional<Rebalance> latest(Calls calls) {
+        var answer = calls.call(
+                BalanceServiceGrpc.getDescribeRebalanceMethod(), DescribeRebalanceRequest.getDefaultInstance());
+        return answer.hasRebalance() ? Optional.of(answer.getRebalance()) : Optional.empty();
+    }
+
+    private void describe(Calls calls) throws CommandFailed {
+        var last = latest(calls);
         if (last.isEmpty()) {
             say("there has been no rebalance", "none");
         } else if (attach) {
-            watch(rebalances, last.get().id());
+            watch(calls, last.get().getId());
         } else {
             print(() -> RebalanceOutput.text(last.get()), () -> RebalanceOutput.json(last.get()));
         }
     }
 
-    private void run(Rebalances rebalances) throws CommandFailed {
-        var removed = remove.stream().map(BrokerId::new).toList();
-        var plan = rebalances.plan(removed);
+    private void run(Calls calls) throws CommandFailed {
+        var planning = PlanRebalanceRequest.newBuilder().addAllRemovedBrokerIds(remove);
+        var plan = calls.call(BalanceServiceGrpc.getPlanRebalanceMethod(), planning.build());
         if (!output.json() || options.dryRun()) {
             print(() -> RebalanceOutput.text(plan), () -> RebalanceOutput.json(plan));
         }
@@ -110,27 +133,31 @@ final class ClusterRebalanceCommand extends ClientCommand {
             return;
         }
         // A removal starts even with an empty plan: it must leave its brokers cordoned and empty, or fail.
-        if (plan.isEmpty() && removed.isEmpty()) {
+        if (RebalanceOutput.isEmpty(plan) && remove.isEmpty()) {
             say("no rebalance was started", "nothing to move");
             return;
         }
         options.confirmation().require(streams(), "Rebalance?", "moved");
-        long id = rebalances.start(removed);
+        var start = StartRebalanceRequest.newBuilder()
+                .setRequestId(Uuids.bytes(UUID.randomUUID()))
+                .addAllRemovedBrokerIds(remove);
+        long id = calls.call(BalanceServiceGrpc.getStartRebalanceMethod(), start.build())
+                .getMetadataIndex();
         if (options.waits()) {
-            watch(rebalances, id);
+            watch(calls, id);
         } else {
             say("started: use --status or --attach to follow it", "running");
         }
     }
 
-    private void watch(Rebalances rebalances, long id) throws CommandFailed {
+    private void watch(Calls calls, long id) throws CommandFailed {
         try (var line = new LiveLine(streams())) {
             for (var polling = Polling.every(LOOK_AGAIN, options.timeout()); !polling.isOver(); polling.pause()) {
                 // The answering broker may not know the rebalance yet.
-                var known = rebalances.status().filter(last -> last.id() >= id);
+                var known = latest(calls).filter(last -> last.getId() >= id);
                 if (known.isPresent()) {
                     var last = known.get();
-                    if (!last.isActive() || last.id() != id) {
+                    if (!ACTIVE.contains(last.getState()) || last.getId() != id) {
                         line.clear();
                         finish(last, id);
                         return;
@@ -147,11 +174,11 @@ final class ClusterRebalanceCommand extends ClientCommand {
         throw new CommandFailed("not finished within " + options.timeout().toSeconds() + " s" + CONTINUES);
     }
 
-    private void finish(RebalanceStatus last, long id) throws CommandFailed {
-        if (last.id() != id) {
+    private void finish(Rebalance last, long id) throws CommandFailed {
+        if (last.getId() != id) {
             throw new CommandFailed("the rebalance has ended, and another one has begun: see --status");
         }
-        if (last.state() != RebalanceState.REBALANCE_STATE_DONE) {
+        if (last.getState() != RebalanceState.REBALANCE_STATE_DONE) {
             throw new CommandFailed(RebalanceOutput.line(last));
         }
         print(() -> RebalanceOutput.line(last), () -> RebalanceOutput.json(last));

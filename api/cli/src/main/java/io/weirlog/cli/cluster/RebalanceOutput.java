@@ -1,21 +1,26 @@
 package io.weirlog.cli.cluster;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.cli.support.TextTable;
-import io.weirlog.client.RebalancePlan;
-import io.weirlog.client.RebalancePlan.Share;
-import io.weirlog.client.RebalancePlan.Spread;
-import io.weirlog.client.RebalanceStatus;
-import io.weirlog.client.ReplicaMove;
-import io.weirlog.common.BrokerId;
+import io.weirlog.client.PartitionRef;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.config.Units;
+import io.weirlog.v1.BalanceSpread;
+import io.weirlog.v1.BrokerBalance;
+import io.weirlog.v1.BrokerShare;
+import io.weirlog.v1.PlanRebalanceResponse;
+import io.weirlog.v1.Rebalance;
+import io.weirlog.v1.RebalanceMove;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
@@ -25,49 +30,50 @@ final class RebalanceOutput {
     private static final int MOVES_SHOWN_MAX = 10;
     private static final String ARROW = " -> ";
 
-    private static final Columns<ReplicaMove> MOVES = new Columns<ReplicaMove>()
-            .partition(ReplicaMove::partition)
-            .column("FROM", "from", ReplicaMove::current, RebalanceOutput::ids)
-            .column("TO", "to", ReplicaMove::target, RebalanceOutput::ids);
+    private static final Columns<RebalanceMove> MOVES = new Columns<RebalanceMove>()
+            .partition(move -> new PartitionRef(move.getTopic(), move.getPartition()))
+            .column("FROM", "from", RebalanceMove::getCurrentBrokerIdsList, RebalanceOutput::ids)
+            .column("TO", "to", RebalanceMove::getTargetBrokerIdsList, RebalanceOutput::ids);
 
     private RebalanceOutput() {}
 
-    static String text(RebalancePlan plan) {
+    static boolean isEmpty(PlanRebalanceResponse plan) {
+        return plan.getMoveCount() == 0 && plan.getDiskMoveCount() == 0;
+    }
+
+    static String text(PlanRebalanceResponse plan) {
         var table = new TextTable("BROKER", "REPLICAS", "LEADERS", "SIZE", "TRAFFIC");
-        for (var broker : plan.brokers()) {
+        for (var broker : plan.getBrokersList()) {
             table.row(
-                    broker.id() + (broker.role().equals("open") ? "" : " (" + broker.role() + ")"),
-                    change(broker, share -> Quantities.number(share.replicas())),
-                    change(broker, share -> Quantities.number(share.leaders())),
-                    change(broker, share -> Units.showSize(share.sizeBytes())),
-                    change(broker, share -> Units.showSize(share.trafficBytesPerSecond()) + "/s"));
+                    broker.getBrokerId() + (broker.getRole().equals("open") ? "" : " (" + broker.getRole() + ")"),
+                    change(broker, share -> Quantities.number(share.getReplicas())),
+                    change(broker, share -> Quantities.number(share.getLeaders())),
+                    change(broker, share -> Units.showSize(share.getSizeBytes())),
+                    change(broker, share -> Units.showSize(share.getTrafficBytesPerSecond()) + "/s"));
         }
         table.row(
                 "spread",
-                spreads(plan, Spread::replicas),
-                spreads(plan, Spread::leaders),
-                spreads(plan, Spread::size),
-                spreads(plan, Spread::traffic));
+                spreads(plan, BalanceSpread::getReplicas),
+                spreads(plan, BalanceSpread::getLeaders),
+                spreads(plan, BalanceSpread::getSize),
+                spreads(plan, BalanceSpread::getTraffic));
         var lines = new ArrayList<>(List.of(table.toString(), ""));
-        addMoves(lines, plan.moves(), plan.betweenBrokers().moves());
-        if (plan.skippedPartitions() > 0) {
-            lines.add(Quantities.count(plan.skippedPartitions(), "partition")
+        addMoves(lines, plan.getMovesList(), plan.getMoveCount());
+        if (plan.getSkippedPartitions() > 0) {
+            lines.add(Quantities.count(plan.getSkippedPartitions(), "partition")
                     + " left out: moving already, or without an in-sync replica");
         }
-        lines.add(plan.isEmpty() ? "nothing to move" : summary(plan));
+        lines.add(isEmpty(plan) ? "nothing to move" : summary(plan));
         return String.join(System.lineSeparator(), lines);
     }
 
-    private static String summary(RebalancePlan plan) {
-        var text = Quantities.count(plan.betweenBrokers().moves(), "move");
-        if (plan.betweenDisks().moves() > 0) {
-            text += " between brokers and "
-                    + Quantities.number(plan.betweenDisks().moves()) + " between disks";
+    private static String summary(PlanRebalanceResponse plan) {
+        var text = Quantities.count(plan.getMoveCount(), "move");
+        if (plan.getDiskMoveCount() > 0) {
+            text += " between brokers and " + Quantities.number(plan.getDiskMoveCount()) + " between disks";
         }
-        text += ", "
-                + Units.showSize(
-                        plan.betweenBrokers().bytes() + plan.betweenDisks().bytes()) + " to copy";
-        var time = plan.minDuration();
+        text += ", " + Units.showSize(plan.getCopiedBytes() + plan.getDiskCopiedBytes()) + " to copy";
+        var time = Duration.ofMillis(ProtoTimes.millis(plan.getMinDuration()));
         return time.isZero()
                 ? text
                 : text + ", at least "
@@ -77,16 +83,16 @@ final class RebalanceOutput {
                         + " as throttled";
     }
 
-    private static String change(RebalancePlan.Broker broker, Function<Share, String> value) {
-        return value.apply(broker.before()) + ARROW + value.apply(broker.after());
+    private static String change(BrokerBalance broker, Function<BrokerShare, String> value) {
+        return value.apply(broker.getBefore()) + ARROW + value.apply(broker.getAfter());
     }
 
-    private static String spreads(RebalancePlan plan, ToDoubleFunction<Spread> value) {
-        return Math.round(100 * value.applyAsDouble(plan.before())) + "%" + ARROW
-                + Math.round(100 * value.applyAsDouble(plan.after())) + "%";
+    private static String spreads(PlanRebalanceResponse plan, ToDoubleFunction<BalanceSpread> value) {
+        return Math.round(100 * value.applyAsDouble(plan.getSpreadBefore())) + "%" + ARROW
+                + Math.round(100 * value.applyAsDouble(plan.getSpreadAfter())) + "%";
     }
 
-    private static void addMoves(List<String> lines, List<ReplicaMove> moves, long count) {
+    private static void addMoves(List<String> lines, List<RebalanceMove> moves, long count) {
         if (!moves.isEmpty()) {
             lines.add(MOVES.table(moves.stream().limit(MOVES_SHOWN_MAX).toList()));
         }
@@ -95,92 +101,99 @@ final class RebalanceOutput {
         }
     }
 
-    static String line(RebalanceStatus status) {
-        var done = status.done();
-        var line = state(status) + ": " + Quantities.number(done.moves()) + " of "
-                + Quantities.count(done.moves() + status.left().moves(), "move") + ", " + Units.showSize(done.bytes())
-                + " of " + Units.showSize(done.bytes() + status.left().bytes()) + " copied";
-        if (status.slowedBytesPerSecond().isPresent()) {
-            line += ", slowed to "
-                    + Units.showSize(status.slowedBytesPerSecond().getAsLong()) + "/s";
+    static String line(Rebalance status) {
+        var line = state(status) + ": " + Quantities.number(status.getMovesDone()) + " of "
+                + Quantities.count(status.getMovesDone() + status.getMovesLeft(), "move") + ", "
+                + Units.showSize(status.getBytesDone())
+                + " of " + Units.showSize(status.getBytesDone() + status.getBytesLeft()) + " copied";
+        if (status.hasSlowedBytesPerSecond()) {
+            line += ", slowed to " + Units.showSize(status.getSlowedBytesPerSecond()) + "/s";
         }
-        return status.note().isEmpty() ? line : line + "; " + status.note();
+        return status.getNote().isEmpty() ? line : line + "; " + status.getNote();
     }
 
-    static String text(RebalanceStatus status) {
+    static String text(Rebalance status) {
         var lines = new ArrayList<>(List.of(line(status)));
-        lines.add("started at " + status.startTime().truncatedTo(ChronoUnit.SECONDS)
-                + (status.trigger().isEmpty() ? "" : " by balance.auto: " + status.trigger()));
-        if (!status.removed().isEmpty()) {
-            lines.add("brokers to empty: " + ids(status.removed()));
+        lines.add("started at " + ProtoTimes.instant(status.getStartTime()).truncatedTo(ChronoUnit.SECONDS)
+                + (status.getTrigger().isEmpty() ? "" : " by balance.auto: " + status.getTrigger()));
+        if (!status.getRemovedBrokerIdsList().isEmpty()) {
+            lines.add("brokers to empty: " + ids(status.getRemovedBrokerIdsList()));
         }
-        addMoves(lines, status.inFlight(), status.inFlight().size());
+        addMoves(
+                lines,
+                status.getMovesInFlightList(),
+                status.getMovesInFlightList().size());
         return String.join(System.lineSeparator(), lines);
     }
 
-    private static String state(RebalanceStatus status) {
-        return status.state().name().replace("REBALANCE_STATE_", "").toLowerCase(Locale.ROOT);
+    private static String state(Rebalance status) {
+        return status.getState().name().replace("REBALANCE_STATE_", "").toLowerCase(Locale.ROOT);
     }
 
-    private static String ids(List<BrokerId> brokers) {
-        return brokers.stream().map(BrokerId::toString).collect(Collectors.joining(", "));
+    private static String ids(List<Integer> brokers) {
+        return brokers.stream().map(Object::toString).collect(Collectors.joining(", "));
     }
 
-    static JsonObject json(RebalancePlan plan) {
-        var json = Json.object("brokers", Json.array(plan.brokers(), broker -> {
+    static JsonObject json(PlanRebalanceResponse plan) {
+        var json = Json.object("brokers", Json.array(plan.getBrokersList(), broker -> {
             var one = new JsonObject();
-            one.addProperty("broker_id", broker.id().value());
-            one.addProperty("role", broker.role());
-            one.add("before", json(broker.before()));
-            one.add("after", json(broker.after()));
+            one.addProperty("broker_id", broker.getBrokerId());
+            one.addProperty("role", broker.getRole());
+            one.add("before", json(broker.getBefore()));
+            one.add("after", json(broker.getAfter()));
             return one;
         }));
-        json.add("spread_before", json(plan.before()));
-        json.add("spread_after", json(plan.after()));
-        json.add("between_brokers", json(plan.betweenBrokers()));
-        json.add("between_disks", json(plan.betweenDisks()));
-        json.addProperty("seconds_min", plan.minDuration().toMillis() / 1_000.0);
-        json.addProperty("skipped_partitions", plan.skippedPartitions());
-        json.add("moves", MOVES.array(plan.moves()));
+        json.add("spread_before", json(plan.getSpreadBefore()));
+        json.add("spread_after", json(plan.getSpreadAfter()));
+        json.add("between_brokers", work(plan.getMoveCount(), plan.getCopiedBytes()));
+        json.add("between_disks", work(plan.getDiskMoveCount(), plan.getDiskCopiedBytes()));
+        json.addProperty("seconds_min", ProtoTimes.millis(plan.getMinDuration()) / 1_000.0);
+        json.addProperty("skipped_partitions", plan.getSkippedPartitions());
+        json.add("moves", MOVES.array(plan.getMovesList()));
         return json;
     }
 
-    static JsonObject json(RebalanceStatus status) {
+    static JsonObject json(Rebalance status) {
         var json = Json.object("state", state(status));
-        json.addProperty("id", status.id());
-        json.addProperty("start_time", status.startTime().toString());
-        json.addProperty("trigger", status.trigger());
-        json.add("removed", Json.ids(status.removed()));
-        json.add("done", json(status.done()));
-        json.add("left", json(status.left()));
-        json.add("slowed_bytes_per_second", Json.numberOrNull(status.slowedBytesPerSecond()));
-        json.addProperty("note", status.note());
-        json.add("in_flight", MOVES.array(status.inFlight()));
+        json.addProperty("id", status.getId());
+        json.addProperty("start_time", ProtoTimes.instant(status.getStartTime()).toString());
+        json.addProperty("trigger", status.getTrigger());
+        json.add("removed", Json.array(status.getRemovedBrokerIdsList(), JsonPrimitive::new));
+        json.add("done", work(status.getMovesDone(), status.getBytesDone()));
+        json.add("left", work(status.getMovesLeft(), status.getBytesLeft()));
+        json.add(
+                "slowed_bytes_per_second",
+                Json.numberOrNull(
+                        status.hasSlowedBytesPerSecond()
+                                ? OptionalLong.of(status.getSlowedBytesPerSecond())
+                                : OptionalLong.empty()));
+        json.addProperty("note", status.getNote());
+        json.add("in_flight", MOVES.array(status.getMovesInFlightList()));
         return json;
     }
 
-    private static JsonObject json(Share share) {
+    private static JsonObject json(BrokerShare share) {
         var json = new JsonObject();
-        json.addProperty("replicas", share.replicas());
-        json.addProperty("leaders", share.leaders());
-        json.addProperty("size_bytes", share.sizeBytes());
-        json.addProperty("traffic_bytes_per_second", share.trafficBytesPerSecond());
+        json.addProperty("replicas", share.getReplicas());
+        json.addProperty("leaders", share.getLeaders());
+        json.addProperty("size_bytes", share.getSizeBytes());
+        json.addProperty("traffic_bytes_per_second", share.getTrafficBytesPerSecond());
         return json;
     }
 
-    private static JsonObject json(Spread spread) {
+    private static JsonObject json(BalanceSpread spread) {
         var json = new JsonObject();
-        json.addProperty("replicas", spread.replicas());
-        json.addProperty("leaders", spread.leaders());
-        json.addProperty("size", spread.size());
-        json.addProperty("traffic", spread.traffic());
+        json.addProperty("replicas", spread.getReplicas());
+        json.addProperty("leaders", spread.getLeaders());
+        json.addProperty("size", spread.getSize());
+        json.addProperty("traffic", spread.getTraffic());
         return json;
     }
 
-    private static JsonObject json(RebalancePlan.Work work) {
+    private static JsonObject work(long moves, long bytes) {
         var json = new JsonObject();
-        json.addProperty("moves", work.moves());
-        json.addProperty("bytes", work.bytes());
+        json.addProperty("moves", moves);
+        json.addProperty("bytes", bytes);
         return json;
     }
 }

@@ -1,63 +1,71 @@
 package io.weirlog.cli.cluster;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import io.weirlog.cli.support.Json;
-import io.weirlog.client.Recoveries;
-import io.weirlog.client.RecoveryDescription;
+import io.weirlog.v1.ConflictingLog;
+import io.weirlog.v1.DescribeRecoveryResponse;
+import io.weirlog.v1.ExpiringTopic;
+import io.weirlog.v1.StoppedPartition;
 import java.util.Locale;
+import java.util.TreeMap;
 
 /// Formats a recovery as JSON.
 final class RecoveryJson {
     private RecoveryJson() {}
 
-    static JsonObject of(Recoveries.Outlook outlook) {
-        var recovery = outlook.recovery();
+    static JsonObject of(DescribeRecoveryResponse recovery) {
         var json = new JsonObject();
-        json.addProperty("open", recovery.open());
-        recovery.cause().ifPresent(cause -> {
-            json.addProperty("opened_at", cause.at().toString());
-            json.addProperty("forced", cause.forced());
-            json.addProperty("former_index", cause.formerIndex());
-            json.addProperty("seen_index", cause.seenIndex());
-        });
-        json.add("awaited_brokers", Json.ids(recovery.brokers().awaited()));
-        json.add("skipped_brokers", Json.ids(recovery.brokers().skipped()));
-        json.add("found_topics", Json.strings(recovery.found().topics()));
-        json.add("found_partitions", Json.array(recovery.found().partitions(), Json::partition));
-        json.addProperty("found_log_count", recovery.found().logs());
-        json.add("stopped_partitions", Json.array(recovery.stopped(), RecoveryJson::stopped));
-        json.addProperty("stopped_partition_count", recovery.stoppedCount());
-        json.add("expiring_topics", Json.array(recovery.expiring(), RecoveryJson::expiring));
-        json.addProperty("expiring_topic_count", recovery.expiringCount());
-        recovery.resumeReason().ifPresent(reason -> json.addProperty("resume_reason", reason));
-        outlook.endRefusal().ifPresent(reason -> json.addProperty("end_refusal", reason));
-        var text = new RecoveryText(outlook);
+        var text = new RecoveryText(recovery);
+        json.addProperty("open", recovery.getOpen());
+        if (recovery.hasOpenTime()) {
+            json.addProperty("opened_at", text.openedAt().toString());
+            json.addProperty("forced", recovery.getForced());
+            json.addProperty("former_index", recovery.getFormerIndex());
+            json.addProperty("seen_index", recovery.getSeenIndex());
+        }
+        json.add("awaited_brokers", Json.array(recovery.getAwaitedBrokerIdsList(), JsonPrimitive::new));
+        json.add("skipped_brokers", Json.array(recovery.getSkippedBrokerIdsList(), JsonPrimitive::new));
+        json.add("found_topics", Json.strings(recovery.getFoundTopicsList()));
+        json.add("found_partitions", Json.array(text.foundPartitions(), Json::partition));
+        json.addProperty("found_log_count", recovery.getFoundLogCount());
+        json.add("stopped_partitions", Json.array(recovery.getStoppedPartitionsList(), RecoveryJson::stopped));
+        json.addProperty("stopped_partition_count", recovery.getStoppedPartitionCount());
+        json.add("expiring_topics", Json.array(recovery.getExpiringTopicsList(), RecoveryJson::expiring));
+        json.addProperty("expiring_topic_count", recovery.getExpiringTopicCount());
+        if (text.needsResume()) {
+            json.addProperty("resume_reason", recovery.getResumeReason());
+        }
+        if (!recovery.getEndRefusal().isEmpty()) {
+            json.addProperty("end_refusal", recovery.getEndRefusal());
+        }
         if (text.needsOperator()) {
             json.addProperty("next_command", text.next().command());
         }
         return json;
     }
 
-    private static JsonObject stopped(RecoveryDescription.Stopped stopped) {
-        var json = Json.partition(stopped.partition());
-        json.addProperty("reason", stopped.reason().name().toLowerCase(Locale.ROOT));
-        json.add("logs", Json.array(stopped.logs(), RecoveryJson::log));
+    private static JsonObject stopped(StoppedPartition stopped) {
+        var json = Json.partition(RecoveryText.partition(stopped));
+        json.addProperty(
+                "reason", stopped.getReason().name().replace("STOP_REASON_", "").toLowerCase(Locale.ROOT));
+        json.add("logs", Json.array(stopped.getLogsList(), RecoveryJson::log));
         return json;
     }
 
-    private static JsonObject log(RecoveryDescription.Log log) {
+    private static JsonObject log(ConflictingLog log) {
         var json = new JsonObject();
-        json.addProperty("broker", log.broker().value());
-        json.addProperty("lost_history", log.lostHistory());
-        json.add("log_start_offset", Json.numberOrNull(log.startOffset()));
-        json.add("log_end_offset", Json.numberOrNull(log.endOffset()));
+        json.addProperty("broker", log.getBrokerId());
+        json.addProperty("lost_history", log.getLostHistory());
+        json.add("log_start_offset", Json.numberOrNull(RecoveryText.start(log)));
+        json.add("log_end_offset", Json.numberOrNull(RecoveryText.end(log)));
         return json;
     }
 
-    private static JsonObject expiring(RecoveryDescription.Expiring topic) {
+    private static JsonObject expiring(ExpiringTopic topic) {
         var configs = new JsonObject();
-        topic.configs().forEach(configs::addProperty);
-        var json = Json.object("topic", topic.topic());
+        new TreeMap<>(topic.getConfigsMap()).forEach(configs::addProperty);
+        var json = Json.object("topic", topic.getTopic());
         json.add("configs", configs);
         return json;
     }

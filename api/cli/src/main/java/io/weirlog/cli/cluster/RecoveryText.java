@@ -2,24 +2,22 @@ package io.weirlog.cli.cluster;
 
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.cli.support.TextTable;
-import io.weirlog.client.Recoveries;
-import io.weirlog.client.RecoveryDescription;
-import io.weirlog.client.RecoveryDescription.Reason;
-import io.weirlog.client.RecoveryDescription.Stopped;
-import io.weirlog.common.BrokerId;
+import io.weirlog.client.PartitionRef;
+import io.weirlog.v1.ConflictingLog;
+import io.weirlog.v1.DescribeRecoveryResponse;
+import io.weirlog.v1.StopReason;
+import io.weirlog.v1.StoppedPartition;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Formats a recovery and its next step as text.
-record RecoveryText(RecoveryDescription recovery, Optional<String> endRefusal) {
+record RecoveryText(DescribeRecoveryResponse recovery) {
     private static final int SHOWN_MAX = 20;
-
-    RecoveryText(Recoveries.Outlook outlook) {
-        this(outlook.recovery(), outlook.endRefusal());
-    }
 
     record Step(String advice, String command) {
         @Override
@@ -30,12 +28,12 @@ record RecoveryText(RecoveryDescription recovery, Optional<String> endRefusal) {
 
     /// Partitions can stay stopped after the recovery has ended.
     boolean needsOperator() {
-        return recovery.open() || recovery.stoppedCount() > 0;
+        return recovery.getOpen() || recovery.getStoppedPartitionCount() > 0;
     }
 
     boolean isBlocked() {
-        return !recovery.brokers().awaited().isEmpty()
-                || !stopped(Reason.CONFLICT).isEmpty();
+        return !recovery.getAwaitedBrokerIdsList().isEmpty()
+                || !stopped(StopReason.STOP_REASON_CONFLICT).isEmpty();
     }
 
     String status() {
@@ -51,36 +49,36 @@ record RecoveryText(RecoveryDescription recovery, Optional<String> endRefusal) {
                 waiting(),
                 conflicts(),
                 archive(),
-                recovery.open() ? ending() : "");
+                recovery.getOpen() ? ending() : "");
     }
 
     Step next() {
-        var awaited = recovery.brokers().awaited();
+        var awaited = recovery.getAwaitedBrokerIdsList();
         if (!awaited.isEmpty()) {
             return new Step("Start " + brokers(awaited) + ". If that is impossible", "weirlog recovery continue");
         }
-        if (!stopped(Reason.CONFLICT).isEmpty()) {
-            var first = stopped(Reason.CONFLICT).getFirst().partition();
+        if (!stopped(StopReason.STOP_REASON_CONFLICT).isEmpty()) {
+            var first = partition(stopped(StopReason.STOP_REASON_CONFLICT).getFirst());
             return new Step(
                     "Decide all conflicts with recovery choose-history, or choose a log for each",
                     command("weirlog recovery choose", first.toString(), "--broker ID"));
         }
-        if (!stopped(Reason.WAITING).isEmpty()) {
+        if (!stopped(StopReason.STOP_REASON_WAITING).isEmpty()) {
             return new Step("The logs are being compared. If that lasts", "weirlog explain cluster");
         }
-        if (!stopped(Reason.NO_LOG).isEmpty()) {
-            var first = stopped(Reason.NO_LOG).getFirst().partition();
+        if (!stopped(StopReason.STOP_REASON_NO_LOG).isEmpty()) {
+            var first = partition(stopped(StopReason.STOP_REASON_NO_LOG).getFirst());
             return new Step(
                     "Start a broker that has the missing logs, or see how to go on without them",
                     command("weirlog explain partition", first.topic() + " " + first.partition(), ""));
         }
-        if (endRefusal.isPresent()) {
-            return new Step("Wait, because " + endRefusal.get() + ". Then", "weirlog recovery status");
+        if (!recovery.getEndRefusal().isEmpty()) {
+            return new Step("Wait, because " + recovery.getEndRefusal() + ". Then", "weirlog recovery status");
         }
-        if (recovery.resumeReason().isPresent()) {
+        if (needsResume()) {
             // The command leaves the folder, and takes only the heads of the topics that are archived by then.
             return new Step(
-                    recovery.found().topics().isEmpty()
+                    recovery.getFoundTopicsList().isEmpty()
                             ? "Take the archived records of the lost history"
                             : "Set remote.storage.enable on each found topic to true or false, as it was. Then",
                     "weirlog archive resume --newer-heads");
@@ -94,27 +92,50 @@ record RecoveryText(RecoveryDescription recovery, Optional<String> endRefusal) {
     }
 
     private String headline() {
-        return recovery.cause()
-                .map(cause -> recovery.open()
-                        ? "A recovery has been open since " + cause.at() + ", because "
-                                + (cause.forced()
-                                        ? "metadata force-single was run."
-                                        : "a node has seen newer metadata.")
-                        : "no recovery is open; the last one began at " + cause.at())
-                .orElse("no recovery is open");
+        if (!recovery.getOpen()) {
+            return "no recovery is open" + (recovery.hasOpenTime() ? "; the last one began at " + openedAt() : "");
+        }
+        return "A recovery has been open since " + openedAt() + ", because "
+                + (recovery.getForced() ? "metadata force-single was run." : "a node has seen newer metadata.");
+    }
+
+    Instant openedAt() {
+        return Instant.ofEpochSecond(recovery.getOpenTime().getSeconds());
+    }
+
+    boolean needsResume() {
+        return !recovery.getResumeReason().isEmpty();
+    }
+
+    List<PartitionRef> foundPartitions() {
+        return recovery.getFoundPartitionsList().stream()
+                .map(one -> new PartitionRef(one.getTopic(), one.getPartition()))
+                .toList();
+    }
+
+    static PartitionRef partition(StoppedPartition stopped) {
+        return new PartitionRef(stopped.getTopic(), stopped.getPartition());
+    }
+
+    /// The offsets of a log are empty if its broker has not answered.
+    static OptionalLong start(ConflictingLog log) {
+        return log.hasLogStartOffset() ? OptionalLong.of(log.getLogStartOffset()) : OptionalLong.empty();
+    }
+
+    static OptionalLong end(ConflictingLog log) {
+        return log.hasLogEndOffset() ? OptionalLong.of(log.getLogEndOffset()) : OptionalLong.empty();
     }
 
     private String found() {
-        var found = recovery.found();
         return section(
                 "Found on the brokers",
-                Quantities.count(found.logs(), "log") + " that the metadata did not list",
-                line("partitions", found.partitions()),
-                line("topics, now with default configs and unlimited retention", found.topics()));
+                Quantities.count(recovery.getFoundLogCount(), "log") + " that the metadata did not list",
+                line("partitions", foundPartitions()),
+                line("topics, now with default configs and unlimited retention", recovery.getFoundTopicsList()));
     }
 
     private String lost() {
-        var skipped = recovery.brokers().skipped();
+        var skipped = recovery.getSkippedBrokerIdsList();
         return section(
                 "Lost",
                 "all changes of the metadata that the controllers had missed:",
@@ -122,60 +143,62 @@ record RecoveryText(RecoveryDescription recovery, Optional<String> endRefusal) {
                 skipped.isEmpty() ? "" : "the records that exist only on " + brokers(skipped),
                 line(
                         "partitions without a log",
-                        stopped(Reason.NO_LOG).stream().map(Stopped::partition).toList()));
+                        stopped(StopReason.STOP_REASON_NO_LOG).stream()
+                                .map(RecoveryText::partition)
+                                .toList()));
     }
 
     private String waiting() {
         return section(
                 "Waiting",
-                line("for brokers", recovery.brokers().awaited()),
+                line("for brokers", recovery.getAwaitedBrokerIdsList()),
                 line(
-                        Quantities.count(recovery.stoppedCount(), "partition") + " without a leader",
-                        recovery.stopped().stream().map(Stopped::partition).toList()));
+                        Quantities.count(recovery.getStoppedPartitionCount(), "partition") + " without a leader",
+                        recovery.getStoppedPartitionsList().stream()
+                                .map(RecoveryText::partition)
+                                .toList()));
     }
 
     private String conflicts() {
-        var conflicts = stopped(Reason.CONFLICT);
+        var conflicts = stopped(StopReason.STOP_REASON_CONFLICT);
         var table = new TextTable("PARTITION", "BROKER", "HISTORY", "START", "END");
         conflicts.stream()
                 .limit(SHOWN_MAX)
-                .forEach(conflict -> conflict.logs()
+                .forEach(conflict -> conflict.getLogsList()
                         .forEach(log -> table.row(
-                                conflict.partition(),
-                                log.broker(),
-                                log.lostHistory() ? "lost" : "current",
-                                Quantities.orDash(log.startOffset()),
-                                Quantities.orDash(log.endOffset()))));
+                                partition(conflict),
+                                log.getBrokerId(),
+                                log.getLostHistory() ? "lost" : "current",
+                                Quantities.orDash(start(log)),
+                                Quantities.orDash(end(log)))));
         return conflicts.isEmpty() ? "" : section("Conflicts", table.toString(), more(conflicts.size()));
     }
 
     String archive() {
-        return recovery.resumeReason()
-                .map(
-                        reason -> section(
-                                "Archive",
-                                reason + ".",
-                                "If archive resume cannot help, recovery end --skip-resume lets readers skip the lost history's records."))
-                .orElse("");
+        var lastResort =
+                "If archive resume cannot help, recovery end --skip-resume lets readers skip the lost history's records.";
+        return needsResume() ? section("Archive", recovery.getResumeReason() + ".", lastResort) : "";
     }
 
     private String ending() {
-        var topics = recovery.expiring().stream()
+        var topics = recovery.getExpiringTopicsList().stream()
                 .limit(SHOWN_MAX)
-                .map(topic -> "records of " + topic.topic() + ", by "
-                        + listed(topic.configs().entrySet()));
+                .map(topic -> "records of " + topic.getTopic() + ", by "
+                        + listed(new TreeMap<>(topic.getConfigsMap()).entrySet()));
         return section(
                 "Ending the recovery deletes",
                 topics.collect(Collectors.joining("\n")),
-                more(recovery.expiringCount()),
+                more(recovery.getExpiringTopicCount()),
                 "expired offsets of groups, expired archive objects, and the logs of deleted topics");
     }
 
-    private List<Stopped> stopped(Reason reason) {
-        return recovery.stopped().stream().filter(one -> one.reason() == reason).toList();
+    List<StoppedPartition> stopped(StopReason reason) {
+        return recovery.getStoppedPartitionsList().stream()
+                .filter(one -> one.getReason() == reason)
+                .toList();
     }
 
-    static String brokers(Collection<BrokerId> ids) {
+    static String brokers(Collection<Integer> ids) {
         return (ids.size() == 1 ? "broker " : "brokers ") + listed(ids);
     }
 

@@ -31,13 +31,11 @@ final class Copies {
     private final Admin admin;
     private final ComparedOffsets marks;
     private final MigrationOptions options;
-    private final int featureLevel;
 
     Copies(Admin admin, ComparedOffsets marks, MigrationOptions options) {
         this.admin = admin;
         this.marks = marks;
         this.options = options;
-        this.featureLevel = admin.describeCluster().featureLevel();
     }
 
     /// Looks for the copy of a topic.
@@ -160,8 +158,7 @@ final class Copies {
                 && !accepts(original.name(), Map.of(ConfigNames.MIN_INSYNC_REPLICAS, Long.toString(inSyncMax)))) {
             inSyncMax--;
         }
-        var wanted = new CopyConfigs(original, options.configs(), featureLevel, inSyncMax, staysTiered(original), notes)
-                .ofNewCopy();
+        var wanted = new CopyConfigs(original, options.configs(), inSyncMax, staysTiered(original), notes).ofNewCopy();
         var configs = withProof(wanted.changes(), wanted.proof().compactedIf(original.isCompacted()));
         configs.put(IMPORTING, "true");
         return new NewTopic(
@@ -170,19 +167,13 @@ final class Copies {
 
     private CopyConfigs.Result configs(SourceTopic original, TopicDescription copy, Consumer<String> notes)
             throws MigrationFailed {
-        return new CopyConfigs(
-                        original,
-                        options.configs(),
-                        featureLevel,
-                        replicationFactor(copy),
-                        staysTiered(original),
-                        notes)
+        return new CopyConfigs(original, options.configs(), replicationFactor(copy), staysTiered(original), notes)
                 .ofCopy(copy.configs(), Proof.of(copy));
     }
 
     /// Returns whether the original is tiered, and the cluster has an archive for its copy.
     boolean staysTiered(SourceTopic original) {
-        if (original.tiering().isEmpty() || !ConfigNames.exists(ConfigNames.REMOTE_STORAGE_ENABLE, featureLevel)) {
+        if (original.tiering().isEmpty()) {
             return false;
         }
         // These configs are valid together, so only a missing archive can be the reason for a refusal.
@@ -221,16 +212,9 @@ final class Copies {
         }
     }
 
-    /// Returns whether the cluster stores proofs, and uploads tiered topics during their copy.
-    boolean keepsProofs() {
-        return ConfigNames.exists(MIGRATION, featureLevel);
-    }
-
     private Map<String, String> withProof(Map<String, String> configs, Proof proof) {
         var all = new HashMap<>(configs);
-        if (keepsProofs()) {
-            all.put(MIGRATION, proof.text());
-        }
+        all.put(MIGRATION, proof.text());
         return all;
     }
 

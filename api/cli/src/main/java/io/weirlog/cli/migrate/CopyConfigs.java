@@ -3,6 +3,7 @@ package io.weirlog.cli.migrate;
 import io.weirlog.client.TopicConfig;
 import io.weirlog.kafka.migrate.ConfigNames;
 import io.weirlog.kafka.migrate.SourceTopic;
+import io.weirlog.metadata.image.FeatureRange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,12 +39,7 @@ final class CopyConfigs {
     /// @param inSyncMax the highest `min.insync.replicas` that the copy can have
     /// @param tiered whether the copy takes the original's configs for the archive
     CopyConfigs(
-            SourceTopic original,
-            Map<String, String> given,
-            int featureLevel,
-            long inSyncMax,
-            boolean tiered,
-            Consumer<String> notes) {
+            SourceTopic original, Map<String, String> given, long inSyncMax, boolean tiered, Consumer<String> notes) {
         this.source = original.id();
         this.given = new TreeMap<>(given);
         this.notes = notes;
@@ -54,14 +50,7 @@ final class CopyConfigs {
         } else if (!original.tiering().isEmpty()) {
             notes.accept("it is tiered in Kafka, but this cluster has no archive, so all of it stays on the disks");
         }
-        wanted.forEach((key, value) -> {
-            if (ConfigNames.isLevel(key)
-                    && !ConfigNames.isDefaultLevel(key, value)
-                    && !ConfigNames.exists(key, featureLevel)) {
-                notes.accept(key + "=" + value + " is left out: it needs feature level 4");
-            }
-        });
-        wanted.keySet().removeIf(key -> !ConfigNames.exists(key, featureLevel));
+        wanted.keySet().removeIf(key -> !ConfigNames.exists(key, FeatureRange.FLOOR));
         for (var own : List.of(ConfigNames.IMPORTING, ConfigNames.MIGRATION)) {
             wanted.remove(own);
             this.given.remove(own);

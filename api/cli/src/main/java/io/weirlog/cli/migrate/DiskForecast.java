@@ -60,8 +60,7 @@ record DiskForecast(KafkaSource source, WeirlogClient target, Copies copies, Mig
         long localOffsets = ranges.stream().mapToLong(SourceRange::end).sum() - starts;
         long bytes = localOffsets <= 0 ? 0 : Math.round((double) localBytes / localOffsets * plan.toCopy());
         var chosen = options.configs().get(ConfigNames.REMOTE_STORAGE_ENABLE);
-        boolean tiered = copies.keepsProofs()
-                && !plan.topic().isCompacted()
+        boolean tiered = !plan.topic().isCompacted()
                 && (chosen == null ? copies.staysTiered(plan.topic()) : Boolean.parseBoolean(chosen));
         if (tiered && plan.topic().tiering().isEmpty()) {
             topic.note("the estimate of disk space leaves it out: its local retention decides");

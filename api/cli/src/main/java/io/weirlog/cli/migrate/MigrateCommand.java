@@ -163,8 +163,7 @@ public final class MigrateCommand extends ClientCommand {
         var options = new SchemaMigration.Options(
                 dryRun,
                 finish,
-                subject -> Subjects.resource(subject).equals(subject) || matches(topics, Subjects.resource(subject)),
-                () -> target.admin().describeCluster().featureLevel());
+                subject -> Subjects.resource(subject).equals(subject) || matches(topics, Subjects.resource(subject)));
         SchemaOutput schemas;
         try (var progress =
                 Progress.ofVersions(streams(), "schemas", source.versions().size())) {

@@ -43,7 +43,7 @@ record Proof(
         return new Proof(source, false, List.of(), Map.of(), Set.of(), Optional.empty(), true, Optional.empty());
     }
 
-    /// Returns empty for a copy that was made below feature level 4.
+    /// Returns empty for a copy that a version before 0.4.0 has made.
     static Optional<Proof> of(TopicDescription topic) {
         return topic.configs().stream()
                 .filter(config -> config.key().equals(ConfigNames.MIGRATION))

@@ -20,27 +20,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.IntSupplier;
 
 /// Copies single versions into Weirlog, and compares their schemas with the originals.
 final class SchemaCopies {
-    private static final int TEXTS_AS_WRITTEN_LEVEL = 5;
-
     private final SourceRegistry source;
     private final Schemas target;
     private final boolean dryRun;
-    private final IntSupplier featureLevel;
     private final Map<VersionKey, SchemaVersion> before;
     private final Set<Integer> idsBefore = new HashSet<>();
     private final Set<VersionKey> copies = new HashSet<>();
     /// The subjects in which a version has different ids in the two registries.
     private final Set<String> diverged = new HashSet<>();
 
-    SchemaCopies(SourceRegistry source, Schemas target, boolean dryRun, IntSupplier featureLevel) {
+    SchemaCopies(SourceRegistry source, Schemas target, boolean dryRun) {
         this.source = source;
         this.target = target;
         this.dryRun = dryRun;
-        this.featureLevel = featureLevel;
         this.before = list(target);
         before.values().forEach(version -> idsBefore.add(version.getId()));
         for (var version : source.versions()) {
@@ -81,8 +76,6 @@ final class SchemaCopies {
         boolean isKnown = idsBefore.contains(version.id());
         if (isKnown) {
             compare(version, parsed, subject);
-        } else {
-            checkLevel(parsed);
         }
         if (existing == null && subject.wasOpen && diverged.contains(subject.name())) {
             // An import is not checked for compatibility, and could become the version that producers use.
@@ -113,32 +106,10 @@ final class SchemaCopies {
         try {
             return Optional.of(SchemaTexts.parse(version.schema(), source.dependencies(version.schema())));
         } catch (SchemaException e) {
-            if (!hasTextsAsWritten()) {
-                throw needsLevel("Weirlog's parser refuses it: " + e.getMessage());
-            }
             subject.notes.add("Weirlog shows the records of version %d raw, because its parser refuses the schema: %s"
                     .formatted(version.key().version(), e.getMessage()));
             return Optional.empty();
         }
-    }
-
-    /// An id keeps its first text for ever, so a wrong copy must not be made at all.
-    private void checkLevel(Optional<ParsedSchema> parsed) throws MigrationFailed {
-        var reason = parsed.flatMap(ParsedSchema::novelty)
-                .or(() -> parsed.flatMap(ParsedSchema::abbreviation)
-                        .map(_ -> "its nested messages would change their positions"));
-        if (reason.isPresent() && !hasTextsAsWritten()) {
-            throw needsLevel(reason.get());
-        }
-    }
-
-    private boolean hasTextsAsWritten() {
-        return featureLevel.getAsInt() >= TEXTS_AS_WRITTEN_LEVEL;
-    }
-
-    private static MigrationFailed needsLevel(String reason) {
-        return new MigrationFailed(reason + "; it can be moved from feature level " + TEXTS_AS_WRITTEN_LEVEL
-                + " on: run weirlog cluster upgrade");
     }
 
     private void register(Version version, SubjectMove subject) {

@@ -5,10 +5,8 @@ import io.weirlog.cli.migrate.SourceRegistry.VersionKey;
 import io.weirlog.cli.schema.SchemaTexts;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.client.Schemas;
-import io.weirlog.client.WeirlogException;
 import io.weirlog.mirror.schemas.IdGap;
 import io.weirlog.v1.CompatibilityLevel;
-import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.SchemaMode;
 import io.weirlog.v1.SchemaSettings;
 import io.weirlog.v1.SchemaVersion;
@@ -19,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -40,8 +37,7 @@ final class SchemaMigration {
     private final List<String> problems = new ArrayList<>();
 
     /// @param opens selects the subjects that `finishes` concerns
-    /// @param featureLevel asks Weirlog for its level, which only some schemas depend on
-    record Options(boolean dryRun, boolean finishes, Predicate<String> opens, IntSupplier featureLevel) {}
+    record Options(boolean dryRun, boolean finishes, Predicate<String> opens) {}
 
     /// The notes and problems are those of the registry as a whole.
     ///
@@ -78,7 +74,7 @@ final class SchemaMigration {
         if (!options.dryRun()) {
             target.reserveIdsBelow(nextIdMin);
         }
-        var copies = new SchemaCopies(source, target, options.dryRun(), options.featureLevel());
+        var copies = new SchemaCopies(source, target, options.dryRun());
         var present = copies.before().keySet().stream().map(VersionKey::subject).collect(Collectors.toSet());
         subjects.values().forEach(subject -> prepare(subject, present.contains(subject.name())));
         var order = source.inOrder().stream()
@@ -144,29 +140,13 @@ final class SchemaMigration {
                 target.setLevel(subject.name(), settings.values().getLevel());
             }
             if (!normalize(subject.before).equals(normalize(settings.values()))) {
-                moveNormalize(subject.name(), settings.values(), subject.notes);
+                target.setNormalize(subject.name(), normalize(settings.values()));
             }
         });
     }
 
     private static Optional<Boolean> normalize(SchemaSettings settings) {
         return Optional.of(settings.getNormalize()).filter(_ -> settings.hasNormalize());
-    }
-
-    /// A cluster below feature level 5 refuses the setting, and a broker of 0.4.0 ignores it.
-    private void moveNormalize(String subject, SchemaSettings wanted, List<String> remarks) {
-        var reason = "";
-        try {
-            target.setNormalize(subject, normalize(wanted));
-        } catch (WeirlogException e) {
-            if (e.reason() != ErrorReason.ERROR_REASON_SCHEMA_REFUSED) {
-                throw e;
-            }
-            reason = ": " + e.getMessage();
-        }
-        if (target.settings(subject).getOwn().getNormalize() != wanted.getNormalize()) {
-            remarks.add("the config normalize is left out" + reason);
-        }
     }
 
     private static void reportLosses(SourceRegistry.Settings settings, List<String> notes, List<String> problems) {
@@ -258,7 +238,7 @@ final class SchemaMigration {
         if (wanted.getNormalize() && !now.getOwn().hasNormalize()) {
             notes.add("--finish gives all of Weirlog's registry the source's config normalize");
             if (!options.dryRun()) {
-                moveNormalize("", wanted, notes);
+                target.setNormalize("", normalize(wanted));
             }
         }
         if (wanted.getMode() != SchemaMode.SCHEMA_MODE_UNSPECIFIED

@@ -56,8 +56,7 @@ public final class Converters {
                 : Units.parseTime(text);
     }
 
-    /// Converts topic configs with units, such as `retention.ms=7d`, to plain numbers. Brokers use the same parser,
-    /// but only from 0.5.0 on.
+    /// Converts topic configs with units, such as `retention.ms=7d`, to plain numbers. Brokers use the same parser.
     public static Map<String, String> plainConfigs(Map<String, String> configs) {
         var plain = new TreeMap<String, String>();
         configs.forEach((key, value) -> plain.put(key, Units.plainConfig(key, value)));

@@ -23,8 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -36,10 +34,6 @@ import picocli.CommandLine.Parameters;
         description = "Change a topic's configs or its number of replicas, or add partitions. If a change of"
                 + " configs would delete records, the command asks for confirmation, except in scripts.")
 final class TopicAlterCommand extends ClientCommand {
-    /// The configs that can delete records, for brokers that cannot tell.
-    private static final Pattern DELETING_CONFIGS = Pattern.compile(
-            "retention\\..*|cleanup\\.policy|min\\.compaction\\.lag\\.ms|remote\\.storage\\.enable|importing");
-
     private static final Set<Status.Code> REFUSALS =
             Set.of(Status.Code.NOT_FOUND, Status.Code.INVALID_ARGUMENT, Status.Code.FAILED_PRECONDITION);
 
@@ -128,17 +122,9 @@ final class TopicAlterCommand extends ClientCommand {
         return ExitCode.OK;
     }
 
-    private Optional<DeletionEstimate> estimate(Admin admin) {
-        return admin.estimateDeletion(name, Converters.plainConfigs(configs), deleted);
-    }
-
-    private List<String> warnings(Optional<DeletionEstimate> estimate) {
-        return estimate.map(DeletionEstimate::warnings)
-                .orElseGet(() -> Stream.concat(configs.keySet().stream(), deleted.stream())
-                                .anyMatch(DELETING_CONFIGS.asMatchPredicate())
-                        ? List.of("the change may delete records of topic " + name
-                                + ": brokers before version 0.5.0 cannot count them")
-                        : List.of());
+    private DeletionEstimate estimate(Admin admin) {
+        return admin.estimateDeletion(name, Converters.plainConfigs(configs), deleted)
+                .orElseThrow();
     }
 
     /// Says what the change deletes. Only a terminal is asked, because existing scripts call this command without
@@ -146,7 +132,7 @@ final class TopicAlterCommand extends ClientCommand {
     ///
     /// @return whether retention will delete records at its next check
     private boolean announce(Admin admin) throws CommandFailed {
-        Optional<DeletionEstimate> estimate;
+        DeletionEstimate estimate;
         try {
             estimate = estimate(admin);
         } catch (WeirlogException refused) {
@@ -155,28 +141,26 @@ final class TopicAlterCommand extends ClientCommand {
             }
             throw refused;
         }
-        var warnings = warnings(estimate);
+        var warnings = estimate.warnings();
         warnings.forEach(streams()::report);
         if (!warnings.isEmpty() && streams().isInteractive()) {
             options.confirmation().require(streams(), "Change topic " + name + "?", "changed");
         }
-        return estimate.filter(known -> known.records() > 0).isPresent();
+        return estimate.records() > 0;
     }
 
-    private void printEstimate(Optional<DeletionEstimate> estimate) {
-        var warnings = warnings(estimate);
+    private void printEstimate(DeletionEstimate estimate) {
+        var warnings = estimate.warnings();
         print(
                 () -> warnings.isEmpty()
                         ? "the change deletes no records of topic " + name + " now"
                         : String.join(System.lineSeparator(), warnings),
                 () -> {
                     var json = Json.object("topic", name);
-                    estimate.ifPresent(known -> {
-                        json.addProperty("records", known.records());
-                        json.addProperty("records_max", known.recordsMax());
-                        json.addProperty("total_records", known.totalRecords());
-                        json.addProperty("uncounted_partitions", known.uncountedPartitions());
-                    });
+                    json.addProperty("records", estimate.records());
+                    json.addProperty("records_max", estimate.recordsMax());
+                    json.addProperty("total_records", estimate.totalRecords());
+                    json.addProperty("uncounted_partitions", estimate.uncountedPartitions());
                     json.add("warnings", Json.strings(warnings));
                     return json;
                 });

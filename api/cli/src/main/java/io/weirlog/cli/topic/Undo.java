@@ -43,7 +43,7 @@ record Undo(Streams streams, String topic, Optional<Duration> keep, boolean isAr
                             ProtoTimes.millis(client.trash().list(topic).getKeep())))
                     .filter(Duration::isPositive);
         } catch (WeirlogException e) {
-            return Optional.empty(); // An older broker has no trash, and a missing hint must not stop the deletion.
+            return Optional.empty(); // A missing hint must not stop the deletion.
         }
     }
 
@@ -77,7 +77,7 @@ record Undo(Streams streams, String topic, Optional<Duration> keep, boolean isAr
                         + ". If it lacked room, the records that it has copied are nowhere else");
             }
         } catch (WeirlogException e) {
-            // An older broker has no trash, and a missing warning must not stop the deletion.
+            // A missing warning must not stop the deletion.
         }
     }
 

@@ -48,7 +48,7 @@ final class TrashEmptyCommand extends ClientCommand {
             throw usageError("give either a TOPIC or --all");
         }
         try (var client = bootstrap.client()) {
-            var list = TrashEntries.list(client.trash(), topic.orElse(""));
+            var list = client.trash().list(topic.orElse(""));
             var none = TrashEntries.none(list, topic.orElse(""));
             var trash = client.trash();
             var planned = trash.planEmptying(topic);

@@ -2,15 +2,11 @@ package io.weirlog.cli.trash;
 
 import com.google.gson.JsonObject;
 import com.google.protobuf.Timestamp;
-import io.grpc.Status;
 import io.weirlog.cli.support.Columns;
-import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.cli.support.SilentBrokers;
-import io.weirlog.client.Trash;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.client.WeirlogException;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.v1.ListTrashResponse;
 import io.weirlog.v1.TrashEntry;
@@ -24,8 +20,6 @@ import java.util.stream.Collectors;
 
 /// Fetches and formats the entries of the trash.
 final class TrashEntries {
-    private static final int FEATURE_LEVEL = 5;
-
     static final Columns<TrashEntry> COLUMNS = new Columns<TrashEntry>()
             .column("TOPIC", "topic", TrashEntry::getTopic)
             .column("DELETED", "kind", one -> one.getKind() == TrashKind.TRASH_KIND_TOPIC ? "topic" : "records")
@@ -44,24 +38,8 @@ final class TrashEntries {
 
     private TrashEntries() {}
 
-    /// @param topic a topic's name or id, or empty for all entries
-    static ListTrashResponse list(Trash trash, String topic) throws CommandFailed {
-        try {
-            return trash.list(topic);
-        } catch (WeirlogException e) {
-            if (e.code() == Status.Code.UNIMPLEMENTED) {
-                throw new CommandFailed("brokers before version 0.5.0 have no trash: " + e.getMessage(), e);
-            }
-            throw e;
-        }
-    }
-
     /// Says that a list has no entries, and why if the trash is off.
     static String none(ListTrashResponse list, String topic) {
-        if (list.getFeatureLevel() < FEATURE_LEVEL) {
-            return "the trash needs feature level %s, and the cluster is at level %s: see `weirlog cluster upgrade`"
-                    .formatted(FEATURE_LEVEL, list.getFeatureLevel());
-        }
         if (ProtoTimes.millis(list.getKeep()) == 0) {
             return "the trash is off: `weirlog config set trash.keep.ms=1d` switches it on for later deletions";
         }

@@ -29,7 +29,7 @@ final class TrashListCommand extends ClientCommand {
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
-            var list = TrashEntries.list(routine ? client.trash().withRoutine() : client.trash(), topic);
+            var list = (routine ? client.trash().withRoutine() : client.trash()).list(topic);
             print(
                     () -> list.getEntriesCount() == 0
                             ? TrashEntries.none(list, topic)

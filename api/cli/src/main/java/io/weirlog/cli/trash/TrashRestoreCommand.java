@@ -78,7 +78,7 @@ final class TrashRestoreCommand extends RestoreCommand {
         }
         try (var client = bootstrap.client()) {
             var trash = routine ? client.trash().withRoutine() : client.trash();
-            var entry = choose(client, TrashEntries.list(trash, topic));
+            var entry = choose(client, trash.list(topic));
             // The id keeps a later deletion under the same name from changing what was confirmed.
             var restore = new TrashRestore(
                     entry.getId(),

@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import com.google.gson.JsonParser;
-import com.google.protobuf.ByteString;
-import io.grpc.stub.StreamObserver;
 import io.weirlog.cli.Console;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.ProducerRecord;
@@ -17,11 +15,6 @@ import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.LogLines;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.v1.AdminServiceGrpc;
-import io.weirlog.v1.AlterTopicRequest;
-import io.weirlog.v1.AlterTopicResponse;
-import io.weirlog.v1.Topic;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -179,31 +172,6 @@ class DeletionWarningsTest {
                     .succeeded();
             assertTrue(said.err().endsWith("counting them needs DESCRIBE on the topic\n"), said.err());
         }
-    }
-
-    @Test
-    void anOlderBrokerStillTakesTheChange() throws IOException {
-        var older = new AdminServiceGrpc.AdminServiceImplBase() {
-            @Override
-            public void alterTopic(AlterTopicRequest request, StreamObserver<AlterTopicResponse> answer) {
-                var topic = Topic.newBuilder().setName("t").setTopicId(ByteString.copyFrom(new byte[16]));
-                answer.onNext(
-                        request.getValidateOnly()
-                                ? AlterTopicResponse.getDefaultInstance()
-                                : AlterTopicResponse.newBuilder()
-                                        .setTopic(topic)
-                                        .build());
-                answer.onCompleted();
-            }
-        };
-        assertEquals(
-                new Console(
-                        0,
-                        "altered topic t, with 0 partitions\n",
-                        "weirlog: the change may delete records of topic t: brokers before version 0.5.0 cannot count them\n"),
-                Console.runAgainst(older, "topic alter t -c retention.ms=30"));
-        assertEquals(
-                "", Console.runAgainst(older, "topic alter t -c segment.ms=1d").err());
     }
 
     @Test

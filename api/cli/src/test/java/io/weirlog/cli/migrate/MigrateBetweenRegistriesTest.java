@@ -89,7 +89,7 @@ class MigrateBetweenRegistriesTest {
 
     private static void interrupt(String url, Schemas target, int versionsDone) throws Exception {
         try (var routes = new RegistryRoutes(URI.create(url), Optional.empty(), Optional.empty())) {
-            var options = new SchemaMigration.Options(false, true, _ -> true, () -> 5);
+            var options = new SchemaMigration.Options(false, true, _ -> true);
             var migration = new SchemaMigration(new RegistryReader(routes, 1 << 20).read(), target, options);
             assertThrows(
                     CancellationException.class,

@@ -13,6 +13,7 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.log.ContiguousBatches;
+import io.weirlog.server.fixture.Backups;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
 import io.weirlog.testing.ImportedBatches;
@@ -261,7 +262,7 @@ class MigrateProofTest {
         clusters.migrate(0, "revived", "--finish");
         var proof = config(clusters.target, "revived", "migration");
         assertSays("[100]", proof);
-        copy.backups().flush(Optional.of("revived"), Duration.ofSeconds(60));
+        new Backups(copy).flush(Optional.of("revived"), Duration.ofSeconds(60));
         copy.admin().deleteTopic("revived");
         Console.run("archive", "restore", "revived", "--yes", "-b", clusters.target.clientAddress())
                 .succeeded();

@@ -142,7 +142,7 @@ class MigrateSchemasTest {
         assertEquals(SchemaMode.SCHEMA_MODE_UNSPECIFIED, mode("a/prices"));
 
         try (var routes = flags(Map.of()).open()) {
-            var options = new SchemaMigration.Options(false, false, _ -> true, () -> 5);
+            var options = new SchemaMigration.Options(false, false, _ -> true);
             var interrupted = new SchemaMigration(new RegistryReader(routes, 1 << 20).read(), schemas, options);
             assertThrows(
                     CancellationException.class,
@@ -261,17 +261,10 @@ class MigrateSchemasTest {
     }
 
     @Test
-    void aTextThatTheFeatureLevelWouldChangeOrRefuseIsNotCopied() throws Exception {
+    void aTextIsCopiedAsItWasWritten() {
         source.put("j-nested", 1, 111, WRITTEN_OUT, PROTOBUF);
         source.put("j-edition", 1, 112, "edition = '2023';", PROTOBUF);
         source.put("j-invalid", 1, 113, "{", "");
-        try (var routes = flags(Map.of()).open()) {
-            var options = new SchemaMigration.Options(false, false, _ -> true, () -> 4);
-            var result = new SchemaMigration(new RegistryReader(routes, 1 << 20).read(), schemas, options).run(_ -> {});
-            assertEquals(3, result.subjects().size());
-            result.subjects().forEach(subject -> assertSays("from feature level 5", subject.problems.toString()));
-        }
-        assertEquals(List.of(), versions("j-"));
 
         migrate(0, "--finish");
         assertEquals(List.of("j-edition 1 112", "j-invalid 1 113", "j-nested 1 111"), versions("j-"));

@@ -74,7 +74,7 @@ class MigrationRulesTest {
     private static Map<String, String> changesWithoutProof(String key, String inKafka, String inCopy)
             throws MigrationFailed {
         var original = new SourceTopic("t", "id", 1, Map.of(key, inKafka), Map.of(), List.of(), Map.of());
-        return new CopyConfigs(original, Map.of(), 3, 1, false, _ -> {})
+        return new CopyConfigs(original, Map.of(), 1, false, _ -> {})
                 .ofCopy(List.of(new TopicConfig(key, inCopy, true)), Optional.empty())
                 .changes();
     }
@@ -89,22 +89,17 @@ class MigrationRulesTest {
     }
 
     @Test
-    void levelsOfCompressionFollowKafkaFromLevelFour() throws MigrationFailed {
+    void levelsOfCompressionFollowKafka() throws MigrationFailed {
         var zstd = "compression.zstd.level";
         var configs = Map.of(zstd, "9", "compression.lz4.level", "9");
         var original = new SourceTopic("t", "id", 1, configs, Map.of(), List.of(), Map.of());
-        var notes = new StringBuilder();
-        var first = new CopyConfigs(original, Map.of(), 4, 1, false, notes::append).ofNewCopy();
+        var first = new CopyConfigs(original, Map.of(), 1, false, _ -> {}).ofNewCopy();
         assertEquals(Map.of(zstd, "9"), first.changes());
 
         var reset = new SourceTopic("t", "id", 1, Map.of(zstd, "3"), Map.of(), List.of(), Map.of());
-        var later = new CopyConfigs(reset, Map.of(), 4, 1, false, _ -> {})
+        var later = new CopyConfigs(reset, Map.of(), 1, false, _ -> {})
                 .ofCopy(List.of(new TopicConfig(zstd, "9", true)), Optional.of(first.proof()));
         assertEquals(Map.of(zstd, "3"), later.changes());
-
-        var older = new CopyConfigs(original, Map.of(), 3, 1, false, notes::append).ofNewCopy();
-        assertEquals(Map.of(), older.changes());
-        assertEquals(zstd + "=9 is left out: it needs feature level 4", notes.toString());
     }
 
     @Test

@@ -11,9 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.ProducerRecord;
-import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.RestoreReport;
-import io.weirlog.client.RestoreSettings;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.backup.ArchiveFlush;
 import io.weirlog.server.backup.BackupContext;
@@ -24,7 +22,10 @@ import io.weirlog.server.backup.Checkpointer;
 import io.weirlog.server.backup.ClusterCalls;
 import io.weirlog.server.backup.DelayChunks;
 import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.fixture.Backups;
 import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.RestoreOptions;
+import io.weirlog.server.fixture.RestoreSettings;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.storage.v1.CheckpointDelays;
 import io.weirlog.testing.Folders;
@@ -112,8 +113,7 @@ class DelayRestoreTest {
         try (var node = start("new")) {
             for (int i = 0; i < times.size(); i++) {
                 var name = "copy" + i;
-                var report = node.client()
-                        .backups()
+                var report = new Backups(node.client())
                         .restore(
                                 topic(backup, "mail", name),
                                 RestoreSettings.DEFAULT.at(times.get(i)),
@@ -163,7 +163,7 @@ class DelayRestoreTest {
         try (var node = start("new")) {
             var client = node.client();
             var options = RestoreOptions.cluster(backup);
-            var plan = client.backups().plan(options, TIMEOUT);
+            var plan = new Backups(client).plan(options, TIMEOUT);
             assertEquals(Set.of("later 2 0", "mail 101 0", "plain 0 3"), counts(plan));
 
             var sound = Files.readAllBytes(chunk());
@@ -195,9 +195,10 @@ class DelayRestoreTest {
 
             forget(folder, delays -> delays.clearSteps().clearDepartures());
             assertEquals(
-                    Set.of("counted 0 101"), counts(client.backups().plan(topic(backup, "mail", "counted"), TIMEOUT)));
+                    Set.of("counted 0 101"),
+                    counts(new Backups(client).plan(topic(backup, "mail", "counted"), TIMEOUT)));
             forget(folder, CheckpointDelays.Builder::clear);
-            var notes = client.backups()
+            var notes = new Backups(client)
                     .plan(topic(backup, "mail", "unknown"), TIMEOUT)
                     .notes();
             assertTrue(notes.toString().contains("all that were waiting, in an unknown number"), notes::toString);
@@ -286,7 +287,7 @@ class DelayRestoreTest {
     }
 
     private static Instant flush(TestNode node) {
-        var flushed = node.client().backups().flush(Optional.empty(), TIMEOUT);
+        var flushed = new Backups(node.client()).flush(Optional.empty(), TIMEOUT);
         assertEquals(List.of(), flushed.getPartitionsList());
         assertEquals(0, flushed.getMissingDelayedJobs());
         return ProtoTimes.instant(flushed.getCheckpointTime());

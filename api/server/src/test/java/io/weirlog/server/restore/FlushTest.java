@@ -9,9 +9,10 @@ import static io.weirlog.server.restore.RestoreScene.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.client.RestoreOptions;
 import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.fixture.Backups;
 import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.RestoreOptions;
 import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,10 +68,11 @@ class FlushTest {
             node.create("plain", 1, Map.of());
             write(client, "orders", 1, 10);
             assertEquals(10, client.admin().describeArchive(Optional.empty()).getAtRiskRecords());
-            assertRefused("not archived", () -> client.backups().flush(Optional.of("plain"), TIMEOUT));
+            assertRefused("not archived", () -> new Backups(client).flush(Optional.of("plain"), TIMEOUT));
 
             assertEquals(
-                    List.of(), client.backups().flush(Optional.empty(), TIMEOUT).getPartitionsList());
+                    List.of(),
+                    new Backups(client).flush(Optional.empty(), TIMEOUT).getPartitionsList());
 
             var status = client.admin().describeArchive(Optional.empty());
             assertEquals(0, status.getAtRiskRecords() + status.getAtRiskUnknownPartitions());

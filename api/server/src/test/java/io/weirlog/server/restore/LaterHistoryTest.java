@@ -18,6 +18,7 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.image.Recovery;
 import io.weirlog.metadata.inspect.SoleVoter;
+import io.weirlog.server.fixture.Backups;
 import io.weirlog.server.fixture.HistoryProposal;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.FetchRequest;
@@ -82,7 +83,7 @@ class LaterHistoryTest extends RivalScene {
         archiveMore(BRIEFLY);
         try (var copy = start("copy", BRIEFLY)) {
             awaitStopped(copy, "another history");
-            copy.client().backups().resume(false, TIMEOUT);
+            new Backups(copy.client()).resume(false, TIMEOUT);
             write(copy.client(), "x", 0, 5);
             scene.awaitBackup(copy.client(), "x");
             assertEquals(15, records(copy.client(), "x").size());
@@ -145,7 +146,7 @@ class LaterHistoryTest extends RivalScene {
             var sent = producer.send(ProducerRecord.of("x", "late", "value"));
             assertThrows(TimeoutException.class, () -> sent.get(1, TimeUnit.SECONDS));
             assertEndWaitsForResume(copy, "are paused");
-            assertEquals(1, client.backups().resume(true, TIMEOUT).getTakenCount());
+            assertEquals(1, new Backups(client).resume(true, TIMEOUT).getTakenCount());
             sent.join();
             assertEquals(31, records(client, "x").size());
         }
@@ -157,12 +158,12 @@ class LaterHistoryTest extends RivalScene {
         try (var node = start("old", A_DAY)) {
             var client = node.client();
             HistoryProposal.send(node, internalPort, HistoryRequest.Open.forNewerHeads(1, System.currentTimeMillis()));
-            awaitAccepted(() -> client.recoveries().end(true));
+            awaitAccepted(() -> new Backups(client).endRecovery(true));
             await(() -> {
                 client.admin().deleteRecords(Map.of(new PartitionRef("x", 0), 10L));
                 return records(client, "x").isEmpty();
             });
-            assertEquals(0, client.backups().resume(true, TIMEOUT).getTakenCount());
+            assertEquals(0, new Backups(client).resume(true, TIMEOUT).getTakenCount());
         }
     }
 
@@ -185,7 +186,7 @@ class LaterHistoryTest extends RivalScene {
                     "x", Map.of("remote.storage.enable", "false", "remote.log.delete.on.disable", "true"), Set.of());
             HistoryProposal.send(node, internalPort, HistoryRequest.Open.forNewerHeads(1, System.currentTimeMillis()));
             admin.alterTopic("x", ONLY_IN_STORE, Set.of());
-            var result = node.client().backups().resume(true, TIMEOUT);
+            var result = new Backups(node.client()).resume(true, TIMEOUT);
             assertEquals(List.of(1, 0), List.of(result.getHeadCount(), result.getTakenCount()));
         }
     }
@@ -209,7 +210,7 @@ class LaterHistoryTest extends RivalScene {
             // The folder's owner meanwhile completes several uploads and checkpoints.
             archiveMore(A_DAY);
             assertTrue(Files.exists(segment));
-            copy.client().backups().resume(false, TIMEOUT);
+            new Backups(copy.client()).resume(false, TIMEOUT);
             await(() -> !Files.exists(segment));
         }
     }
@@ -244,9 +245,9 @@ class LaterHistoryTest extends RivalScene {
             write(node.client(), "x", 0, 5);
             awaitStopped(node, "another history");
 
-            assertEquals(1, node.client().backups().resume(true, TIMEOUT).getTakenCount());
+            assertEquals(1, new Backups(node.client()).resume(true, TIMEOUT).getTakenCount());
 
-            awaitAccepted(() -> node.client().recoveries().end());
+            awaitAccepted(() -> new Backups(node.client()).endRecovery(false));
             assertEquals(35, records(node.client(), "x").size());
         }
     }
@@ -267,9 +268,9 @@ class LaterHistoryTest extends RivalScene {
             write(node.client(), "x", 0, 5);
             awaitStopped(node, "another history");
 
-            assertEquals(1, node.client().backups().resume(true, TIMEOUT).getTakenCount());
+            assertEquals(1, new Backups(node.client()).resume(true, TIMEOUT).getTakenCount());
 
-            awaitAccepted(() -> node.client().recoveries().end());
+            awaitAccepted(() -> new Backups(node.client()).endRecovery(false));
             assertEquals(15, records(node.client(), "x").size());
         }
     }
@@ -288,8 +289,8 @@ class LaterHistoryTest extends RivalScene {
         try (var node = start("old", A_DAY)) {
             assertEndWaitsForResume(node, "may have records");
             assertFalse(status(node).getFolderTaken());
-            awaitAccepted(() -> node.client().backups().resume(true, TIMEOUT));
-            awaitAccepted(() -> node.client().recoveries().end());
+            awaitAccepted(() -> new Backups(node.client()).resume(true, TIMEOUT));
+            awaitAccepted(() -> new Backups(node.client()).endRecovery(false));
             assertEquals(30, records(node.client(), "x").size());
         }
     }
@@ -315,8 +316,8 @@ class LaterHistoryTest extends RivalScene {
             if (!isArchived) {
                 await(() -> refusalAtZero(node).contains("OUT_OF_RANGE"));
             }
-            awaitAccepted(() -> node.client().backups().resume(true, TIMEOUT));
-            awaitAccepted(() -> node.client().recoveries().end());
+            awaitAccepted(() -> new Backups(node.client()).resume(true, TIMEOUT));
+            awaitAccepted(() -> new Backups(node.client()).endRecovery(false));
             assertEquals(isArchived ? 30 : 0, records(node.client(), "x").size());
         }
     }
@@ -337,20 +338,20 @@ class LaterHistoryTest extends RivalScene {
     }
 
     private static void assertEndWaitsForResume(TestNode node, String reason) {
-        var recoveries = node.client().recoveries();
-        await(reason, () -> recoveries.describe().resumeReason().orElse("").contains(reason));
-        assertRefused("archive resume --newer-heads", recoveries::end);
+        var backups = new Backups(node.client());
+        await(reason, () -> backups.recovery().getResumeReason().contains(reason));
+        assertRefused("archive resume --newer-heads", () -> backups.endRecovery(false));
         assertTrue(health(node).contains(reason), () -> health(node));
     }
 
     private void assertTakesNewerHead(TestNode node, Set<String> records) throws IOException {
         awaitStopped(node, "another history");
-        assertEquals(1, node.client().backups().resume(true, TIMEOUT).getTakenCount());
+        assertEquals(1, new Backups(node.client()).resume(true, TIMEOUT).getTakenCount());
         await(() -> records.equals(records(node.client(), "x")));
-        assertFalse(node.client().backups().resume(true, TIMEOUT).getNeeded());
+        assertFalse(new Backups(node.client()).resume(true, TIMEOUT).getNeeded());
         write(node.client(), "x", 0, 1);
         scene.awaitBackup(node.client(), "x");
-        awaitAccepted(() -> node.client().recoveries().end());
+        awaitAccepted(() -> new Backups(node.client()).endRecovery(false));
         scene.awaitSweep(node);
         assertEquals(records.size() + 1, records(node.client(), "x").size());
     }
@@ -366,13 +367,13 @@ class LaterHistoryTest extends RivalScene {
             write(client, "x", 0, 5);
             awaitStopped(copy, "another history");
             assertEquals(objects, scene.files(backup, ""));
-            var result = client.backups().resume(true, TIMEOUT);
+            var result = new Backups(client).resume(true, TIMEOUT);
             assertEquals(List.of(1, 0), List.of(result.getHeadCount(), result.getTakenCount()));
             scene.awaitBackup(client, "x");
             scene.awaitSweep(copy);
 
             assertEquals(15, records(client, "x").size());
-            assertEquals(1, client.backups().planAdoption(backup, true).getWarningsCount());
+            assertEquals(1, new Backups(client).planAdoption(backup, true).getWarningsCount());
             assertEquals(
                     List.of(), restore(client, topic(backup, "x").as("later")).problems());
             assertEquals(later, records(client, "later"));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.server.backup.CheckpointKey;
 import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.fixture.Backups;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
@@ -63,7 +64,8 @@ class PinnedCheckpointsTest {
     }
 
     private static CheckpointKey flush(TestNode node) throws Exception {
-        assertEquals(0, node.client().backups().flush(Optional.empty(), TIMEOUT).getUnflushedCount());
+        assertEquals(
+                0, new Backups(node.client()).flush(Optional.empty(), TIMEOUT).getUnflushedCount());
         return RestoreFaultsTest.contextOf(node).own().checkpoints().getLast();
     }
 

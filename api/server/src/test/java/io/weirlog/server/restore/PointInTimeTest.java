@@ -10,12 +10,13 @@ import static io.weirlog.server.restore.RestoreScene.records;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.RestoreReport;
-import io.weirlog.client.RestoreSettings;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.fixture.Backups;
+import io.weirlog.server.fixture.RestoreOptions;
+import io.weirlog.server.fixture.RestoreSettings;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.RestoreState;
@@ -41,7 +42,7 @@ class PointInTimeTest {
     }
 
     private static RestoreReport restoreWith(WeirlogClient client, RestoreOptions options, RestoreSettings settings) {
-        return client.backups().restore(options, settings, TIMEOUT, _ -> {});
+        return new Backups(client).restore(options, settings, TIMEOUT, _ -> {});
     }
 
     private static void configure(TestNode node, String topic, String key, String value) {
@@ -62,10 +63,11 @@ class PointInTimeTest {
             configure(node, "orders", "retention.ms", "-1");
             scene.archive(node, "orders", 1);
             scene.awaitBackup(client);
-            var landmark = client.backups().checkpoints(Optional.empty()).stream()
-                    .filter(one -> one.getReason().contains("orders"))
-                    .findFirst()
-                    .orElseThrow();
+            var landmark = new Backups(client)
+                    .checkpoints(Optional.empty()).stream()
+                            .filter(one -> one.getReason().contains("orders"))
+                            .findFirst()
+                            .orElseThrow();
             var before = RestoreSettings.DEFAULT.at(ProtoTimes.instant(landmark.getTime()));
 
             assertRefused("no sound checkpoint up to 1970", () -> restoreWith(client, copy, before.at(Instant.EPOCH)));
@@ -117,7 +119,7 @@ class PointInTimeTest {
         var options = lostBeforeItsRecordsExpire();
         try (var node = scene.startNode("new")) {
             var client = node.client();
-            await(() -> missing(client.backups().plan(options, TIMEOUT)).equals(List.of("EXPIRED 0-100")));
+            await(() -> missing(new Backups(client).plan(options, TIMEOUT)).equals(List.of("EXPIRED 0-100")));
             assertProblem(
                     "retention.ms",
                     restoreWith(client, options, RestoreSettings.DEFAULT.withConfigs(Map.of("retention.ms", "soon"))));

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.ProducerRecord;
-import io.weirlog.client.RestoreOptions;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.fixture.RestoreOptions;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.server.queue.ConfigQueues;
 import io.weirlog.v1.CommitOffsetsRequest;

@@ -15,9 +15,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
-import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.TrashRestore;
 import io.weirlog.common.ArchiveHead;
+import io.weirlog.server.fixture.Backups;
+import io.weirlog.server.fixture.RestoreOptions;
 import io.weirlog.v1.RestoreState;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -193,7 +194,7 @@ class RestoreAftermathTest {
             var object = scene.files("", ".records").get(1);
             var aside = Files.move(object, scene.root().resolveSibling("aside"));
 
-            assertProblem(object.getFileName().toString(), client.backups().plan(options, TIMEOUT));
+            assertProblem(object.getFileName().toString(), new Backups(client).plan(options, TIMEOUT));
             assertProblem("--accept-loss", restore(client, options));
             assertThrows(CompletionException.class, () -> write(client, "orders", 0, 1));
             Files.move(aside, object);

@@ -17,8 +17,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
-import io.weirlog.client.RestoreOptions;
-import io.weirlog.client.RestoreSettings;
 import io.weirlog.client.SettingsDescription;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
@@ -28,6 +26,9 @@ import io.weirlog.server.backup.BackupContext;
 import io.weirlog.server.backup.BackupFolder;
 import io.weirlog.server.backup.ClusterCalls;
 import io.weirlog.server.clock.ClusterClock;
+import io.weirlog.server.fixture.Backups;
+import io.weirlog.server.fixture.RestoreOptions;
+import io.weirlog.server.fixture.RestoreSettings;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
@@ -111,7 +112,7 @@ class RestoreFaultsTest {
             assertProblem(file.getFileName().toString(), result);
             var lost = missing(result);
             assertTrue(lost.equals(List.of("LOST 0-5")) || lost.equals(List.of("LOST 5-10")), lost::toString);
-            result = client.backups().restore(options, RestoreSettings.DEFAULT.acceptingLoss(), TIMEOUT, _ -> {});
+            result = new Backups(client).restore(options, RestoreSettings.DEFAULT.acceptingLoss(), TIMEOUT, _ -> {});
             assertEquals(lost, missing(result));
         }
         assertEquals(hasRecords ? 1 : 0, result.problems().size(), result::toString);

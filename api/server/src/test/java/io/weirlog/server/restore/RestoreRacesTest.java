@@ -13,13 +13,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Deadline;
 import io.weirlog.client.PartitionRef;
-import io.weirlog.client.RestoreOptions;
-import io.weirlog.client.RestoreSettings;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.backup.BackupFolder;
 import io.weirlog.server.backup.BackupTopics;
 import io.weirlog.server.backup.ClusterCalls;
+import io.weirlog.server.fixture.Backups;
+import io.weirlog.server.fixture.RestoreOptions;
+import io.weirlog.server.fixture.RestoreSettings;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.RestoreRequest;
 import io.weirlog.v1.RestoreResponse;
@@ -167,7 +168,7 @@ class RestoreRacesTest {
         var options = RestoreOptions.cluster(backup.name());
         var keys = backup.checkpoints().reversed();
         try (var node = scene.startNode("new")) {
-            var backups = node.client().backups();
+            var backups = new Backups(node.client());
             var later = RestoreSettings.DEFAULT.at(keys.getFirst().time());
             backups.restore(options, later.at(keys.get(1).time()), TIMEOUT, _ -> {});
             node.client().admin().deleteTopic("orders");
@@ -234,16 +235,17 @@ class RestoreRacesTest {
             // The deletion makes a landmark, which is not thinned out.
             client.admin().deleteRecords(Map.of(new PartitionRef("orders", 0), 5L));
             scene.awaitBackup(client);
-            var time = client.backups().checkpoints(Optional.empty()).stream()
-                    .filter(one -> !one.getReason().isEmpty())
-                    .findFirst()
-                    .orElseThrow()
-                    .getTime();
+            var time = new Backups(client)
+                    .checkpoints(Optional.empty()).stream()
+                            .filter(one -> !one.getReason().isEmpty())
+                            .findFirst()
+                            .orElseThrow()
+                            .getTime();
             var settings = RestoreSettings.DEFAULT.at(ProtoTimes.instant(time));
             var copy = RestoreOptions.copyOf("orders", "former");
             var object = scene.files("", ".records").getFirst();
             var aside = Files.move(object, scene.root().resolveSibling("aside"));
-            assertProblem("cannot be read", client.backups().restore(copy, settings, TIMEOUT, _ -> {}));
+            assertProblem("cannot be read", new Backups(client).restore(copy, settings, TIMEOUT, _ -> {}));
             Files.move(aside, object);
 
             var responses = new ArrayList<RestoreResponse>();
@@ -268,10 +270,13 @@ class RestoreRacesTest {
 
             assertEquals(
                     List.of(),
-                    client.backups().restore(copy, settings, TIMEOUT, _ -> {}).problems());
+                    new Backups(client)
+                            .restore(copy, settings, TIMEOUT, _ -> {})
+                            .problems());
             assertEquals(5, records(client, "former").size());
             assertRefused(
-                    "no sound checkpoint", () -> client.backups().restore(copy.as("late"), settings, TIMEOUT, _ -> {}));
+                    "no sound checkpoint",
+                    () -> new Backups(client).restore(copy.as("late"), settings, TIMEOUT, _ -> {}));
         }
     }
 }

@@ -13,8 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.ProducerRecord;
-import io.weirlog.client.RestoreOptions;
-import io.weirlog.client.RestoreSettings;
 import io.weirlog.log.archive.ArchiveKey;
 import io.weirlog.log.archive.ManifestCodec;
 import io.weirlog.record.RecordBatch;
@@ -22,6 +20,9 @@ import io.weirlog.server.NodeStartException;
 import io.weirlog.server.backup.BackupFolder;
 import io.weirlog.server.backup.CheckpointKey;
 import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.fixture.Backups;
+import io.weirlog.server.fixture.RestoreOptions;
+import io.weirlog.server.fixture.RestoreSettings;
 import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,7 +69,8 @@ class RestoreRemainsTest {
                         .join());
             }
         }
-        assertEquals(0, node.client().backups().flush(Optional.empty(), TIMEOUT).getUnflushedCount());
+        assertEquals(
+                0, new Backups(node.client()).flush(Optional.empty(), TIMEOUT).getUnflushedCount());
     }
 
     private static int exported(BackupFolder backup, String topic) throws IOException {
@@ -110,8 +112,7 @@ class RestoreRemainsTest {
             assertEquals(lost, missing(restore(node.client(), options)));
             assertEquals(
                     lost,
-                    missing(node.client()
-                            .backups()
+                    missing(new Backups(node.client())
                             .restore(options, RestoreSettings.DEFAULT.acceptingLoss(), TIMEOUT, _ -> {})));
             for (var topic : TOPICS) {
                 RestoreScene.write(node.client(), topic, 0, 1);
@@ -138,7 +139,7 @@ class RestoreRemainsTest {
         }
         assertEquals(6, exported(backup, "orders"));
         try (var node = scene.startNode("new")) {
-            var backups = node.client().backups();
+            var backups = new Backups(node.client());
             var options = RestoreOptions.cluster(backup.name());
             var notes = backups.plan(options, TIMEOUT).notes().toString();
             assertTrue(notes.contains("orders-0 up to offset 5, prices-0 up to offset 5"), notes);
@@ -209,7 +210,7 @@ class RestoreRemainsTest {
                     new RestoreOptions(Optional.of(backup.name()), Optional.of("orders"), Optional.empty(), false);
             var skipsReading = new RestoreSettings(Optional.empty(), Map.of(), false, true, false, false);
 
-            var report = node.client().backups().restore(options, skipsReading.acceptingLoss(), TIMEOUT, _ -> {});
+            var report = new Backups(node.client()).restore(options, skipsReading.acceptingLoss(), TIMEOUT, _ -> {});
 
             assertEquals(List.of("LOST 0-2"), missing(report), report::toString);
             assertEquals(2, records(node.client(), "orders").size());
@@ -221,8 +222,7 @@ class RestoreRemainsTest {
         BackupFolder backup;
         try (var old = startOld()) {
             flush(old, 2, 1);
-            old.client()
-                    .backups()
+            new Backups(old.client())
                     .restore(
                             RestoreOptions.copyOf("orders", "former"),
                             RestoreSettings.DEFAULT.at(Instant.now()),
@@ -234,7 +234,7 @@ class RestoreRemainsTest {
         try (var node = scene.startNode("new", setup -> setup.with(ArchiveKeys.ARCHIVE_KEEP_MS, "200"))) {
             var client = node.client();
             restore(client, RestoreOptions.cluster(backup.name()));
-            client.backups().adopt(backup.name(), true);
+            new Backups(client).adopt(backup.name(), true);
             TOPICS.forEach(client.admin()::deleteTopic);
             await("a sweep", () -> scene.files(backup.name(), ".records").size() <= 1);
             scene.awaitBackup(client);

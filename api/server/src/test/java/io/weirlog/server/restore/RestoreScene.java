@@ -10,7 +10,6 @@ import io.weirlog.client.GroupPosition;
 import io.weirlog.client.Isolation;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
-import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.RestoreReport;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
@@ -18,7 +17,9 @@ import io.weirlog.client.WeirlogException;
 import io.weirlog.log.store.StoreLocation;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.fixture.Backups;
 import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.RestoreOptions;
 import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -74,7 +75,7 @@ public final class RestoreScene extends StoreScene {
     }
 
     public static RestoreReport restore(WeirlogClient client, RestoreOptions options) {
-        return client.backups().restore(options, TIMEOUT, _ -> {});
+        return new Backups(client).restore(options, TIMEOUT, _ -> {});
     }
 
     public static void write(WeirlogClient client, String topic, int partition, int count) {

@@ -29,7 +29,6 @@ import io.weirlog.client.QueueSettings;
 import io.weirlog.client.QuotaKey;
 import io.weirlog.client.QuotaSubject;
 import io.weirlog.client.ResourceType;
-import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreLocation;
@@ -42,7 +41,9 @@ import io.weirlog.server.backup.BackupFolder;
 import io.weirlog.server.backup.Checkpoint;
 import io.weirlog.server.backup.CheckpointKey;
 import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.fixture.Backups;
 import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.RestoreOptions;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.security.CapturedTrail;
@@ -128,7 +129,7 @@ class RestoreTest {
             assertProblem("it has members", restore(client, options));
             assertEquals(
                     List.of(),
-                    client.backups().plan(options.withoutOffsets(), TIMEOUT).problems());
+                    new Backups(client).plan(options.withoutOffsets(), TIMEOUT).problems());
             node.groups().leave(leaveRequest("readers", joined.getMemberId(), joined.getMemberEpoch()));
 
             var result = restore(client, options);
@@ -231,7 +232,7 @@ class RestoreTest {
                 var node = start(scene.archiving(NodeSetup.secured(folder, "on")))) {
             var client = node.client();
             var options = RestoreOptions.cluster(backup);
-            var notes = client.backups().plan(options, TIMEOUT).notes().toString();
+            var notes = new Backups(client).plan(options, TIMEOUT).notes().toString();
             assertTrue(
                     notes.contains("without records: plain")
                             && notes.contains("too few brokers: orders, plain, prices"),
@@ -239,7 +240,7 @@ class RestoreTest {
             assertEquals(List.of(), client.admin().access().listUsers());
             assertThrows(
                     CancellationException.class,
-                    () -> client.backups().restore(options, TIMEOUT, _ -> {
+                    () -> new Backups(client).restore(options, TIMEOUT, _ -> {
                         throw new CancellationException();
                     }));
             assertEquals(List.of(), restore(client, options).problems());
@@ -358,11 +359,11 @@ class RestoreTest {
 
             assertRefused(
                     secondName + " has restored from it",
-                    () -> first.client().backups().adopt(backup.name(), false));
-            assertRefused("may still run", () -> first.client().backups().planAdoption(runningBackup(), false));
+                    () -> new Backups(first.client()).adopt(backup.name(), false));
+            assertRefused("may still run", () -> new Backups(first.client()).planAdoption(runningBackup(), false));
             assertEquals(
                     List.of("lost"),
-                    first.client().backups().adopt(backup.name(), true).getLostTopicsList());
+                    new Backups(first.client()).adopt(backup.name(), true).getLostTopicsList());
             await(
                     "a sweep of the old backup",
                     () -> scene.files(lostId, ".records").isEmpty());
@@ -418,7 +419,7 @@ class RestoreTest {
         }
         try (var node = start(setup("new"))) {
             second = scene.backupOf(node.client()).name();
-            node.client().backups().adopt(first, true);
+            new Backups(node.client()).adopt(first, true);
         }
         // Version 0.3.0 runs again once an operator puts its marker back.
         var marker = Files.writeString(scene.root().resolve(first + "/cluster"), "marker");
@@ -432,7 +433,7 @@ class RestoreTest {
         }
         Files.delete(marker);
         try (var node = start(setup("third").with(ArchiveKeys.ARCHIVE_KEEP_MS, "200"))) {
-            node.client().backups().adopt(second, true);
+            new Backups(node.client()).adopt(second, true);
             await(
                     "a sweep of the first backup",
                     () -> scene.files(first, ".records").isEmpty());

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.client.PartitionRef;
-import io.weirlog.client.RestoreOptions;
 import io.weirlog.server.Positions;
+import io.weirlog.server.fixture.RestoreOptions;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.v1.BackupServiceGrpc;

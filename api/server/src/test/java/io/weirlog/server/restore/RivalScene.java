@@ -5,13 +5,13 @@ import static io.weirlog.server.restore.RestoreScene.write;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.RestoreOptions;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Folders;
 import io.weirlog.testing.FreePorts;

@@ -11,9 +11,7 @@ import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.LeaderElection;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
-import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.RestoreReport;
-import io.weirlog.client.RestoreSettings;
 import io.weirlog.client.StartAt;
 import io.weirlog.coordinator.schemas.SchemaChecks;
 import io.weirlog.log.archive.ArchiveCheck;
@@ -32,7 +30,10 @@ import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.backup.BackupFolder;
 import io.weirlog.server.backup.Checkpoint;
 import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.fixture.Backups;
 import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.RestoreOptions;
+import io.weirlog.server.fixture.RestoreSettings;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.CompatibilityLevel;
 import io.weirlog.v1.ListSchemaVersionsRequest;
@@ -74,7 +75,7 @@ class SchemaRestoreTest extends RivalScene {
                 .with(ArchiveKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "600000")
                 .withSchemas()
                 .start();
-        awaitAccepted(() -> node.client().backups().list());
+        awaitAccepted(() -> new Backups(node.client()).list());
         return node;
     }
 
@@ -88,7 +89,8 @@ class SchemaRestoreTest extends RivalScene {
     }
 
     private static void flush(TestNode node) {
-        assertEquals(0, node.client().backups().flush(Optional.empty(), TIMEOUT).getUnflushedCount());
+        assertEquals(
+                0, new Backups(node.client()).flush(Optional.empty(), TIMEOUT).getUnflushedCount());
     }
 
     /// Writes the Avro record whose only field is 21, and waits for its upload.
@@ -127,7 +129,7 @@ class SchemaRestoreTest extends RivalScene {
     }
 
     private static RestoreReport restore(TestNode node, RestoreOptions options, RestoreSettings settings) {
-        var report = node.client().backups().restore(options, settings, TIMEOUT, _ -> {});
+        var report = new Backups(node.client()).restore(options, settings, TIMEOUT, _ -> {});
         assertEquals(List.of(), report.problems());
         return report;
     }
@@ -170,7 +172,8 @@ class SchemaRestoreTest extends RivalScene {
             var schemas = node.client().schemas();
             var whole = RestoreOptions.cluster(backup);
             assertEquals(
-                    3, node.client().backups().plan(whole, TIMEOUT).overview().getSchemas());
+                    3,
+                    new Backups(node.client()).plan(whole, TIMEOUT).overview().getSchemas());
             assertRefused(InternalTopics.SCHEMAS, () -> node.client().admin().describeTopic(InternalTopics.SCHEMAS));
 
             restore(node, whole, RestoreSettings.DEFAULT.withNewerHeads());
@@ -236,7 +239,7 @@ class SchemaRestoreTest extends RivalScene {
                     later, node.client().schemas().get("orders-value", NONE).getVersion());
 
             var before = ProtoTimes.instant(
-                    node.client().backups().flush(Optional.empty(), TIMEOUT).getCheckpointTime());
+                    new Backups(node.client()).flush(Optional.empty(), TIMEOUT).getCheckpointTime());
             node.client().schemas().delete("orders-value", NONE, false);
             node.client().schemas().delete("orders-value", NONE, true);
             flush(node);
@@ -309,7 +312,7 @@ class SchemaRestoreTest extends RivalScene {
         }
         try (var node = start("copy")) {
             assertTrue(register(node, "other", "other").getId() > late.getId() + IdRules.SCHEMA_ID_MARGIN);
-            assertEquals(1, node.client().backups().resume(true, TIMEOUT).getTakenCount());
+            assertEquals(1, new Backups(node.client()).resume(true, TIMEOUT).getTakenCount());
             assertEquals(late, node.client().schemas().get("orders-value", NONE).getVersion());
             assertEquals(List.of("{\"early\":21}", "{\"late\":21}"), decoded(node));
         }
@@ -335,7 +338,7 @@ class SchemaRestoreTest extends RivalScene {
         }
         try (var node = start("copy")) {
             deletePermanently(node, "gone");
-            assertEquals(1, node.client().backups().resume(true, TIMEOUT).getTakenCount());
+            assertEquals(1, new Backups(node.client()).resume(true, TIMEOUT).getTakenCount());
             assertEquals(List.of(back), versions(node));
             assertEquals(List.of("{\"back\":21}"), decoded(node));
         }
@@ -426,7 +429,7 @@ class SchemaRestoreTest extends RivalScene {
         try (var old = start("old")) {
             register(old, "early", "early");
             before = ProtoTimes.instant(
-                    old.client().backups().flush(Optional.empty(), TIMEOUT).getCheckpointTime());
+                    new Backups(old.client()).flush(Optional.empty(), TIMEOUT).getCheckpointTime());
             long restoreBegins = IdRules.schemaIdAfter(0, System.currentTimeMillis()) + SchemaChecks.IDS_MAX;
             old.client().schemas().reserveIdsBelow(Math.toIntExact(restoreBegins + 1_000));
             later = register(old, "later", "later");

@@ -9,6 +9,7 @@ import io.weirlog.client.WeirlogException;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.backup.BackupFolder;
+import io.weirlog.server.fixture.Backups;
 import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.v1.Backup;
 import java.io.IOException;
@@ -65,10 +66,11 @@ public class StoreScene {
         var names = new ArrayList<String>();
         await("a checkpoint", () -> {
             try {
-                return names.addAll(client.backups().list().getBackupsList().stream()
-                        .filter(Backup::getOwn)
-                        .map(Backup::getName)
-                        .toList());
+                return names.addAll(new Backups(client)
+                        .list().getBackupsList().stream()
+                                .filter(Backup::getOwn)
+                                .map(Backup::getName)
+                                .toList());
             } catch (WeirlogException notClaimedYet) {
                 return false;
             }

@@ -7,19 +7,23 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.client.Calls;
 import io.weirlog.client.WeirlogException;
-import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.AlterReassignmentsRequest;
+import io.weirlog.v1.AlterRebalanceRequest;
+import io.weirlog.v1.BalanceServiceGrpc;
 import io.weirlog.v1.CheckHealthRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListReassignmentsRequest;
 import io.weirlog.v1.MoveResult;
 import io.weirlog.v1.Partition;
 import io.weirlog.v1.PartitionMove;
+import io.weirlog.v1.RebalanceAction;
 import io.weirlog.v1.Replicas;
+import io.weirlog.v1.StartRebalanceRequest;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -148,21 +152,30 @@ class ReassignmentTest {
             for (int i = 0; i < 2 * VALUES; i++) {
                 append(cluster, "orders", "x".repeat(VALUE_BYTES));
             }
-            var rebalances = cluster.node(1).client().rebalances();
-            rebalances.start(List.of(new BrokerId(1)));
+            var calls = cluster.node(1).client().calls();
+            calls.call(
+                    BalanceServiceGrpc.getStartRebalanceMethod(),
+                    StartRebalanceRequest.newBuilder().addRemovedBrokerIds(1).build());
             await(() -> cluster.node(2).replicas("orders").stream().anyMatch(replica -> replica.getLogEndOffset() > 0));
-            rebalances.pause();
+            alter(calls, RebalanceAction.REBALANCE_ACTION_PAUSE);
             cluster.stop(2);
             cluster.disk(1).flipBit(segment(cluster, 1), 8L * VALUE_BYTES / 2);
             awaitDamageOfFirstRecord(cluster);
 
-            var refusal = assertThrows(WeirlogException.class, rebalances::cancel);
+            var refusal =
+                    assertThrows(WeirlogException.class, () -> alter(calls, RebalanceAction.REBALANCE_ACTION_CANCEL));
             assertTrue(refusal.toString().contains("last good copy"), refusal::toString);
 
             cluster.start(2);
             await(() -> !cluster.node(1).fetch("orders", 0, 0).hasProblem());
-            rebalances.cancel();
+            alter(calls, RebalanceAction.REBALANCE_ACTION_CANCEL);
         }
+    }
+
+    private static void alter(Calls calls, RebalanceAction action) {
+        calls.call(
+                BalanceServiceGrpc.getAlterRebalanceMethod(),
+                AlterRebalanceRequest.newBuilder().setAction(action).build());
     }
 
     private static Path segment(VirtualCluster cluster, int id) {

@@ -4,9 +4,9 @@ import static io.weirlog.server.restore.RestoreScene.records;
 import static io.weirlog.server.restore.RestoreScene.restore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.weirlog.client.RestoreOptions;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.fixture.RestoreOptions;
 import io.weirlog.server.restore.RestoreScene;
 import io.weirlog.server.restore.StoreScene;
 import io.weirlog.simulation.VirtualCluster;

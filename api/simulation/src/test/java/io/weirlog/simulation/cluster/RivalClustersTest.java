@@ -16,10 +16,11 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.fixture.Backups;
+import io.weirlog.server.fixture.RestoreOptions;
 import io.weirlog.server.restore.StoreScene;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
@@ -86,13 +87,13 @@ class RivalClustersTest {
                 old.client().admin().deleteTopic("y");
                 scene.awaitSweep(old.node());
             }
-            next.client().backups().adopt(backup, true);
+            new Backups(next.client()).adopt(backup, true);
             try (var old = start("old", BRIEFLY)) {
                 awaitStopped(old.node(), "has adopted");
                 old.client().admin().deleteTopic("x");
                 await(() -> scene.keys(backup + "/checkpoints/", "").isEmpty());
                 scene.awaitSweep(next.node());
-                old.client().backups().resume(false, TIMEOUT);
+                new Backups(old.client()).resume(false, TIMEOUT);
                 scene.awaitSweep(old.node());
             }
             assertEquals(10, records(next.client(), "x").size());
@@ -107,7 +108,7 @@ class RivalClustersTest {
         try (var middle = start("middle", A_DAY)) {
             second = scene.backupOf(middle.client()).name();
             restore(middle.client(), RestoreOptions.cluster(first));
-            middle.client().backups().adopt(first, true);
+            new Backups(middle.client()).adopt(first, true);
             scene.archive(middle.node(), "x", 5);
         }
         try (var last = start("last", BRIEFLY)) {
@@ -116,7 +117,7 @@ class RivalClustersTest {
                 middle.client().admin().deleteTopic("x");
                 scene.awaitSweep(middle.node());
             }
-            last.client().backups().adopt(second, true);
+            new Backups(last.client()).adopt(second, true);
             scene.awaitSweep(last.node());
         }
         try (var last = start("last", A_DAY)) {
@@ -136,8 +137,8 @@ class RivalClustersTest {
             }
             write(client, "x", 0, 30);
             scene.awaitBackup(client, "x");
-            awaitAccepted(() -> client.backups().planAdoption(backup, false));
-            var result = client.backups().adopt(backup, false);
+            awaitAccepted(() -> new Backups(client).planAdoption(backup, false));
+            var result = new Backups(client).adopt(backup, false);
 
             assertEquals(List.of("y"), result.getLostTopicsList());
             assertTrue(result.getWarnings(0).contains("20 records of topic x"), result::toString);
@@ -151,12 +152,12 @@ class RivalClustersTest {
     void theMarkOfARehearsalIsReleasedByName() throws Exception {
         var backup = archiveTen("x");
         try (var next = start("next", A_DAY)) {
-            var backups = next.client().backups();
+            var backups = new Backups(next.client());
             String user;
             try (var trial = start("trial", A_DAY)) {
                 user = scene.backupOf(trial.client()).name();
                 restore(trial.client(), RestoreOptions.cluster(backup));
-                assertRefused("may still run", () -> trial.client().backups().release(backup, user));
+                assertRefused("may still run", () -> new Backups(trial.client()).release(backup, user));
             }
             restore(next.client(), RestoreOptions.cluster(backup));
             assertRefused("archive release " + backup + " " + user, () -> backups.adopt(backup, false));
@@ -183,7 +184,7 @@ class RivalClustersTest {
             assertTrue(objects.stream().allMatch(store.objects()::containsKey));
             await(() -> store.objects().containsKey(mark)
                     && health(old.node()).contains("archive release " + backup + " " + user));
-            awaitAccepted(() -> old.client().backups().release(backup, user));
+            awaitAccepted(() -> new Backups(old.client()).release(backup, user));
             await(() -> !health(old.node()).contains("archive release")
                     && objects.stream().noneMatch(store.objects()::containsKey));
         }

@@ -12,6 +12,7 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.TrashRestore;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.record.RecordBatch;
+import io.weirlog.server.fixture.Backups;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.server.restore.RestoreScene;
 import io.weirlog.server.restore.StoreScene;
@@ -79,7 +80,7 @@ class TrashPlanTest extends TrashCalls {
         node.create("archived", 1, RestoreScene.TIERED);
         node.write("archived", 0, 0, 10);
         commit("billing", "archived", 2);
-        client.backups().flush(Optional.of("archived"), TIMEOUT);
+        new Backups(client).flush(Optional.of("archived"), TIMEOUT);
         deleteBefore("archived", 8);
         // A follower that has not learnt of the upload keeps the records.
         client.trash().empty("archived");

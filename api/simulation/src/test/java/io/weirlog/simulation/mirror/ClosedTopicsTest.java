@@ -9,10 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.ProducerRecord;
-import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.TrashRestore;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.server.config.TopicKeys;
+import io.weirlog.server.fixture.Backups;
+import io.weirlog.server.fixture.RestoreOptions;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualTime;
@@ -137,7 +138,7 @@ class ClosedTopicsTest extends MarkedTopic {
             assertEquals(offset, deleteBefore(offset, COPY).getLogStartOffset());
             assertEquals(
                     List.of(),
-                    node.client().backups().flush(Optional.empty(), TIMEOUT).getPartitionsList());
+                    new Backups(node.client()).flush(Optional.empty(), TIMEOUT).getPartitionsList());
         }
         var head = node.image().topic(TOPIC).orElseThrow().archiveHead(0).orElseThrow();
         assertEquals(List.of(3L, 4L), List.of(head.start().value(), head.end().value()));
@@ -184,7 +185,7 @@ class ClosedTopicsTest extends MarkedTopic {
         node.createTopic(TOPIC, 1, TIERED);
         node.write(TOPIC, 0, 0, 3);
         putLater(MONTH, "void", "void");
-        var backups = node.client().backups();
+        var backups = new Backups(node.client());
         backups.flush(Optional.empty(), TIMEOUT);
         close("promoted/1");
         open();
@@ -202,7 +203,7 @@ class ClosedTopicsTest extends MarkedTopic {
         backups.flush(Optional.empty(), TIMEOUT);
 
         start(archived(store));
-        var report = node.client().backups().restore(RestoreOptions.cluster(backup), TIMEOUT, _ -> {});
+        var report = new Backups(node.client()).restore(RestoreOptions.cluster(backup), TIMEOUT, _ -> {});
         assertEquals(List.of(), report.problems());
         assertEquals(1, report.topics().getFirst().getDelayedJobs());
         assertEquals("promoted/1", configs(TOPIC).get("mirror"));

@@ -7,7 +7,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
-import io.weirlog.client.RestoreOptions;
+import io.weirlog.server.fixture.RestoreOptions;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.server.restore.RestoreScene;
 import io.weirlog.v1.AclOperation;
