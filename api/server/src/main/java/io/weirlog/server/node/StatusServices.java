@@ -133,7 +133,7 @@ final class StatusServices implements BrokerPart {
         var recovery = new RecoveryApi(broker.topics, reports, metadata.requests(), broker.executor);
         forClients = List.of(
                 queues.definition(),
-                cluster.definition(watches(broker), metadata.liveConfig(), coordinators.queues.queues()),
+                cluster.definition(watches(broker), metadata.liveConfig(), coordinators.queues),
                 explain.definition(),
                 quorum.definition(),
                 recovery.definition());

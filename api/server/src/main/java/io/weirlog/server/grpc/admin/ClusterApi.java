@@ -29,12 +29,12 @@ import io.weirlog.server.explain.SetupChecks;
 import io.weirlog.server.explain.Snapshot;
 import io.weirlog.server.explain.StrayNotices;
 import io.weirlog.server.explain.TlsCauses;
+import io.weirlog.server.grpc.queue.QueueServices;
 import io.weirlog.server.health.ClusterHealth;
 import io.weirlog.server.health.ClusterStateCollector;
 import io.weirlog.server.health.ExpiryNotices;
 import io.weirlog.server.health.ReplicaCounts;
 import io.weirlog.server.partition.TopicLookup;
-import io.weirlog.server.queue.routing.RoutedQueues;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.security.CallRights;
@@ -103,7 +103,7 @@ public final class ClusterApi {
         this.archiveRepairs = new ArchiveRepairs(topics, observations);
     }
 
-    public ServerServiceDefinition definition(BrokerWatches watches, LiveConfig config, RoutedQueues queues) {
+    public ServerServiceDefinition definition(BrokerWatches watches, LiveConfig config, QueueServices queues) {
         return new ServiceBuilder(ClusterServiceGrpc.getServiceDescriptor())
                 .async(ClusterServiceGrpc.getDescribeClusterMethod(), request -> describeCluster(request, config))
                 .add(

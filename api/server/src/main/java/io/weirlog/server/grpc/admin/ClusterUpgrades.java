@@ -7,11 +7,10 @@ import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.explain.UpgradeNotes;
+import io.weirlog.server.grpc.queue.QueueServices;
 import io.weirlog.server.grpc.queue.QueueUpgrade;
 import io.weirlog.server.partition.TopicLookup;
-import io.weirlog.server.queue.routing.RoutedQueues;
 import io.weirlog.server.request.ProblemException;
-import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.security.CallRights;
 import io.weirlog.v1.FeatureLevel;
 import io.weirlog.v1.UpgradeClusterRequest;
@@ -21,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /// Raises the feature level, or says what a raise would do. The raise is one metadata command, so it is atomic.
-record ClusterUpgrades(TopicLookup topics, MetadataRequests requests, RoutedQueues queues) {
+record ClusterUpgrades(TopicLookup topics, MetadataRequests requests, QueueServices queues) {
     CompletableFuture<UpgradeClusterResponse> upgrade(UpgradeClusterRequest request) {
         var image = topics.image();
         int level = request.hasFeatureLevel() ? request.getFeatureLevel() : image.featureLevelMax();
@@ -32,15 +31,16 @@ record ClusterUpgrades(TopicLookup topics, MetadataRequests requests, RoutedQueu
                 .addAllNewerLevels(newerThan(image.featureLevel()))
                 .addAllNotes(UpgradeNotes.of(
                         image, level, topic -> rights.seesTopic(topic) && rights.seesTopicConfigs(topic)));
-        var client = RequestOrigin.current().client();
         var id = MetadataRequests.id(request.getRequestId());
         return examineQueues(request, answer).thenCompose(step -> {
             if (request.getDryRun()) {
                 return CompletableFuture.completedFuture(dryRun(image, request, step, answer));
             }
             refuse(step.refusals());
-            return requests.propose(new FinalizeFeatureLevel(id, level), answer::setMetadataIndex)
-                    .thenCompose(_ -> step.complete(client))
+            var raise = new FinalizeFeatureLevel(id, level);
+            return step.prepare(() -> MetadataRequests.accepted(image.dryRun(raise), ""))
+                    .thenCompose(_ -> requests.propose(raise, answer::setMetadataIndex))
+                    .thenCompose(_ -> step.complete())
                     .thenApply(_ -> answer.build());
         });
     }

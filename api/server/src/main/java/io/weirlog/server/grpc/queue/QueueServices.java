@@ -40,6 +40,7 @@ import io.weirlog.server.queue.routing.RoutedQueues;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.RequestMemory;
+import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.wire.BufferSource;
@@ -209,6 +210,11 @@ public final class QueueServices implements AutoCloseable {
 
     public Coordinators<QueueRequest, QueueReply> coordinators() {
         return coordinators;
+    }
+
+    /// Returns the calls about topics on behalf of the current call's client.
+    QueueTopics topicsOfCaller() {
+        return new QueueTopics(services, RequestOrigin.current().client());
     }
 
     public RoutedQueues queues() {

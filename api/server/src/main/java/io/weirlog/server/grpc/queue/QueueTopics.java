@@ -57,15 +57,15 @@ record QueueTopics(CompletableFuture<Channel> services, ClientIdentity client) {
     }
 
     /// Also succeeds if another client has just created the topic.
-    CompletableFuture<?> create(CreateTopicRequest.Builder request) {
+    CompletableFuture<CreateTopicResponse> create(CreateTopicRequest.Builder request) {
         return this.<CreateTopicResponse>call((admin, answer) -> admin.createTopic(request.build(), answer))
                 .exceptionallyCompose(failure -> is(failure, ErrorReason.ERROR_REASON_TOPIC_EXISTS)
                         ? completedFuture(CreateTopicResponse.getDefaultInstance())
                         : failedFuture(failure));
     }
 
-    CompletableFuture<?> alter(AlterTopicRequest.Builder request) {
-        return this.<AlterTopicResponse>call((admin, answer) -> admin.alterTopic(request.build(), answer));
+    CompletableFuture<AlterTopicResponse> alter(AlterTopicRequest.Builder request) {
+        return call((admin, answer) -> admin.alterTopic(request.build(), answer));
     }
 
     private <R> CompletableFuture<R> call(BiConsumer<AdminServiceGrpc.AdminServiceStub, StreamObserver<R>> call) {

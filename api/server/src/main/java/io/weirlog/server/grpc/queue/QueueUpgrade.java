@@ -10,8 +10,8 @@ import io.weirlog.server.explain.text.FindingTexts;
 import io.weirlog.server.queue.AllQueues;
 import io.weirlog.server.queue.TopicHold;
 import io.weirlog.server.queue.routing.RoutedQueues;
-import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.security.CallRights;
 import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.DescribeQueueResponse;
 import io.weirlog.v1.QueueSettings;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /// What the raise to feature level 7 means for the existing queues.
 ///
 /// The level itself gives them their holds, and only a choice against one is written afterwards. So an interrupted
-/// raise keeps more than was asked for, never less, and its repetition completes it.
+/// raise keeps more than was asked for, never less, and its repetition completes it. [LetterUpgrade] runs before it.
 public final class QueueUpgrade {
     private static final int CALLS_AT_ONCE = 32;
     private static final int NAMED_MAX = 100;
@@ -37,17 +37,27 @@ public final class QueueUpgrade {
     private final RoutedQueues queues;
     private final List<DescribeQueueResponse> all;
     private final Map<String, Boolean> chosen;
+    private final QueueTopics admin;
+    private final LetterUpgrade letters;
+    private final List<String> letterRefusals = new ArrayList<>();
 
-    private QueueUpgrade(RoutedQueues queues, List<DescribeQueueResponse> all, Map<String, Boolean> chosen) {
+    private QueueUpgrade(
+            RoutedQueues queues, QueueTopics admin, List<DescribeQueueResponse> all, Map<String, Boolean> chosen) {
         this.queues = queues;
+        this.admin = admin;
         this.all = all;
         this.chosen = new TreeMap<>(chosen);
+        this.letters = new LetterUpgrade(
+                queues.held().areOn() ? List.of() : all, queues.held().topics().image());
     }
 
     /// Describes all queues, whatever the caller may see. Fails if a coordinator does not answer.
     ///
     /// @param chosen whether each named queue is to hold its topics
-    public static CompletableFuture<QueueUpgrade> examine(RoutedQueues queues, Map<String, Boolean> chosen) {
+    public static CompletableFuture<QueueUpgrade> examine(QueueServices services, Map<String, Boolean> chosen) {
+        var queues = services.queues();
+        var admin = services.topicsOfCaller();
+        var rights = CallRights.current();
         return completedFuture(queues)
                 .thenComposeAsync(_ -> AllQueues.list(queues, true), Context.ROOT::run)
                 .thenCompose(listed -> {
@@ -57,15 +67,19 @@ public final class QueueUpgrade {
                                     .build()));
                     return inTurns(listed.queues(), queue -> queues.describe(queue.getQueue()));
                 })
-                .thenApply(all -> new QueueUpgrade(queues, all, chosen));
+                .thenApply(all -> new QueueUpgrade(queues, admin, all, chosen))
+                .thenCompose(step -> step.letters
+                        .refusals(admin, rights)
+                        .thenAccept(step.letterRefusals::addAll)
+                        .thenApply(_ -> step));
     }
 
     /// Returns the step of an upgrade that concerns no queue.
-    public static QueueUpgrade none(RoutedQueues queues) {
-        return new QueueUpgrade(queues, List.of(), Map.of());
+    public static QueueUpgrade none(QueueServices services) {
+        return new QueueUpgrade(services.queues(), services.topicsOfCaller(), List.of(), Map.of());
     }
 
-    private static <T, R> CompletableFuture<List<R>> inTurns(List<T> items, Function<T, CompletableFuture<R>> call) {
+    static <T, R> CompletableFuture<List<R>> inTurns(List<T> items, Function<T, CompletableFuture<R>> call) {
         var results = new ArrayList<R>();
         CompletableFuture<?> done = completedFuture(null);
         for (var turn : Lists.partition(items, CALLS_AT_ONCE)) {
@@ -76,16 +90,22 @@ public final class QueueUpgrade {
     }
 
     public List<String> notes() {
-        return Stream.concat(
-                        names("these queues begin to hold their topics against retention: ", holding(true)),
-                        names("these queues get no hold, so their jobs can expire: ", holding(false)))
+        return Stream.of(
+                        names(
+                                "these queues begin to hold their topics against retention: ",
+                                Lists.transform(holding(true), QueueSummary::getQueue)),
+                        names(
+                                "these queues get no hold, so their jobs can expire: ",
+                                Lists.transform(holding(false), QueueSummary::getQueue)),
+                        letters.notes())
+                .flatMap(notes -> notes)
                 .toList();
     }
 
-    private static Stream<String> names(String start, List<QueueSummary> queues) {
-        var first = queues.stream().limit(NAMED_MAX).map(QueueSummary::getQueue).collect(Collectors.joining(", "));
-        var rest = queues.size() > NAMED_MAX ? " and " + (queues.size() - NAMED_MAX) + " more" : "";
-        return queues.isEmpty() ? Stream.empty() : Stream.of(start + first + rest);
+    static Stream<String> names(String start, List<String> names) {
+        var first = names.stream().limit(NAMED_MAX).collect(Collectors.joining(", "));
+        var rest = names.size() > NAMED_MAX ? " and " + (names.size() - NAMED_MAX) + " more" : "";
+        return names.isEmpty() ? Stream.empty() : Stream.of(start + first + rest);
     }
 
     /// Leaves out share groups, and queues that have given up their holds already.
@@ -97,7 +117,7 @@ public final class QueueUpgrade {
                 .toList();
     }
 
-    /// Names the unknown queues among the chosen ones, and the queues that look abandoned and need a choice.
+    /// Names the unknown queues among the chosen ones, and the queues that need a choice.
     public List<String> refusals() {
         var known = all.stream().map(queue -> queue.getSummary().getQueue()).collect(Collectors.toSet());
         var unknown = chosen.keySet().stream()
@@ -109,7 +129,9 @@ public final class QueueUpgrade {
                 .flatMap(queue -> TopicHold.of(queue, queues.held().topics().image()).stream()
                         .flatMap(QueueUpgrade::abandonment)
                         .limit(1));
-        return Stream.concat(unknown, abandoned).limit(NAMED_MAX).toList();
+        return Stream.concat(Stream.concat(unknown, abandoned), letterRefusals.stream())
+                .limit(NAMED_MAX)
+                .toList();
     }
 
     private static Stream<String> abandonment(TopicHold hold) {
@@ -124,8 +146,18 @@ public final class QueueUpgrade {
                                         FindingTexts.time(retention)));
     }
 
+    /// Makes the changes that precede the raise.
+    ///
+    /// @param check runs first if there are any, and throws if the raise would be refused
+    public CompletableFuture<?> prepare(Runnable check) {
+        if (letters.changesSomething()) {
+            check.run();
+        }
+        return letters.apply(queues, admin);
+    }
+
     /// Completes the raise once the cluster has the level.
-    public CompletableFuture<?> complete(ClientIdentity client) {
+    public CompletableFuture<?> complete() {
         var noHold = AlterQueueRequest.newBuilder()
                 .setSettings(QueueSettings.newBuilder().setHold(false))
                 .build();
@@ -138,6 +170,6 @@ public final class QueueUpgrade {
                 .thenCompose(_ -> inTurns(
                         holding(false),
                         queue -> queues.alter(
-                                noHold.toBuilder().setQueue(queue.getQueue()).build(), client)));
+                                noHold.toBuilder().setQueue(queue.getQueue()).build(), admin.client())));
     }
 }

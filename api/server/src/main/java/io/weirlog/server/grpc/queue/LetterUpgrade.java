@@ -1,0 +1,180 @@
+package io.weirlog.server.grpc.queue;
+
+import static io.weirlog.coordinator.queue.message.QueueSettings.KAFKA_GROUP;
+import static io.weirlog.server.grpc.queue.QueueUpgrade.inTurns;
+import static io.weirlog.server.grpc.queue.QueueUpgrade.names;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.TopicAudience;
+import io.weirlog.server.queue.ConfigQueues;
+import io.weirlog.server.queue.routing.QueueNotices;
+import io.weirlog.server.queue.routing.RoutedQueues;
+import io.weirlog.server.security.CallRights;
+import io.weirlog.v1.AlterQueueRequest;
+import io.weirlog.v1.DescribeQueueResponse;
+import io.weirlog.v1.QueueSettings;
+import io.weirlog.v1.QueueTopic;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// The part of the raise to feature level 7 that keeps the failing jobs of existing queues.
+///
+/// Its changes need no new level, and are made before the raise. So a kill leaves the old level, and the repeated raise
+/// finds what is still to do. A queue gets the name of its dead topic before that topic is created: in the other order,
+/// a repetition could not tell the new topic from somebody else's. Meanwhile dead jobs wait as dying.
+final class LetterUpgrade {
+    private static final int KAFKA_DELIVERIES = 5;
+
+    private final MetadataImage image;
+    private final List<DescribeQueueResponse> lacking;
+    private final List<String> missingTopics;
+    private final List<String> expiringTopics;
+    private final List<DescribeQueueResponse> hasty;
+
+    LetterUpgrade(List<DescribeQueueResponse> all, MetadataImage image) {
+        this.image = image;
+        // A mirror gives its queues the settings that they have in the other cluster.
+        var own = all.stream()
+                .filter(queue -> !QueueNotices.isOfStandby(queue.getSummary(), image))
+                .toList();
+        lacking = own.stream().filter(LetterUpgrade::lacksDeadTopic).toList();
+        missingTopics = own.stream()
+                .filter(queue -> queue.getSettings().getDeadTopic().equals(deadTopic(queue)))
+                .map(LetterUpgrade::deadTopic)
+                .filter(topic -> image.topic(topic).isEmpty())
+                .toList();
+        expiringTopics = own.stream()
+                .map(queue -> queue.getSettings().getDeadTopic())
+                .distinct()
+                .filter(topic ->
+                        image.topic(topic).filter(QueueTopics::expiresByDefault).isPresent())
+                .toList();
+        hasty = own.stream()
+                .filter(queue -> hasKafkasRetries(queue.getSettings()))
+                .toList();
+    }
+
+    private static String name(DescribeQueueResponse queue) {
+        return queue.getSummary().getQueue();
+    }
+
+    private static String deadTopic(DescribeQueueResponse queue) {
+        return QueueTopics.defaultDeadTopic(name(queue));
+    }
+
+    /// A share group gets none, because its members would need the right to write that topic.
+    private static boolean lacksDeadTopic(DescribeQueueResponse queue) {
+        var settings = queue.getSettings();
+        return settings.getDeadTopic().isEmpty()
+                && !queue.getSummary().getDeclinesDeadTopic()
+                && !settings.getShareConfigsOrDefault(ConfigQueues.MARK, "").equals(KAFKA_GROUP)
+                && !ConfigQueues.storesOnlyConfigs(settings, queue.getSummary().getTopicsList());
+    }
+
+    /// Whether the Kafka port of an earlier version has created the queue, and nobody has changed its retries.
+    private static boolean hasKafkasRetries(QueueSettings settings) {
+        return settings.containsShareConfigs(ConfigQueues.MARK)
+                && !settings.containsShareConfigs(ConfigQueues.DELIVERY_LIMIT)
+                && settings.getMaxAttempts() == KAFKA_DELIVERIES
+                && settings.getBackoff().equals(settings.getBackoff().getDefaultInstanceForType());
+    }
+
+    boolean changesSomething() {
+        return Stream.of(lacking, missingTopics, expiringTopics, hasty).anyMatch(Predicate.not(List::isEmpty));
+    }
+
+    Stream<String> notes() {
+        var groups = hasty.stream().filter(queue -> queue.getSummary().getTopicsCount() > 0);
+        return Stream.of(
+                        names(
+                                "these queues get the dead topic NAME.dead, unless you first give them --dead-topic '': ",
+                                lacking.stream().map(LetterUpgrade::name).toList()),
+                        names("these missing dead topics are created: ", missingTopics),
+                        names("the letters in these dead topics no longer expire: ", expiringTopics),
+                        names(
+                                "these share groups get 300 deliveries instead of 5: ",
+                                groups.map(LetterUpgrade::name).toList()))
+                .flatMap(notes -> notes);
+    }
+
+    /// Tries each change without making it, and returns why some cannot be made.
+    CompletableFuture<List<String>> refusals(QueueTopics admin, CallRights rights) {
+        return inTurns(
+                        lacking,
+                        queue -> danger(queue, rights)
+                                .map(why -> completedFuture(Optional.of(why)))
+                                .orElseGet(() -> failure(admin.create(QueueTopics.newDeadTopic(deadTopic(queue))
+                                        .setValidateOnly(true))))
+                                .thenApply(why -> why.map(text -> choiceNeeded(queue, text))))
+                .thenCombine(
+                        inTurns(
+                                expiringTopics,
+                                topic -> failure(admin.alter(QueueTopics.keepingLetters(topic)
+                                                .setValidateOnly(true)))
+                                        .thenApply(why -> why.map(text ->
+                                                "dead topic %s cannot keep its letters: %s".formatted(topic, text)))),
+                        (some, more) -> Stream.concat(some.stream(), more.stream())
+                                .flatMap(Optional::stream)
+                                .toList());
+    }
+
+    private static CompletableFuture<Optional<String>> failure(CompletableFuture<?> call) {
+        return call.handle((_, failure) -> Optional.ofNullable(failure)
+                .map(cause -> QueueTopics.problem(cause).getMessage()));
+    }
+
+    private static String choiceNeeded(DescribeQueueResponse queue, String why) {
+        return ("queue %1$s has no dead topic, and cannot get %2$s: %3$s. Choose one, or '' for none:"
+                        + " weirlog queue alter %1$s --dead-topic NAME")
+                .formatted(name(queue), deadTopic(queue), why);
+    }
+
+    /// Readers of the dead topic see the jobs, and its writers can forge the jobs of a kick.
+    private Optional<String> danger(DescribeQueueResponse queue, CallRights rights) {
+        var dead = deadTopic(queue);
+        if (image.topic(dead).isPresent()) {
+            return Optional.of("that topic exists, and may belong to others");
+        }
+        if (!rights.may(Operation.WRITE, dead)) {
+            return Optional.of("you may not write that topic");
+        }
+        return Stream.of(Operation.READ, Operation.WRITE)
+                .flatMap(operation -> queue.getSummary().getTopicsList().stream()
+                        .map(QueueTopic::getTopic)
+                        .filter(topic -> new TopicAudience(image.access(), operation, dead)
+                                .beyond(new TopicAudience(image.access(), operation, topic))
+                                .findAny()
+                                .isPresent())
+                        .map(topic -> "some users may %s that topic, but not topic %s".formatted(operation, topic)))
+                .findFirst();
+    }
+
+    CompletableFuture<?> apply(RoutedQueues queues, QueueTopics admin) {
+        var changes = Stream.concat(
+                        lacking.stream()
+                                .map(queue -> change(
+                                        queue,
+                                        QueueSettings.newBuilder()
+                                                .setDeadTopic(deadTopic(queue))
+                                                .build())),
+                        hasty.stream().map(queue -> change(queue, ConfigQueues.SHARE_RETRIES)))
+                .toList();
+        var created = Stream.concat(missingTopics.stream(), lacking.stream().map(LetterUpgrade::deadTopic))
+                .toList();
+        return inTurns(changes, change -> queues.alter(change, admin.client()))
+                .thenCompose(_ -> inTurns(created, topic -> admin.create(QueueTopics.newDeadTopic(topic))))
+                .thenCompose(_ -> inTurns(expiringTopics, topic -> admin.alter(QueueTopics.keepingLetters(topic))));
+    }
+
+    private static AlterQueueRequest change(DescribeQueueResponse queue, QueueSettings settings) {
+        return AlterQueueRequest.newBuilder()
+                .setQueue(name(queue))
+                .setSettings(settings)
+                .build();
+    }
+}
