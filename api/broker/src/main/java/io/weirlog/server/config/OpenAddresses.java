@@ -3,11 +3,11 @@ package io.weirlog.server.config;
 import static io.weirlog.server.config.NodeConfigLoader.optional;
 
 import io.weirlog.server.config.ConfigResult.Setting;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Keeps a node on the loopback interface until its operator has chosen `auth.mode` (ADR 127).
 public final class OpenAddresses {
@@ -26,29 +26,33 @@ public final class OpenAddresses {
             }
             return Optional.empty();
         }
-        var keys = new ArrayList<>(List.of(NodeKeys.CLIENT_HOST, NodeKeys.INTERNAL_HOST));
-        keys.addAll(ListenerSettings.keys(settings, ListenerKeys.HOST));
-        // A node that is known by another name would wait in vain on loopback, unless a proxy was put before it.
-        boolean isBoundByDefault = !chosen.contains(clientHost);
-        if (isBoundByDefault) {
-            keys.addAll(List.of(NodeKeys.CLIENT_ADVERTISED_HOST, NodeKeys.INTERNAL_ADVERTISED_HOST));
-            keys.addAll(ListenerSettings.keys(settings, ListenerKeys.ADVERTISED_HOST));
+        var bound = hosts(settings, List.of(NodeKeys.CLIENT_HOST, NodeKeys.INTERNAL_HOST), ListenerKeys.HOST)
+                .filter(host -> !AdvertisedHosts.isLoopback(host.name()))
+                .map(host -> host.refusal(settings, " is not a loopback address"))
+                .findFirst();
+        // Clients and nodes would wait in vain at another name, unless the operator has put a proxy before the node.
+        if (bound.isPresent() || chosen.contains(clientHost)) {
+            return bound;
         }
-        for (var key : keys) {
-            var open = optional(settings, key).filter(host -> !AdvertisedHosts.isLoopback(host));
-            if (open.isPresent()) {
-                return Optional.of(refusal(settings, key, open.get()));
-            }
-        }
-        return optional(settings, ControllerKeys.CONTROLLER_QUORUM).filter(_ -> isBoundByDefault).stream()
-                .flatMap(voters -> voters.stream().map(VoterAddress::host))
-                .filter(host -> !AdvertisedHosts.isLoopback(host))
-                .findFirst()
-                .map(host -> refusal(settings, ControllerKeys.CONTROLLER_QUORUM, host));
+        var advertised = List.of(NodeKeys.CLIENT_ADVERTISED_HOST, NodeKeys.INTERNAL_ADVERTISED_HOST);
+        var voters = optional(settings, ControllerKeys.CONTROLLER_QUORUM).orElse(List.of()).stream()
+                .map(voter -> new Host(ControllerKeys.CONTROLLER_QUORUM, voter.host()));
+        return Stream.concat(hosts(settings, advertised, ListenerKeys.ADVERTISED_HOST), voters)
+                .filter(host -> !host.name().matches("(?i)localhost|127\\.0\\.0\\.1"))
+                .map(host -> host.refusal(settings, " is not 127.0.0.1, the default of client.host"))
+                .findFirst();
     }
 
-    private static ConfigProblem refusal(Map<String, Setting> settings, ConfigKey<?> key, String host) {
-        return NodeConfigLoader.problem(settings, key, needsChoice(host + " is not a loopback address"));
+    private record Host(ConfigKey<?> key, String name) {
+        ConfigProblem refusal(Map<String, Setting> settings, String reason) {
+            return NodeConfigLoader.problem(settings, key, needsChoice(name + reason));
+        }
+    }
+
+    private static Stream<Host> hosts(
+            Map<String, Setting> settings, List<ConfigKey<String>> ofNode, ConfigKey<String> ofListeners) {
+        return Stream.concat(ofNode.stream(), ListenerSettings.keys(settings, ofListeners).stream())
+                .flatMap(key -> optional(settings, key).map(name -> new Host(key, name)).stream());
     }
 
     /// Returns the refusal for a node whose data come from a release that listened on all addresses by default. Its

@@ -85,6 +85,7 @@ class OpenAddressesTest {
             internal.host: 10.0.0.1                                         | internal.host: 10.0.0.1 is not
             kafka.port: 1, kafka.listeners.a: {port: 2,host: n1}            | kafka.listeners.a.host: n1 is not
             client.advertised.host: n1                                      | client.advertised.host: n1 is not
+            internal.advertised.host: 127.0.0.2                             | 127.0.0.2 is not 127.0.0.1
             kafka.port: 9092, kafka.advertised.host: n1                     | kafka.advertised.host: n1 is not
             cluster.id: a, controller.quorum: 1@localhost,2@n2              | controller.quorum: n2 is not
             """)
