@@ -1,5 +1,12 @@
 package io.weirlog.cli;
 
+import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.metadata.core.Feature;
+import java.util.stream.Stream;
+import java.util.ArrayList;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.io.IOException;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -519,6 +526,42 @@ class ArchitectureTest {
                 .map(one -> one.getName().replaceAll(".*\\.|\\$.*", ""))
                 .collect(Collectors.toCollection(TreeSet::new));
         assertEquals(new TreeSet<>(exempt), readers);
+    }
+
+    /// A broker never serves below the floor (ADR 123). The metadata machine still replays such levels.
+    @Test
+    void onlyTheMachineAndTheReaderOfBackupsKnowFeaturesUpToTheFloor() {
+        var users = WEIRLOG.stream()
+                .filter(not(resideInAPackage("io.weirlog.metadata.core")))
+                .filter(one -> one.getFieldAccessesFromSelf().stream()
+                        .filter(access -> access.getTargetOwner().isEquivalentTo(Feature.class))
+                        .anyMatch(access -> Feature.valueOf(access.getName()).isIn(FeatureRange.FLOOR)))
+                .map(JavaClass::getName)
+                .toList();
+        assertEquals(List.of("io.weirlog.server.backup.BackupTopics"), users);
+    }
+
+    /// That would evade the rule above. The compiler inlines constants, so this reads the sources.
+    @Test
+    void nobodyComparesAFeatureLevelWithANumber() throws IOException {
+        var level = "[fF]eatureLevel(\\(\\))?";
+        var number = "\\b(\\d+|[A-Z_]+_LEVEL)\\b";
+        var comparison = Pattern.compile(level + "\\s*[<>]=?\\s*" + number + "|" + number + "\\s*[<>]=?\\s*[\\w.()]*" + level + "\\b");
+        var comparing = new ArrayList<Path>();
+        try (var api = Files.list(Path.of(".."))) {
+            var others = Stream.of("log-engine", "metadata-raft", "replication").map(Path.of("../..")::resolve);
+            var roots = Stream.concat(api, others).map(module -> module.resolve("src/main/java"));
+            for (var root : roots.filter(Files::isDirectory).toList()) {
+                try (var files = Files.walk(root)) {
+                    for (var file : files.filter(Files::isRegularFile).toList()) {
+                        if (comparison.matcher(Files.readString(file)).find()) {
+                            comparing.add(file);
+                        }
+                    }
+                }
+            }
+        }
+        assertEquals(List.of(), comparing);
     }
 
     @Test

@@ -94,15 +94,7 @@ public final class FeatureGate {
         });
     }
 
-    /// The refusal of a request that needs a feature, whether or not it becomes a command.
-    public static Optional<MetadataReply.Rejected> refusal(int featureLevel, Feature needed) {
-        return refusal(featureLevel, needed, "this request");
-    }
 
-    /// @param what the part of the request that needs the feature
-    public static Optional<MetadataReply.Rejected> refusal(int featureLevel, Feature needed, String what) {
-        return needed.isIn(featureLevel) ? Optional.empty() : Optional.of(refusal(featureLevel, needed.since(), what));
-    }
 
     /// The state machine's check. It omits configs, because the machine rejects those of higher levels as unknown.
     static Optional<MetadataReply.Rejected> refusalOfCommand(int featureLevel, MetadataCommand command) {
@@ -136,7 +128,7 @@ public final class FeatureGate {
                     FinalizeFeatureLevel _,
                     MetadataCommand.FinalizeWithRenames _,
                     CheckState _ -> FeatureRange.FIRST_LEVEL;
-            case FenceBrokers _ -> 2;
+            case FenceBrokers _ -> Feature.BROKERS_ARE_FENCED_TOGETHER.since();
             case AlterArchive(var _, ArchiveRequest.Move _), AlterArchive(var _, ArchiveRequest.TakeHeads _) ->
                 Feature.ARCHIVE_OWNERS.since();
             case MetadataCommand.AlterTrash(var _, TrashRequest.KeepMarkers _) -> Feature.TRASHED_MARKERS.since();

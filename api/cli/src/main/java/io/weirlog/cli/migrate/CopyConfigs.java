@@ -50,7 +50,7 @@ final class CopyConfigs {
         } else if (!original.tiering().isEmpty()) {
             notes.accept("it is tiered in Kafka, but this cluster has no archive, so all of it stays on the disks");
         }
-        wanted.keySet().removeIf(key -> !ConfigNames.exists(key, FeatureRange.FLOOR));
+        wanted.keySet().removeIf(key -> !ConfigNames.exists(key));
         for (var own : List.of(ConfigNames.IMPORTING, ConfigNames.MIGRATION)) {
             wanted.remove(own);
             this.given.remove(own);

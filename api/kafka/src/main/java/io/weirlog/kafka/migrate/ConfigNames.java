@@ -1,5 +1,6 @@
 package io.weirlog.kafka.migrate;
 
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.LenientConfigs;
 import io.weirlog.metadata.core.TopicConfigs;
@@ -20,12 +21,10 @@ public final class ConfigNames {
 
     private ConfigNames() {}
 
-    /// Returns whether a cluster at this feature level has the config.
-    public static boolean exists(String name, int featureLevel) {
-        return isLevel(name)
-                ? Feature.LEADERS_COMPRESS.isIn(featureLevel)
-                : TopicConfigs.unknown(name, featureLevel).isEmpty();
-    }
+    /// Returns whether every cluster that serves has the config.
+    public static boolean exists(String name) {
+        return isLevel(name) || TopicConfigs.unknown(name, FeatureRange.FLOOR).isEmpty();
+}
 
     /// Returns whether the config sets a level of compression. A topic lists those only if they are set.
     public static boolean isLevel(String name) {
