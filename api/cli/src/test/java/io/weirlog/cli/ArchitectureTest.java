@@ -1,12 +1,5 @@
 package io.weirlog.cli;
 
-import io.weirlog.metadata.image.FeatureRange;
-import io.weirlog.metadata.core.Feature;
-import java.util.stream.Stream;
-import java.util.ArrayList;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.io.IOException;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -28,11 +21,17 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.weirlog.cli.bench.BenchEndToEndCommand;
 import io.weirlog.log.ContiguousBatches;
 import io.weirlog.memory.FixedPool;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.server.memory.MemoryPlan;
 import io.weirlog.server.request.RequestMemory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -43,6 +42,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -546,7 +546,8 @@ class ArchitectureTest {
     void nobodyComparesAFeatureLevelWithANumber() throws IOException {
         var level = "[fF]eatureLevel(\\(\\))?";
         var number = "\\b(\\d+|[A-Z_]+_LEVEL)\\b";
-        var comparison = Pattern.compile(level + "\\s*[<>]=?\\s*" + number + "|" + number + "\\s*[<>]=?\\s*[\\w.()]*" + level + "\\b");
+        var comparison = Pattern.compile(
+                level + "\\s*[<>]=?\\s*" + number + "|" + number + "\\s*[<>]=?\\s*[\\w.()]*" + level + "\\b");
         var comparing = new ArrayList<Path>();
         try (var api = Files.list(Path.of(".."))) {
             var others = Stream.of("log-engine", "metadata-raft", "replication").map(Path.of("../..")::resolve);

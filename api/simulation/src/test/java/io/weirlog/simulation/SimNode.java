@@ -100,6 +100,7 @@ final class SimNode {
     private void useClock(FaultyStorage storage) {
         if (setup.isPresent()
                 || cluster.plan.has(Workload.MISTAKES)
+                || cluster.plan.rollsBack()
                 || cluster.plan.archive().isPresent()
                 || cluster.plan.hasAny(Variation.RETENTION)) {
             storage.useClock(this::wallMillis);

@@ -123,8 +123,6 @@ public enum Feature {
     /// The metadata say which queues hold a topic.
     QUEUE_HOLDS(7, "Retention and compaction stop at a queue's oldest unfinished job.");
 
-    
-
     private final int since;
     private final String change;
 
@@ -155,6 +153,5 @@ public enum Feature {
                 .filter(feature -> feature.since == featureLevel)
                 .map(feature -> feature.change)
                 .toList();
-
     }
 }

@@ -94,8 +94,6 @@ public final class FeatureGate {
         });
     }
 
-
-
     /// The state machine's check. It omits configs, because the machine rejects those of higher levels as unknown.
     static Optional<MetadataReply.Rejected> refusalOfCommand(int featureLevel, MetadataCommand command) {
         int since = since(command);

@@ -3,7 +3,6 @@ package io.weirlog.cli.migrate;
 import io.weirlog.client.TopicConfig;
 import io.weirlog.kafka.migrate.ConfigNames;
 import io.weirlog.kafka.migrate.SourceTopic;
-import io.weirlog.metadata.image.FeatureRange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

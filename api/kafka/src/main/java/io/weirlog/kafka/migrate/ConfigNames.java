@@ -1,9 +1,8 @@
 package io.weirlog.kafka.migrate;
 
-import io.weirlog.metadata.image.FeatureRange;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.LenientConfigs;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.FeatureRange;
 
 /// The topic configs that a migration decides about. The command is a client, and does not use the metadata's classes.
 public final class ConfigNames {
@@ -24,7 +23,7 @@ public final class ConfigNames {
     /// Returns whether every cluster that serves has the config.
     public static boolean exists(String name) {
         return isLevel(name) || TopicConfigs.unknown(name, FeatureRange.FLOOR).isEmpty();
-}
+    }
 
     /// Returns whether the config sets a level of compression. A topic lists those only if they are set.
     public static boolean isLevel(String name) {
