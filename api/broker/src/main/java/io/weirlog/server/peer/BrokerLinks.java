@@ -284,9 +284,6 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
     public synchronized LinkVitals vitals() {
         var vitals = LinkVitals.newBuilder();
         demotions().forEach(told -> vitals.addDemoted(message(told)));
-        if (vitals.getDemotedCount() > 0) {
-            vitals.setDemotedBrokerId(vitals.getDemoted(0).getBrokerId());
-        }
         for (var delay : delays()) {
             boolean broken = delay.waitMillis() >= times.brokenMillis();
             if (broken || delay.usualMillis() >= times.slowMillis()) {

@@ -66,10 +66,8 @@ final class LinkCauses {
     }
 
     private static Stream<ClusterFinding.Demoted> demoted(LinkVitals links) {
-        return links.getDemotedCount() == 0 && links.hasDemotedBrokerId()
-                ? Stream.of(new ClusterFinding.Demoted(new BrokerId(links.getDemotedBrokerId()), false))
-                : links.getDemotedList().stream()
-                        .map(one -> new ClusterFinding.Demoted(new BrokerId(one.getBrokerId()), one.getFlaps()));
+        return links.getDemotedList().stream()
+                .map(one -> new ClusterFinding.Demoted(new BrokerId(one.getBrokerId()), one.getFlaps()));
     }
 
     /// Returns the broker's rack if that has several brokers, and all of them are fenced.

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.ArchiveVitals;
+import io.weirlog.internal.v1.DemotedBroker;
 import io.weirlog.internal.v1.LinkVitals;
 import io.weirlog.internal.v1.RegistryVitals;
 import io.weirlog.internal.v1.TroubledLink;
@@ -156,7 +157,8 @@ class FaultsTest {
     @Test
     void aBrokenLinkExplainsADemotedAndSilentBroker() {
         scene.becomes(Optional.of(ONE), ONE, THREE)
-                .with(vitals(linkToTwo(true, 7_000, "Connection refused").setDemotedBrokerId(2)))
+                .with(vitals(linkToTwo(true, 7_000, "Connection refused")
+                        .addDemoted(DemotedBroker.newBuilder().setBrokerId(2))))
                 .says(ONE, WELL)
                 .silent(TWO);
         var snapshot = scene.snapshot();
@@ -256,7 +258,9 @@ class FaultsTest {
         scene.with(vitals(linkToTwo(false, 850, ""))).says(ONE, WELL);
         assertEquals(List.of(), kinds(Explanations.cluster(scene.snapshot(), List.of(), 0, List.of(), LATER)));
 
-        scene.with(vitals(LinkVitals.newBuilder().setDemotedBrokerId(2))).says(THREE, WELL);
+        scene.with(vitals(LinkVitals.newBuilder()
+                        .addDemoted(DemotedBroker.newBuilder().setBrokerId(2))))
+                .says(THREE, WELL);
         var found = Explanations.cluster(scene.snapshot(), List.of(), 0, List.of(), LATER);
         assertSays("850 ms", FindingTexts.of(found.findings().getFirst()).cause());
     }
