@@ -1,5 +1,6 @@
 package io.weirlog.cli.node;
 
+import io.weirlog.metadata.codec.AtomicFile;
 import io.weirlog.server.NodeStartException;
 import java.io.IOException;
 import java.net.BindException;
@@ -9,7 +10,6 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -117,9 +117,7 @@ public record DevCluster(Path folder, String clusterId, List<Ports> ports) {
             var own = ports.get(node - 1);
             text.append("node.%d=%d,%d,%d%n".formatted(node, own.client(), own.internal(), own.raft()));
         }
-        var temporary = folder.resolve(FILE + ".tmp");
-        Files.writeString(temporary, text);
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.write(file, text.toString().getBytes(StandardCharsets.UTF_8));
     }
 
     private static DevCluster load(Path folder, Path file) throws IOException {
