@@ -22,7 +22,11 @@ final class ClientSocket extends NioSocketChannel {
     /// Smaller slices are copied, because `sendfile` costs two system calls for each frame, and one to load the slice.
     private static final int REGION_BYTES_MIN = 64 << 10;
 
-    private static final KeptBuffers KEPT = new KeptBuffers(FixedPool.HEAP_BYTES);
+    private static final int KEPT_BYTES = 2 << 20;
+
+    /// The buffers take a small part of the network's memory for good.
+    private static final KeptBuffers KEPT =
+            new KeptBuffers(KEPT_BYTES, Math.clamp(FixedPool.HEAP_BYTES / 64 / KEPT_BYTES, 0, 4));
 
     private final ByteBufAllocator allocator = new Allocator();
     private final Duration fileHeldMax;
@@ -55,7 +59,7 @@ final class ClientSocket extends NioSocketChannel {
             return new SliceBuffer(slice, this, fileHeldMax);
         }
         var kept = KEPT.take(slice.length());
-        return kept.isPresent() ? fill(kept.get(), slice) : copyOf(slice);
+        return kept.isPresent() ? fill(kept.get().slice(0, slice.length()), slice) : copyOf(slice);
     }
 
     /// Reads a slice into network memory.

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class KeptBuffersTest {
     private static final int MIB = 1 << 20;
 
-    private final KeptBuffers one = new KeptBuffers(128 * MIB);
+    private final KeptBuffers one = new KeptBuffers(2 * MIB, 1);
 
     @Test
     void aBufferIsLentAgainOnlyAfterItsLastFrameIsSent() {
@@ -22,7 +22,7 @@ class KeptBuffersTest {
         var second = one.take(MIB).orElseThrow();
         assertEquals(7, second.getByte(0));
         assertEquals(0, second.readableBytes());
-        assertEquals(MIB, second.maxWritableBytes());
+        assertEquals(2 * MIB, second.maxWritableBytes());
     }
 
     @Test

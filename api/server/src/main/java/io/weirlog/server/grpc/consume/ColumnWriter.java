@@ -3,6 +3,7 @@ package io.weirlog.server.grpc.consume;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.weirlog.record.RecordReader;
 import io.weirlog.v1.Batch;
@@ -85,11 +86,11 @@ final class ColumnWriter implements RecordSink {
 
     @Override
     public void close() {
-        DecodeBuffers.release(values.data);
+        values.data.release();
     }
 
     private static final class Column {
-        final ByteBuf data;
+        ByteBuf data;
         private final ByteBuf lengths = Unpooled.buffer();
         private final BytesColumn.Builder layout = BytesColumn.newBuilder();
 
@@ -103,6 +104,13 @@ final class ColumnWriter implements RecordSink {
                 lengths.writeIntLE(0);
             } else {
                 lengths.writeIntLE(entry.remaining());
+                if (entry.remaining() > data.maxWritableBytes()) {
+                    var full = data;
+                    data = PooledByteBufAllocator.DEFAULT
+                            .directBuffer(2 * full.capacity())
+                            .writeBytes(full);
+                    full.release();
+                }
                 data.writeBytes(entry);
             }
         }

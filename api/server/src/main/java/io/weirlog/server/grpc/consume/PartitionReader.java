@@ -201,7 +201,7 @@ public final class PartitionReader {
         } catch (IOException e) {
             return Optional.of(problems.of(id, reads.refusal(id, e)));
         } finally {
-            DecodeBuffers.release(memory);
+            memory.release();
         }
         if (damaged.isPresent()) {
             reads.report(id, OffsetRange.of(firstOffset, Math.max(endOffset, firstOffset + 1)), Optional.empty());
@@ -246,7 +246,7 @@ public final class PartitionReader {
         } catch (IOException e) {
             return new Decoded.Failed(problems.of(id, reads.refusal(id, e)));
         } finally {
-            DecodeBuffers.release(memory);
+            memory.release();
         }
     }
 
