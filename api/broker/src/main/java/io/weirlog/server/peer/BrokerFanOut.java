@@ -54,6 +54,10 @@ public final class BrokerFanOut {
     ///
     /// @param silent the unfenced brokers that did not respond
     public record Answers<T>(SortedMap<BrokerId, T> given, List<BrokerId> silent) {
+        public static <T> Answers<T> none() {
+            return new Answers<>(new TreeMap<>(), List.of());
+        }
+
         public Answers {
             given = Collections.unmodifiableSortedMap(given);
             silent = List.copyOf(silent);

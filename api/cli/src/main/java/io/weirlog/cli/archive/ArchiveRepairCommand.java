@@ -6,7 +6,7 @@ import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Json;
-import io.weirlog.cli.support.Polling;
+import io.weirlog.common.Polling;
 import io.weirlog.client.Calls;
 import io.weirlog.common.SafeText;
 import io.weirlog.server.status.ArchiveLosses;

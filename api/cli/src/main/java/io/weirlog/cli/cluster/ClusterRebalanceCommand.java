@@ -5,7 +5,7 @@ import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.LiveLine;
-import io.weirlog.cli.support.Polling;
+import io.weirlog.common.Polling;
 import io.weirlog.cli.topic.ReassignOptions;
 import io.weirlog.client.Calls;
 import io.weirlog.client.WeirlogException;

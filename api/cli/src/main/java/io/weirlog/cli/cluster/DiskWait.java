@@ -1,12 +1,12 @@
 package io.weirlog.cli.cluster;
 
 import io.weirlog.cli.support.CommandFailed;
-import io.weirlog.cli.support.Polling;
 import io.weirlog.cli.support.SilentBrokers;
 import io.weirlog.cli.support.Streams;
 import io.weirlog.client.DiskDescription;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Polling;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

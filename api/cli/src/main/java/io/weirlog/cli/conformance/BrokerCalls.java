@@ -3,7 +3,7 @@ package io.weirlog.cli.conformance;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
-import io.weirlog.cli.support.Polling;
+import io.weirlog.common.Polling;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.CreateTopicRequest;

@@ -1,10 +1,10 @@
 package io.weirlog.cli.migrate;
 
-import io.weirlog.cli.support.Polling;
 import io.weirlog.client.GroupPosition;
 import io.weirlog.client.Groups;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.common.Polling;
 import io.weirlog.v1.ErrorReason;
 import java.time.Duration;
 import java.util.HashMap;

@@ -3,6 +3,7 @@ package io.weirlog.server.status;
 import io.grpc.Context;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Polling;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.DescribeDownloadsRequest;
@@ -32,15 +33,16 @@ public record ReplicaDownloads(
     /// Blocks until all replicas of a topic are complete; otherwise returns what one of them lacks. An absent replica
     /// counts too: as a later leader it would make the others delete their records before its start.
     public Optional<String> await(TopicId topic, Duration time, Context call) {
-        return poll(topic, new Polling(time, call), true);
+        return poll(topic, time, call, true);
     }
 
     /// Works like [#await], but asks only once.
     public Optional<String> check(TopicId topic, Duration time) {
-        return poll(topic, new Polling(time, Context.ROOT), false);
+        return poll(topic, time, Context.ROOT, false);
     }
 
-    private Optional<String> poll(TopicId topic, Polling polling, boolean repeats) {
+    private Optional<String> poll(TopicId topic, Duration time, Context call, boolean repeats) {
+        var polling = Polling.slowingTo(UploadFlushes.PAUSE_MAX, time);
         var answers = new HashMap<BrokerId, DescribeDownloadsResponse>();
         while (true) {
             var image = topics.image();
@@ -54,18 +56,19 @@ public record ReplicaDownloads(
                     .build();
             // Forget earlier "complete" answers: a stale answer may explain a refusal, but never allow a change.
             answers.values().removeIf(ReplicaDownloads::isComplete);
-            answers.putAll(polling.await(fanOut.ask(
+            var asked = fanOut.ask(
                     image,
                     brokers::contains,
                     () -> answer(request),
                     (service, broker) -> service.describeDownloads(request.toBuilder()
                             .setCaller(identity.callerTo(broker))
-                            .build()))));
+                            .build()));
+            answers.putAll(polling.await(asked, BrokerFanOut.Answers.none()).given());
             var obstacle = brokers.stream()
                     .sorted(Comparator.comparing(broker -> !answers.containsKey(broker)))
                     .flatMap(broker -> obstacle(broker, answers.get(broker)).stream())
                     .findFirst();
-            if (obstacle.isEmpty() || !repeats || !polling.pause()) {
+            if (obstacle.isEmpty() || !repeats || !polling.pause() || call.isCancelled()) {
                 return obstacle;
             }
         }

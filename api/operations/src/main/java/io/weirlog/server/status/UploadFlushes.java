@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import io.grpc.Context;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Polling;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.FlushUploadsRequest;
 import io.weirlog.internal.v1.FlushUploadsResponse;
@@ -32,6 +33,8 @@ import java.util.stream.Collectors;
 ///
 /// @param local absent without `archive.url`
 public record UploadFlushes(NodeIdentity identity, TopicLookup topics, BrokerFanOut fanOut, Optional<Local> local) {
+    static final Duration PAUSE_MAX = Duration.ofMillis(400);
+
     private static final long ANSWER_SECONDS_MAX = 4;
 
     public record Local(ArchiveUploader uploader, ArchiveRisk risk) {}
@@ -42,11 +45,11 @@ public record UploadFlushes(NodeIdentity identity, TopicLookup topics, BrokerFan
     /// @param call its cancellation ends the wait
     /// @return the partitions that are not complete
     public List<UnflushedPartition> flush(List<TopicImage> archived, Duration time, Duration patience, Context call) {
-        var polling = new Polling(time, call);
+        var polling = Polling.slowingTo(PAUSE_MAX, time);
         var progress = new FlushProgress(ArchiveReporter.partitionsOf(archived.stream()), patience.toMillis());
         do {
             Lists.partition(progress.pending(), BrokerReports.LOGS_MAX).forEach(some -> poll(some, progress, polling));
-        } while (!progress.pending().isEmpty() && polling.pause());
+        } while (!progress.pending().isEmpty() && polling.pause() && !call.isCancelled());
         var names = archived.stream().collect(Collectors.toMap(TopicImage::id, TopicImage::name));
         return progress.problems().entrySet().stream()
                 .map(problem -> UnflushedPartition.newBuilder()
@@ -68,7 +71,8 @@ public record UploadFlushes(NodeIdentity identity, TopicLookup topics, BrokerFan
         }
         var reports = new HashMap<LogRef, FlushedLog>();
         // Use only the current leader's answer, because a deposed leader may report an outdated end offset.
-        polling.await(ask(leaders::containsValue, request.build()))
+        polling.await(ask(leaders::containsValue, request.build()), BrokerFanOut.Answers.none())
+                .given()
                 .forEach((broker, answer) -> answer.getLogsList().stream()
                         .filter(log -> broker.equals(leaders.get(log.getLog())))
                         .forEach(log -> reports.put(log.getLog(), log)));
