@@ -33,7 +33,7 @@ public final class DelayedTopic {
         return configs;
     }
 
-    /// Returns whether this is the internal topic. Below the feature level of queues, the name is an ordinary topic's.
+    /// Returns whether this is the internal topic.
     public static boolean is(String topic, MetadataImage image) {
         return topic.equals(InternalTopics.DELAYED);
     }

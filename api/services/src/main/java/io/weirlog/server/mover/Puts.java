@@ -75,7 +75,7 @@ public final class Puts {
         this.creation = creation;
     }
 
-    /// Throws or fails with a [ProblemException]. The caller has checked the feature level.
+    /// Throws or fails with a [ProblemException].
     public CompletableFuture<PutResponse> put(PutRequest request) {
         if (request.getRecordsCount() == 0) {
             throw ProblemException.invalid("`records` is empty");
