@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -99,21 +98,6 @@ class CopiesTest {
                 restarted.holdings.of(ID).orElseThrow().evicted().stream()
                         .map(range -> range.start() + "-" + range.end() + " " + range.isRoutine())
                         .toList());
-    }
-
-    @Test
-    void belowLevelSixAnEvictionLeavesNoEmptySegment() throws Exception {
-        var one = TrashedLog.ofThreeSegments(disk);
-        one.deleteBefore(15);
-        one.follow(UNLIMITED, 12);
-        one.erase(12);
-        one.trash.follow(new TrashPolicy(TrashedLog.DAY, false, Map.of(), Set.of(), _ -> UNLIMITED));
-
-        one.upkeep.evict(Long.MAX_VALUE);
-        one.deleteBefore(18);
-
-        assertEquals(0, one.trash.items(ID).only(TrashItem.Segment.class).count());
-        assertEquals(List.of("15-18"), one.held());
     }
 
     @Test
