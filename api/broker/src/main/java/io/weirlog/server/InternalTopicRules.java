@@ -74,8 +74,8 @@ public final class InternalTopicRules {
                 : Optional.empty();
     }
 
-    /// The next change of the topic; empty if it needs none, or none is possible now.
-    public static Optional<MetadataCommand> nextChange(MetadataImage image, TopicImage topic, RequestId request) {
+    /// Returns the moves that bring any topic nearer to three replicas; empty if it needs none, or none is possible.
+    public static Optional<MetadataCommand> growth(MetadataImage image, TopicImage topic, RequestId request) {
         var moves = ReassignmentPlan.growth(image.state(), topic, REPLICAS).stream()
                 .limit(MetadataLimits.MOVES_PER_COMMAND_MAX)
                 .map(move -> ReplicaMove.planned(
@@ -83,9 +83,17 @@ public final class InternalTopicRules {
                         topic.partitions().get(move.partition().partition()),
                         move.target()))
                 .toList();
-        if (!moves.isEmpty()) {
-            return Optional.of(new MetadataCommand.AlterReassignments(request, moves, true));
-        }
+        return moves.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new MetadataCommand.AlterReassignments(request, moves, true));
+    }
+
+    /// The next change of the topic; empty if it needs none, or none is possible now.
+    public static Optional<MetadataCommand> nextChange(MetadataImage image, TopicImage topic, RequestId request) {
+        return growth(image, topic, request).or(() -> configChange(topic, request));
+    }
+
+    private static Optional<MetadataCommand> configChange(TopicImage topic, RequestId request) {
         var missing = new TreeMap<>(compactionUpgrade(topic));
         if (minInSync(topic) < MIN_IN_SYNC && isFullyInSync(topic)) {
             missing.put(TopicConfigs.MIN_INSYNC_REPLICAS, Integer.toString(MIN_IN_SYNC));

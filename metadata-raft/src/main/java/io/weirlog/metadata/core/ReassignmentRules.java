@@ -1,5 +1,8 @@
 package io.weirlog.metadata.core;
 
+import io.weirlog.metadata.image.TopicImage;
+import java.util.ArrayList;
+import java.util.TreeMap;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.command.ElectionReason;
 import io.weirlog.metadata.command.MetadataCommand.AlterReassignments;
@@ -81,10 +84,21 @@ final class ReassignmentRules {
                             .formatted(name, partition.reassignment().get().target()));
         }
         var change = new PartitionChange(state, topic.get(), ElectionReason.REASSIGNED, Losses.NONE);
-        List<MetadataEvent> events = change.of(partition, reassignment)
-                .<List<MetadataEvent>>map(List::of)
-                .orElseGet(List::of);
+        var events = new ArrayList<MetadataEvent>();
+        change.of(partition, reassignment).ifPresent(events::add);
+        int planned = partition.reassignment().map(Reassignment::target).orElse(original).size();
+        if (move.target().filter(target -> target.size() < planned).isPresent()) {
+            endOfGrowth(topic.get()).ifPresent(events::add);
+        }
         return CapacityRules.withinRoom(state, new Decision(events, reply));
+    }
+
+    /// An operator who takes a replica away has chosen the replication factor.
+    private static Optional<MetadataEvent> endOfGrowth(TopicImage topic) {
+        var configs = new TreeMap<>(topic.configs());
+        return configs.remove(TopicConfigs.REPLICAS_GROW) == null
+                ? Optional.empty()
+                : Optional.of(new MetadataEvent.TopicConfigsChanged(topic.id(), topic.name(), configs));
     }
 
     private static void checkTarget(

@@ -67,8 +67,12 @@ public final class TopicConfigs {
     /// lack that codec, so their leaders convert nothing. Only the metadata machine and restores set it.
     public static final String LEADERS_COMPRESS = "leaders.compress";
 
+    /// Marks a topic that was created without a replication factor, and got fewer than three replicas. The active
+    /// controller adds replicas as brokers join. The mark needs [Feature#ONE_SET_OF_DEFAULTS].
+    public static final String REPLICAS_GROW = "replicas.grow";
+
     /// The marks that a restored topic inherits. Users cannot set them, so validation must not see them.
-    static final List<String> MARKS = List.of(ONCE_COMPACTED, LEADERS_COMPRESS);
+    static final List<String> MARKS = List.of(ONCE_COMPACTED, LEADERS_COMPRESS, REPLICAS_GROW);
 
     static final String INHERITED_PREFIX = "topic.defaults.";
 
@@ -197,7 +201,8 @@ public final class TopicConfigs {
                     REMOTE_STORAGE_ENABLE,
                     new Flag(),
                     "false",
-                    "Whether records are copied to the archive. A compacted topic also stays whole on the disks.",
+                    "Whether records are copied to the archive. A compacted topic also stays whole on the disks. In a"
+                            + " cluster with an archive, new topics get true.",
                     Feature.ARCHIVE.since()),
             new TopicConfigKey(
                     RETENTION_BYTES,

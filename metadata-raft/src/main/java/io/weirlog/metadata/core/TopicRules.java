@@ -1,5 +1,6 @@
 package io.weirlog.metadata.core;
 
+import java.util.TreeMap;
 import io.weirlog.metadata.command.MetadataCommand.CreatePartitions;
 import io.weirlog.metadata.command.MetadataCommand.CreateTopic;
 import io.weirlog.metadata.command.MetadataCommand.CreateTopics;
@@ -45,12 +46,15 @@ public final class TopicRules {
 
     static Decision create(MetadataState state, NewTopic topic) {
         var problems = new CommandProblems();
-        var partitions =
-                new NewPartitions(0, topic.partitions(), topic.replicationFactor(), topic.replicas(), topic.configs());
+        var checked = new TreeMap<>(topic.configs());
+        if (state.has(Feature.ONE_SET_OF_DEFAULTS)) {
+            checked.remove(TopicConfigs.REPLICAS_GROW);
+        }
+        var partitions = new NewPartitions(0, topic.partitions(), topic.replicationFactor(), topic.replicas(), checked);
         checkName(state, topic, problems);
         HistoryRules.checkNewTopic(state, topic.name(), problems);
         partitions.check(state, problems);
-        ConfigRules.check(state, topic.configs(), topic.replicationFactor(), problems);
+        ConfigRules.check(state, checked, topic.replicationFactor(), problems);
         ArchiveRules.checkConfigs(state, topic.name(), Map.of(), topic.configs(), problems);
         CapacityRules.checkPartitions(state, topic.name(), topic.partitions(), problems);
         return problems.refusal().orElseGet(() -> {

@@ -173,6 +173,18 @@ class SafeTopicsTest {
         assertEquals(Map.entry(cluster.state().index(), 39), growths.lastEntry());
     }
 
+    @Test
+    void aTopicGrowsUntilAnOperatorTakesAReplicaAway() {
+        var grows = Map.of("replicas.grow", "true");
+        begin(7, 1, grows);
+        moveTo(1, 2);
+        assertEquals(grows, cluster.topic().configs());
+        moveTo(1);
+        assertEquals(Map.of(), cluster.topic().configs());
+        cluster.rejection(new MetadataCommand.AlterTopicConfigs(
+                Commands.request(), new TopicRef.ByName("t"), grows, Set.of()));
+    }
+
     private static MetadataCommand raise() {
         return new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 7);
     }

@@ -1,5 +1,6 @@
 package io.weirlog.server.config;
 
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
 import io.weirlog.log.CleanerConfig;
@@ -59,6 +60,7 @@ public record NodeConfig(
     /// @param replicationFactor absent: 3, or as many as there are brokers
     /// @param configs explicit topic configs by name
     public record NewTopics(int partitions, OptionalInt replicationFactor, Map<String, String> configs) {
+
         private static final int REPLICATION_FACTOR_MAX = 3;
 
         public NewTopics {
@@ -75,6 +77,13 @@ public record NodeConfig(
 
         int replicationFactor(long brokers) {
             return replicationFactor.orElse(Math.clamp(brokers, 1, REPLICATION_FACTOR_MAX));
+        }
+
+        /// Returns whether a topic that is created now without a replication factor gets more replicas later.
+        public boolean grow(MetadataImage image) {
+            return replicationFactor.isEmpty()
+                    && replicationFactor(image) < REPLICATION_FACTOR_MAX
+                    && image.state().has(Feature.ONE_SET_OF_DEFAULTS);
         }
 
         /// Returns the configs that the metadata store for a new topic: its own, and these defaults.

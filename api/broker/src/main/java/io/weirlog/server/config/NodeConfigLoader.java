@@ -1,5 +1,6 @@
 package io.weirlog.server.config;
 
+import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.common.BrokerId;
 import io.weirlog.log.CleanerConfig;
 import io.weirlog.metadata.controller.LeaderBalancer;
@@ -54,6 +55,10 @@ public final class NodeConfigLoader {
             if (!chosen.contains(key.name())) {
                 key.defaultText().ifPresent(text -> put(settings, key.name(), text, new ConfigOrigin.Default()));
             }
+        }
+        if (settings.containsKey(ArchiveKeys.ARCHIVE_URL.name())) {
+            var key = TopicConfigs.inherited(TopicConfigs.REMOTE_STORAGE_ENABLE);
+            settings.putIfAbsent(key, new Setting(key, "true", new ConfigOrigin.Default()));
         }
         if (problems.isEmpty()) {
             OpenAddresses.apply(settings, chosen).ifPresent(problems::add);

@@ -45,7 +45,7 @@ public final class TopicKeys {
             "default.replication.factor",
             ConfigTypes.integer(1, MetadataLimits.REPLICAS_PER_PARTITION_MAX),
             "The number of replicas of a new topic's partitions, unless the request names another. The default is 3,"
-                    + " or the number of brokers if that is lower."));
+                    + " or the number of brokers if that is lower. Such a topic then grows to 3 as brokers join."));
 
     private TopicKeys() {}
 }

@@ -1,5 +1,7 @@
 package io.weirlog.server.controller;
 
+import io.weirlog.metadata.core.TopicConfigs;
+import java.util.Map;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.Submission;
@@ -17,10 +19,14 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Proposes the changes of [InternalTopicRules] while this node is the active controller. Each check starts from the
-/// metadata, so a proposal that is lost or refused is simply made again.
+/// Proposes the changes of [InternalTopicRules] while this node is the active controller, and adds replicas to the
+/// topics with [TopicConfigs#REPLICAS_GROW]. Each check starts from the metadata, so a proposal that is lost or
+/// refused is simply made again.
 public final class InternalTopicMaintenance implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(InternalTopicMaintenance.class);
+
+    /// Bounds the proposals of one check, so that a broker which joins many topics does not crowd out other commands.
+    private static final int GROWTHS_MAX = 100;
 
     private final Supplier<QuorumRole> role;
     private final Submitter quorum;
@@ -43,6 +49,12 @@ public final class InternalTopicMaintenance implements AutoCloseable {
                 InternalTopicRules.nextChange(image, topic, Uuids.newRequestId())
                         .ifPresent(command -> propose(topic.name(), command));
             }
+            image.topics().stream()
+                    .filter(topic -> topic.configs().containsKey(TopicConfigs.REPLICAS_GROW))
+                    .flatMap(topic -> InternalTopicRules.growth(image, topic, Uuids.newRequestId()).stream()
+                            .map(command -> Map.entry(topic.name(), command)))
+                    .limit(GROWTHS_MAX)
+                    .forEach(growth -> propose(growth.getKey(), growth.getValue()));
         }
     }
 

@@ -35,6 +35,14 @@ final class ArchiveFlushCommand extends ClientCommand {
                 throw new CommandFailed("the checkpoint may lack the last records of "
                         + Quantities.count(result.getUnflushedCount(), "partition"));
             }
+            if (topic.isEmpty() && result.getUnarchivedCount() > 0) {
+                var gap = "the backup has no records of " + Quantities.count(result.getUnarchivedCount(), "topic")
+                        + ": run `weirlog topic alter NAME -c remote.storage.enable=true`";
+                if (result.getTopicCount() == 0) {
+                    throw new CommandFailed("no topic is archived, so " + gap);
+                }
+                streams().report(gap);
+            }
             var time = ProtoTimes.instant(result.getCheckpointTime()).toString();
             print(() -> "flushed " + topic.orElse("all archived topics") + " into the checkpoint of " + time, () -> {
                 var json = Json.object("checkpoint_time", time);

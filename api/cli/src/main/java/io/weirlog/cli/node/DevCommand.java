@@ -82,7 +82,7 @@ public final class DevCommand extends NodeCommand {
             paramLabel = "URL",
             arity = "0..1",
             fallbackValue = "",
-            description = "Use this directory or bucket as the archive. Topics that have remote.storage.enable=true"
+            description = "Use this directory or bucket as the archive. New topics"
                     + " are archived every five seconds. The default is the directory weirlog-archive beside"
                     + " the data directory.")
     private Optional<String> archive = Optional.empty();

@@ -128,12 +128,7 @@ record PlanReview(ClusterPlan before, ClusterPlan after) {
                     + " docs/guides/setup.md describes");
         }
         fewControllers().ifPresent(warnings::add);
-        var backsUp = after.settings().get(BACKUP_DEFAULT);
-        if (after.settings().containsKey(ARCHIVE)) {
-            if (backsUp == null) {
-                warnings.add("new topics get no backup in the archive: add -c " + BACKUP_DEFAULT + "=true");
-            }
-        } else if (Boolean.parseBoolean(backsUp)) {
+        if (!after.settings().containsKey(ARCHIVE) && Boolean.parseBoolean(after.settings().get(BACKUP_DEFAULT))) {
             warnings.add("no topic can be created, because " + BACKUP_DEFAULT + " needs an archive: add --archive");
         }
         return warnings;

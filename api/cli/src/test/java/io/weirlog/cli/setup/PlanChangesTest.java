@@ -103,7 +103,6 @@ class PlanChangesTest extends SetupBase {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             n1=a,n2=b,n3=c                                    | n1 is one node in the rack 'a,n2=b,n3=c'
             log_1=a                                           | log_1 is no valid host name
-            n1=a --archive /mnt/archive                       | new topics get no backup
             n1=a -c topic.defaults.remote.storage.enable=true | no topic can be created
             n1=a --days 826                                   | macOS and iOS refuse
             """)

@@ -92,15 +92,18 @@ public final class CreateTopicsHandler extends BrokerHandler<CreateTopicsRequest
                 : replicas.getFirst().getBrokerIdsCount();
         var wanted = new HashMap<String, @Nullable String>();
         topic.configs().forEach(config -> wanted.put(config.name(), config.value()));
-        var request = CreateTopicRequest.newBuilder()
+        var builder = CreateTopicRequest.newBuilder()
                 .setName(topic.name())
                 .setPartitions(topic.numPartitions() == BROKER_DEFAULT ? partitions : topic.numPartitions())
-                .setReplicationFactor(topic.replicationFactor() == BROKER_DEFAULT ? factor : topic.replicationFactor())
                 .addAllReplicas(replicas)
                 .putAllConfigs(KafkaTopicConfigs.toSet(wanted))
                 .setLenientConfigs(true)
-                .setValidateOnly(validateOnly)
-                .build();
+                .setValidateOnly(validateOnly);
+        if (topic.replicationFactor() != BROKER_DEFAULT) {
+            factor = topic.replicationFactor();
+            builder.setReplicationFactor(factor);
+        }
+        var request = builder.build();
         var created = calls.ask(service -> service.createTopic(request)).getTopic();
         var result = ResponseEntries.createdTopic().setName(topic.name()).setErrorMessage(null);
         if (!created.getTopicId().isEmpty()) {
@@ -108,13 +111,12 @@ public final class CreateTopicsHandler extends BrokerHandler<CreateTopicsRequest
                     ClusterView.uuid(TopicId.fromBytes(created.getTopicId().toByteArray())));
         }
         return result.setNumPartitions(request.getPartitions())
-                .setReplicationFactor((short) request.getReplicationFactor())
-                .setConfigs(configs(request));
+                .setReplicationFactor((short) factor)
+                .setConfigs(configs(request, factor));
     }
 
-    private List<CreatableTopicConfigs> configs(CreateTopicRequest request) {
+    private List<CreatableTopicConfigs> configs(CreateTopicRequest request, int replicas) {
         var image = topics.image();
-        int replicas = request.getReplicationFactor();
         var stored = broker.config().newTopics().stored(request.getConfigsMap());
         var shown = SafeDefaults.shown(image.state(), request.getName(), stored, replicas);
         return KafkaTopicConfigs.describe(shown).stream()

@@ -81,6 +81,12 @@ public record ArchiveFlush(BackupContext context, UploadFlushes flushes) {
                 .orElse(WITHOUT_DEADLINE);
     }
 
+    private int unarchivedCount() {
+        return Math.toIntExact(context.image().topics().stream()
+                .filter(topic -> !InternalTopics.isInternal(topic.name()) && ArchiveReporter.lacksBackup(topic))
+                .count());
+    }
+
     /// @param first the checkpoint before the uploads
     public FlushArchiveResponse checkpoint(
             List<TopicImage> topics, Optional<Checkpoint> first, List<UnflushedPartition> uploads, Context call)
@@ -102,6 +108,8 @@ public record ArchiveFlush(BackupContext context, UploadFlushes flushes) {
                 .setCheckpointTime(ProtoTimes.timestamp(written.key().time()))
                 .addAllPartitions(unflushed.stream().limit(NAMED_MAX).toList())
                 .setUnflushedCount(unflushed.size())
+.setTopicCount(topics.size())
+.setUnarchivedCount(unarchivedCount())
                 .setMissingDelayedJobs(topics.stream()
                         .filter(_ -> delays.getStepsCount() == 0)
                         .mapToLong(topic ->

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /// Reports defaults that make a replicated cluster less safe than it looks. They may be intended, so they are notices.
 public final class LayoutNotices {
-    static final String MORE_COPIES = ". With three brokers, run `weirlog topic alter NAME --replication-factor 3`";
+    static final String MORE_COPIES = ". Run `weirlog topic alter NAME --replication-factor 3`";
 
     private LayoutNotices() {}
 
@@ -44,6 +44,14 @@ public final class LayoutNotices {
         if (!topics.isEmpty()) {
             notices.add("these topics have min.insync.replicas=1, so acks=all can mean one copy: "
                     + FindingTexts.names(topics) + ". Run `weirlog topic alter NAME -c min.insync.replicas=2`");
+        }
+        var single = image.topics().stream()
+                .filter(topic -> !InternalTopics.isInternal(topic.name()) && topic.replicationFactor() == 1)
+                .map(TopicImage::name)
+                .filter(seesTopic)
+                .toList();
+        if (!single.isEmpty() && image.brokers().size() >= 3) {
+            notices.add("these topics have one copy: " + FindingTexts.names(single) + MORE_COPIES);
         }
         var brokers = image.brokers().stream()
                 .filter(broker -> broker.rack().isEmpty())

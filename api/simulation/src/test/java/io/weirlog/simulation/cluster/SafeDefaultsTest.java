@@ -1,5 +1,18 @@
 package io.weirlog.simulation.cluster;
 
+import io.weirlog.log.fault.FaultyStore;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.weirlog.v1.UpgradeClusterRequest;
+import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.client.NewTopic;
+import java.util.OptionalInt;
+import java.util.Optional;
+import java.time.Duration;
+import io.grpc.StatusRuntimeException;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -43,6 +56,144 @@ class SafeDefaultsTest {
 
             client.trash().empty("slip");
             await(() -> !node.values("slip", 0).contains("v0"));
+        }
+    }
+
+    @Test
+    void twoStoppedNodesAndALostThirdLoseNoAcknowledgedRecord() {
+        try (var cluster = new VirtualCluster(4, 1).startAll()) {
+            var node = cluster.node(1);
+            node.createOn("t", 4, 3, 2);
+            node.write("t", 0, 0, 100);
+            cluster.stop(2);
+            node.write("t", 0, 100, 200);
+            cluster.stop(3);
+            node.awaitInSync("t", 1);
+            await(() -> assertThrows(StatusRuntimeException.class, () -> node.append("t", 0, "alone"))
+                    .toString()
+                    .contains("min.insync.replicas is 2"));
+
+            cluster.kill(4);
+            cluster.wipe(4);
+            cluster.start(2, 3, 4);
+
+            node.awaitInSync("t", 3);
+            assertEquals(numbers(200), node.values("t", 0));
+        }
+    }
+
+    private static List<String> numbers(int count) {
+        return IntStream.range(0, count).mapToObj(Integer::toString).toList();
+    }
+
+    @Test
+    void aTopicWithoutAReplicationFactorGrowsAsBrokersJoin() {
+        try (var cluster = new VirtualCluster(3, 1)) {
+            cluster.start(1);
+            var node = cluster.node(1);
+            node.createTopic("grown", 2, Map.of());
+            node.create("single", 1);
+            node.write("grown", 0, 0, 10);
+
+            cluster.start(2);
+            node.awaitInSync("grown", 2);
+            assertEquals("1", config(node, "grown", "min.insync.replicas"));
+            cluster.start(3);
+            node.awaitInSync("grown", 3);
+
+            assertEquals("2", config(node, "grown", "min.insync.replicas"));
+            assertEquals(numbers(10), node.values("grown", 0));
+            var notices = node.client().admin().health().notices().toString();
+            assertTrue(notices.contains("these topics have one copy: single."), notices);
+        }
+    }
+
+    private static String config(VirtualNode node, String topic, String key) {
+        return node.describe(topic).getConfigsList().stream()
+                .filter(config -> config.getKey().equals(key))
+                .findFirst()
+                .orElseThrow()
+                .getValue();
+    }
+
+    @Test
+    void onlyTopicsThatAreCreatedWithAnArchiveAreArchived() {
+        try (var cluster = new VirtualCluster(1, 1).startAll()) {
+            cluster.node(1).createTopic("old", 1, Map.of());
+            cluster.withArchive(new FaultyStore()).restart(1);
+            var node = cluster.node(1);
+            node.client().admin().createTopic(NewTopic.named("new"));
+            node.createTopic("declined", 1, Map.of("remote.storage.enable", "false"));
+            node.write("new", 0, 0, 10);
+
+            var flushed = node.client().backups().flush(Optional.empty(), Duration.ofMinutes(1));
+
+            assertEquals(List.of(1, 2), List.of(flushed.getTopicCount(), flushed.getUnarchivedCount()));
+            var head = node.image().topic("new").orElseThrow().archiveHead(0);
+            assertEquals(10, head.orElseThrow().end().value());
+        }
+    }
+
+    @Test
+    void theRaiseNamesWhatStaysUnsafeAndWaitsForMissingReplicas() {
+        try (var cluster = new VirtualCluster(3, 1).withFeatureLevel(6)) {
+            cluster.start(1);
+            var node = cluster.node(1);
+            var admin = node.client().admin();
+            node.createTopic("early", 1, Map.of());
+            cluster.start(2, 3);
+            node.createOn("t", 1, 2, 3);
+            node.createTopic("weak", 1, Map.of("min.insync.replicas", "1"));
+            node.client().settings().set(Map.of("topic.defaults.max.message.bytes", "10"));
+            assertTrue(admin.health().notices().toString().contains("works at feature level 6"));
+            cluster.stop(2);
+            cluster.stop(3);
+            node.awaitInSync("t", 1);
+
+            var check = admin.checkUpgrade(OptionalInt.empty());
+            assertLinesMatch(
+                    List.of(
+                            "min.insync.replicas rises to 2 for these topics: t",
+                            "these topics keep min.insync.replicas=1, .*: weak\\..*",
+                            "these topics still have one copy: early\\..*",
+                            "these topics still have no backup: early, t, weak\\..*",
+                            "the trash .* deleted topics and records for .*"),
+                    check.notes());
+            assertLinesMatch(List.of("partition t-0 has 1 of the 2 in-sync replicas .*"), check.refusals());
+            var refusal = assertThrows(WeirlogException.class, () -> admin.upgradeCluster(OptionalInt.empty(), false));
+            assertTrue(refusal.toString().contains(check.refusals().getFirst()), refusal::toString);
+            node.write("t", 0, 0, 1);
+
+            cluster.start(2, 3);
+            node.awaitInSync("t", 3);
+            assertEquals(7, admin.upgradeCluster(OptionalInt.empty(), false).level());
+
+            node.write("t", 0, 1, 2);
+            assertEquals("2", config(node, "t", "min.insync.replicas"));
+            assertFalse(admin.health().notices().toString().contains("feature level"));
+            cluster.runFor(Duration.ofSeconds(30));
+            assertEquals(1, node.describe("early").getPartitions(0).getReplicasCount());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 4, 50})
+    void aPowerCutDuringTheRaiseLosesNothing(int afterMillis) {
+        try (var cluster = new VirtualCluster(3, 3).withFeatureLevel(6).startAll()) {
+            cluster.node(1).createTopic("t", 1, Map.of());
+            cluster.node(1).write("t", 0, 0, 10);
+
+            var _ = ClusterServiceGrpc.newFutureStub(cluster.node(1).channel)
+                    .upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
+            cluster.runFor(Duration.ofMillis(afterMillis));
+            IntStream.rangeClosed(1, 3).forEach(cluster::crash);
+            cluster.start(1, 2, 3);
+
+            var node = cluster.node(1);
+            node.awaitInSync("t", 3);
+            assertEquals(numbers(10), node.values("t", 0));
+            assertEquals(7, node.client().admin().upgradeCluster(OptionalInt.empty(), false).level());
+            assertEquals("2", config(node, "t", "min.insync.replicas"));
         }
     }
 

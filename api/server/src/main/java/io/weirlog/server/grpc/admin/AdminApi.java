@@ -219,7 +219,7 @@ public final class AdminApi {
             RequestId requestId, CreateTopicRequest request, RequestedConfigs configs) {
         var replicas = TopicChanges.replicas(request.getReplicasList());
         int usualFactor = replicas.isEmpty()
-                ? newTopics.get().replicationFactor(topics.image())
+                ? configs.defaultReplicationFactor()
                 : replicas.getFirst().size();
         int factor = request.hasReplicationFactor() ? request.getReplicationFactor() : usualFactor;
         int partitions = replicas.isEmpty() ? newTopics.get().partitions() : replicas.size();

@@ -107,7 +107,16 @@ final class RequestedConfigs {
 
     /// The configs to store for a new topic, with this node's defaults.
     Map<String, String> ofNewTopic(CreateTopicRequest request) {
-        return defaults.stored(request.getConfigsMap());
+        var configs = new HashMap<>(defaults.stored(request.getConfigsMap()));
+        if (!request.hasReplicationFactor() && request.getReplicasCount() == 0 && defaults.grow(image)) {
+            configs.put(TopicConfigs.REPLICAS_GROW, "true");
+        }
+        return configs;
+    }
+
+    /// Returns the replication factor of a topic whose request names none.
+    int defaultReplicationFactor() {
+        return defaults.replicationFactor(image);
     }
 
     /// A deleted config gets the value that a new topic would have. The built-in default may be less safe.
