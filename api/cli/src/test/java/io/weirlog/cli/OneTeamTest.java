@@ -20,7 +20,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Types the recipe "One team" of `docs/guides/security.md` on a node with the safe defaults, and does a team's work.
+/// Types the recipe "One team" of `docs/guides/security.md` on one node, and does a team's work.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
 class OneTeamTest {

@@ -46,7 +46,7 @@ public final class Schemas {
         return register(request.build()).getVersion();
     }
 
-    /// Like the method above, but can also normalize or import, and returns the warnings of the stricter rules.
+    /// Like the method above, but can also normalize or import, and returns the warnings.
     public RegisterSchemaResponse register(RegisterSchemaRequest request) {
         return calls.call(SchemaServiceGrpc.getRegisterSchemaMethod(), request, timeout);
     }

@@ -6,8 +6,7 @@ import java.util.List;
 /// A topic with its partitions and configs.
 ///
 /// @param partitions in order, from 0
-/// @param configs empty if a rule denies the caller `DESCRIBE_CONFIGS` on the topic, or with
-///     `auth.topic.configs.strict` none allows it
+/// @param configs empty unless the caller has `DESCRIBE_CONFIGS` on the topic
 public record TopicDescription(
         String name, TopicId id, List<PartitionDescription> partitions, List<TopicConfig> configs) {
     public TopicDescription {

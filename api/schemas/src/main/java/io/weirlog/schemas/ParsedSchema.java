@@ -60,10 +60,6 @@ public interface ParsedSchema {
     /// @throws SchemaException if the comparison exceeds [SchemaLimits#COMPARISON_STEPS_MAX]
     List<Incompatibility> obstaclesToReading(ParsedSchema writer) throws SchemaException;
 
-    /// As [#obstaclesToReading], without the rules that Confluent's registry lacks. An empty list proves nothing about
-    /// the records.
-    List<Incompatibility> basicObstaclesToReading(ParsedSchema writer) throws SchemaException;
-
     /// Returns a record as JSON on one line. Time and memory are proportional to the payload and to `charsMax`.
     ///
     /// @param payload the bytes after the schema's id; its position stays

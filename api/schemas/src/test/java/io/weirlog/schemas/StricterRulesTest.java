@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Which changes only warn, and which are refused in every cluster. Single quotes stand for double ones.
+/// The changes that Confluent's registry allows, and Weirlog refuses. Single quotes stand for double ones.
 class StricterRulesTest {
     private static final String PROTO3 = "syntax = 'proto3'; ";
 
@@ -29,69 +29,50 @@ class StricterRulesTest {
         return obstacles.stream().map(Incompatibility::rule).distinct().collect(Collectors.joining(" "));
     }
 
-    private static void warns(SchemaFormat format, String rule, String writer, String reader) throws SchemaException {
+    private static void refuses(SchemaFormat format, String rule, String writer, String reader) throws SchemaException {
         assertEquals(rule, rules(parse(format, reader).obstaclesToReading(parse(format, writer))), reader);
-        refuses(format, "", writer, reader);
     }
 
-    private static void refuses(SchemaFormat format, String rule, String writer, String reader) throws SchemaException {
-        assertEquals(rule, rules(parse(format, reader).basicObstaclesToReading(parse(format, writer))), reader);
-    }
 
     @Test
     void protobuf() throws SchemaException {
-        warns(PROTOBUF, "MESSAGE_MOVED", "message A {} message B {}", "message A {} message New {} message B {}");
+        refuses(PROTOBUF, "MESSAGE_MOVED", "message A {} message B {}", "message A {} message New {} message B {}");
         var price = PROTO3 + "import '%s'; message A { %s.Money price = 1; }";
-        warns(PROTOBUF, "FIELD_TYPE_CHANGED", price.formatted("old", "v1"), price.formatted("new", "v2"));
-        refuses(PROTOBUF, "FIELD_TYPE_CHANGED", price.formatted("old", "v1"), price.formatted("broken", "v3"));
+        refuses(PROTOBUF, "FIELD_TYPE_CHANGED", price.formatted("old", "v1"), price.formatted("new", "v2"));
 
         var field = "message A { %s a = 1; } message B {} enum E { X = 0; } enum F { Y = 0; }";
-        warns(PROTOBUF, "FIELD_TYPE_CHANGED", field.formatted("optional bytes"), field.formatted("optional string"));
-        warns(PROTOBUF, "FIELD_TYPE_CHANGED", field.formatted("optional E"), field.formatted("optional F"));
-        refuses(PROTOBUF, "FIELD_TYPE_CHANGED", field.formatted("optional A"), field.formatted("optional B"));
-        warns(PROTOBUF, "FIELD_NO_LONGER_REPEATED", field.formatted("repeated B"), field.formatted("optional B"));
-        refuses(PROTOBUF, "FIELD_NO_LONGER_REPEATED", field.formatted("repeated E"), field.formatted("optional E"));
-        warns(PROTOBUF, "REQUIRED_FIELD_ADDED", field.formatted("optional string"), field.formatted("required string"));
-        refuses(PROTOBUF, "REQUIRED_FIELD_ADDED", field.formatted("optional bool"), field.formatted("required bool"));
+        refuses(PROTOBUF, "FIELD_TYPE_CHANGED", field.formatted("optional bytes"), field.formatted("optional string"));
+        refuses(PROTOBUF, "FIELD_TYPE_CHANGED", field.formatted("optional E"), field.formatted("optional F"));
+        refuses(PROTOBUF, "FIELD_NO_LONGER_REPEATED", field.formatted("repeated B"), field.formatted("optional B"));
+        refuses(PROTOBUF, "REQUIRED_FIELD_ADDED", field.formatted("optional string"), field.formatted("required string"));
     }
 
-    @Test
-    void manyWarningsHideNoRefusal() throws SchemaException {
-        var many = IntStream.range(0, 30).mapToObj(i -> "message M" + i + " {}").collect(Collectors.joining());
-        refuses(PROTOBUF, "MESSAGE_REMOVED", many + "message Last {}", "message First {}" + many);
-    }
 
     @Test
     void json() throws SchemaException {
         var closed = "{'type':'object','additionalProperties':false,'properties':{%s}%s}";
         var cat = closed.formatted("'kind':{'const':'cat','default':'cat'}%s", "");
         var pets = "{'oneOf':[" + cat + "," + closed.formatted("'kind':{'const':'dog','default':'dog'}", "") + "]}";
-        warns(JSON, "BRANCHES_OVERLAP", pets.formatted(""), pets.formatted(",'lives':{'type':'integer'}"));
-        refuses(JSON, "BRANCH_MISSING", pets.formatted(",'lives':{'type':'integer'}"), pets.formatted(""));
+        refuses(JSON, "BRANCHES_OVERLAP", pets.formatted(""), pets.formatted(",'lives':{'type':'integer'}"));
 
         var empty = closed.formatted("", "");
-        warns(JSON, "REQUIRED_ADDED", empty, closed.formatted("'a':{'default':1}", ",'required':['a']"));
-        refuses(JSON, "REQUIRED_ADDED", empty, closed.formatted("'a':{}", ",'required':['a']"));
-        warns(JSON, "FORMAT_CHANGED", "{'type':'string'}", "{'type':'string','format':'date'}");
-        refuses(JSON, "PATTERN_CHANGED", "{'type':'string'}", "{'type':'string','format':'date','pattern':'a'}");
-        warns(JSON, "NOT_JUDGED", "{}", "{'if':{'minimum':1},'then':{'maximum':2},'contains':{'type':'null'}}");
-        warns(JSON, "PROPERTY_NAMES_NARROWED", "{}", "{'propertyNames':{'maxLength':3}}");
+        refuses(JSON, "REQUIRED_ADDED", empty, closed.formatted("'a':{'default':1}", ",'required':['a']"));
+        refuses(JSON, "FORMAT_CHANGED", "{'type':'string'}", "{'type':'string','format':'date'}");
+        refuses(JSON, "NOT_JUDGED", "{}", "{'if':{'minimum':1},'then':{'maximum':2},'contains':{'type':'null'}}");
+        refuses(JSON, "PROPERTY_NAMES_NARROWED", "{}", "{'propertyNames':{'maxLength':3}}");
     }
 
     @Test
     void avro() throws SchemaException {
         var symbols = "['null',{'type':'enum','name':'%s','symbols':['A']}]";
-        warns(AVRO, "MISSING_UNION_BRANCH", symbols.formatted("a.E"), symbols.formatted("b.E"));
-        refuses(AVRO, "MISSING_UNION_BRANCH", symbols.formatted("a.E"), symbols.formatted("a.F"));
+        refuses(AVRO, "MISSING_UNION_BRANCH", symbols.formatted("a.E"), symbols.formatted("b.E"));
 
         var record = "{'type':'record','name':'%s','fields':[%s]}";
         var empty = record.formatted("R", "");
-        warns(AVRO, "FIELD_WITHOUT_DEFAULT", empty, record.formatted("R", "{'name':'a','type':'int','default':null}"));
-        refuses(AVRO, "FIELD_WITHOUT_DEFAULT", empty, record.formatted("R", "{'name':'a','type':'int'}"));
+        refuses(AVRO, "FIELD_WITHOUT_DEFAULT", empty, record.formatted("R", "{'name':'a','type':'int','default':null}"));
 
         var list = record.formatted("a.R", "{'name':'next','type':['null','a.R']},{'name':'n','type':'long'}");
         var narrow = list.replace("long", "int");
-        warns(AVRO, "TYPE_MISMATCH", list, "[" + narrow + "," + list.replace("a.R", "b.R") + "]");
-        refuses(AVRO, "TYPE_MISMATCH", list, "[" + narrow + "," + narrow.replace("a.R", "b.R") + "]");
+        refuses(AVRO, "TYPE_MISMATCH", list, "[" + narrow + "," + list.replace("a.R", "b.R") + "]");
     }
 }

@@ -153,7 +153,7 @@ final class SimGroups implements Activity {
                     world.count("offset of an added partition told");
                     ClusterOracle.check(
                             offset.isPresent(),
-                            "safe defaults: %s has no offset in the added p%s",
+                            "groups: %s has no offset in the added p%s",
                             name,
                             id.partition());
                 }

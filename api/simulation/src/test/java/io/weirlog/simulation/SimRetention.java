@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /// Writes a topic with retention ([Variation#RETENTION]), whose records have real or wrong timestamps.
 ///
 /// A replica may delete an acknowledged record only if it is older than `retention.ms`, or if `retention.bytes` follow.
-/// With the safe defaults its age also counts from its write. At rest each replica has deleted what is due.
+/// Its age also counts from its write. At rest each replica has deleted what is due.
 final class SimRetention implements Activity {
     private static final long LOOK_MICROS = 100_000;
     private static final long DEFAULT_MILLIS = Duration.ofDays(7).toMillis();

@@ -38,17 +38,9 @@ final class ChaosRun {
     Evidence run(Duration duration, Path results, List<String> skipped) throws Exception {
         try (var loads = Loads.start(stage.start(), results, this::now);
                 var watch = new Watch(stage, this::now)) {
-            say(schedule.nodes() + " nodes and all workloads run, with the defaults " + schedule.defaults());
+            say(schedule.nodes() + " nodes and all workloads run");
             watch.sampleResources();
             long endMillis = now() + duration.toMillis();
-            if (schedule.defaults() == Schedule.Defaults.SWITCHED) {
-                Patience.ensure(
-                        "the cluster has the safe defaults",
-                        () -> stage.operator().settings().set(Map.of("cluster.defaults", "safe")));
-            }
-            if (schedule.defaults() != Schedule.Defaults.COMPATIBLE) {
-                loads.noteSafeDefaults();
-            }
             var healed = true;
             for (var number = 1; healed && (number == 1 || now() < endMillis); number++) {
                 var step = schedule.next();

@@ -39,21 +39,11 @@ final class Schedule {
         }
     }
 
-    /// The cluster's `cluster.defaults`.
-    enum Defaults {
-        /// As the bundles have them.
-        SAFE,
-        /// Compatible until the workloads run, and then safe.
-        SWITCHED,
-        COMPATIBLE
-    }
-
     private final SplittableRandom random;
     private final Set<Kind> allowed;
     private final Deque<Fault> faults = new ArrayDeque<>();
     private final Deque<Operation> operations = new ArrayDeque<>();
     private final int nodes;
-    private final Defaults defaults;
     private final Step upgrade;
     private boolean upgradesNext;
 
@@ -62,9 +52,6 @@ final class Schedule {
     Schedule(long seed, Set<Kind> allowed, OptionalInt nodes) {
         this.random = new SplittableRandom(seed);
         this.allowed = allowed;
-        var choice = new SplittableRandom(seed).split();
-        this.defaults =
-                choice.nextBoolean() ? Defaults.SAFE : choice.nextBoolean() ? Defaults.SWITCHED : Defaults.COMPATIBLE;
         this.nodes = nodes.orElse(random.nextInt(3, 5));
         var mild = Stream.of(Fault.values()).filter(Fault::suitsRelease).toList();
         this.upgrade = step(mild.get(random.nextInt(mild.size())), Optional.of(Operation.UPGRADE));
@@ -76,9 +63,6 @@ final class Schedule {
         return nodes;
     }
 
-    Defaults defaults() {
-        return defaults;
-    }
 
     boolean upgradesNext() {
         return upgradesNext;

@@ -98,11 +98,11 @@ final class FullCluster implements AutoCloseable {
         return prefix;
     }
 
-    /// Starts the three controllers, and switches the safe defaults on.
+    /// Starts the three controllers.
     void start() throws InterruptedException {
         servers.startAll();
         administer();
-        command("config set cluster.defaults=safe cluster.name=full");
+        command("config set cluster.name=full");
     }
 
     /// Stores the user, its rights and quotas, and the cluster's settings.

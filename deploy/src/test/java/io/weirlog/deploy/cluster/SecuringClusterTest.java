@@ -118,7 +118,6 @@ class SecuringClusterTest {
         assertEquals(Set.of(), missingRights("bank"));
 
         restartAll("on", "on");
-        weirlog("config", "set", "cluster.defaults=compatible");
         awaitHealth(now -> now.problems().isEmpty() && now.notices().isEmpty());
         orders.finish();
         payments.finish();

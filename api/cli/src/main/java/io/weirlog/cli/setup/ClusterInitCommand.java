@@ -25,8 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "init",
         description = {
-            "Write a bundle for each node of a cluster: a private file that sets the node up with TLS,"
-                    + " logins and the safe defaults.",
+            "Write a bundle for each node of a cluster: a private file that sets the node up with TLS and logins.",
             "The output folder stores all arguments for later runs. Run the command again to add nodes,"
                     + " change configuration keys or renew the certificates. The command prints each value that it"
                     + " changes, and never replaces a token or a node's private key. Only --rebuild contacts nodes."

@@ -14,7 +14,7 @@ import java.util.Map;
 
 /// The cluster of `docs/guides/setup.md` for nodes in this process: `cluster init` and `cluster unpack` write each
 /// node's
-/// configuration, with TLS, logins, the safe defaults, and an archive for every topic. The nodes have equal ports on
+/// configuration, with TLS, logins, and an archive for every topic. The nodes have equal ports on
 /// loopback addresses of their own.
 final class Bundles {
     /// A busy machine must not add faults, and the test's disk needs no ballast. A stopped broker is noticed by its

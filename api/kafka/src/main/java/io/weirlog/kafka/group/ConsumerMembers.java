@@ -71,7 +71,7 @@ public final class ConsumerMembers {
                 + PARTITION_BYTES * member.held().size());
     }
 
-    /// Returns the heartbeat interval at rest for the safe defaults. It grows with the number of members at this
+    /// Returns the heartbeat interval at rest. It grows with the number of members at this
     /// broker, so that their heartbeats keep a fixed rate until they reach the usual interval.
     long briskHeartbeatMillis() {
         return Math.max(BRISK_MILLIS_MIN, members.size() * BRISK_MILLIS_PER_MEMBER);

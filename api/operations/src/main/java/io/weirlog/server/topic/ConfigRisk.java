@@ -78,7 +78,7 @@ record ConfigRisk(
         }
         if (overdue > 0) {
             warnings.add("retention will delete " + share(overdue, total) + " later, "
-                    + (after.graceMillis() > 0 ? "after the grace of the safe defaults or " : "")
+                    + (after.graceMillis() > 0 ? "after its grace or " : "")
                     + "with the younger records of the same segment" + limits());
         }
         if (archived > 0) {

@@ -70,10 +70,6 @@ public final class AvroSchema implements ParsedSchema {
         return new Resolution(types, ((AvroSchema) writer).types).obstacles();
     }
 
-    @Override
-    public List<Incompatibility> basicObstaclesToReading(ParsedSchema writer) throws SchemaException {
-        return BasicResolution.reads(types, ((AvroSchema) writer).types) ? List.of() : obstaclesToReading(writer);
-    }
 
     @Override
     public String decode(ByteBuffer payload, int charsMax) throws SchemaException {

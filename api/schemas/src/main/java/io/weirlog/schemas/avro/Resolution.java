@@ -173,7 +173,7 @@ final class Resolution {
         }
     }
 
-    static boolean promotes(Schema reader, Schema writer) {
+    private static boolean promotes(Schema reader, Schema writer) {
         var type = reader.getType();
         return switch (writer.getType()) {
             case INT -> type == Schema.Type.LONG || type == Schema.Type.FLOAT || type == Schema.Type.DOUBLE;

@@ -32,7 +32,7 @@ final class ContainerRules {
                 others(writer, reader, null, additional, findings);
             }
             dependentSchemas(writer, reader, findings);
-            for (var names : inclusion.isStrict() ? reader.list("propertyNames") : List.<Node>of()) {
+            for (var names : reader.list("propertyNames")) {
                 var written = Written.ANYTHING.ofType(Types.STRING).and(writer.all("propertyNames"), work);
                 if (!inclusion.compare(written, names).isEmpty()) {
                     findings.add(
@@ -40,7 +40,7 @@ final class ContainerRules {
                             "the writer may allow names that the reader's propertyNames rejects");
                 }
             }
-            if (inclusion.isStrict() && reader.lists.containsKey("unevaluatedProperties")) {
+            if (  reader.lists.containsKey("unevaluatedProperties")) {
                 findings.notJudged("subschema with unevaluatedProperties");
             }
         }
@@ -52,9 +52,7 @@ final class ContainerRules {
     private void required(Written writer, Node reader, Findings findings) throws SchemaException {
         var present = writer.required();
         for (var name : reader.value("required")) {
-            var declared = reader.map("properties").get(name.asText());
-            boolean hasDefault = declared != null && (declared.hasDefault || declared.target().hasDefault);
-            if (!present.contains(name.asText()) && (inclusion.isStrict() || !hasDefault)) {
+            if (!present.contains(name.asText()) ) {
                 findings.add(
                         step(name.asText()),
                         "REQUIRED_ADDED",
@@ -210,12 +208,11 @@ final class ContainerRules {
                 && !equality.anyShares(writer.parts(), reader, "uniqueItems")) {
             findings.add("UNIQUE_ITEMS_ADDED", "the reader demands unique items, and the writer does not");
         }
-        if (inclusion.isStrict()
-                && reader.lists.containsKey("contains")
+        if (  reader.lists.containsKey("contains")
                 && !equality.anyShares(writer.parts(), reader, "contains", "minContains", "maxContains")) {
             findings.notJudged("contains");
         }
-        if (inclusion.isStrict() && reader.lists.containsKey("unevaluatedItems")) {
+        if (  reader.lists.containsKey("unevaluatedItems")) {
             findings.notJudged("subschema with unevaluatedItems");
         }
     }

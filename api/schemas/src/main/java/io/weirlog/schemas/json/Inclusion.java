@@ -27,23 +27,16 @@ final class Inclusion {
     private final ContainerRules containers = new ContainerRules(this, equality, work);
     private final LinkedHashSet<Goal> assumed = new LinkedHashSet<>();
     private final Map<Goal, Findings> failed = new HashMap<>();
-    private final boolean strict;
     private int depth;
 
-    private Inclusion(boolean strict) {
-        this.strict = strict;
-    }
+    private Inclusion() {}
 
-    /// @param strict false assumes whatever Confluent's registry does not check, so that the result is no proof
-    static List<Incompatibility> obstacles(Node writer, Node reader, boolean strict) throws SchemaException {
+    static List<Incompatibility> obstacles(Node writer, Node reader) throws SchemaException {
         var findings = new Findings();
-        findings.addAll("$", new Inclusion(strict).inside(List.of(writer), reader));
+        findings.addAll("$", new Inclusion().inside(List.of(writer), reader));
         return findings.list();
     }
 
-    boolean isStrict() {
-        return strict;
-    }
 
     /// Compares the subschemas of a whole document, a property or an item.
     Findings inside(List<Node> writer, Node reader) throws SchemaException {
@@ -98,7 +91,7 @@ final class Inclusion {
 
     private Findings keywords(Written writer, Node reader) throws SchemaException {
         var findings = new Findings();
-        ScalarRules.compare(writer, reader, strict, findings, work);
+        ScalarRules.compare(writer, reader, findings, work);
         containers.compare(writer.ofType(reader.types), reader, findings);
         for (var member : reader.list("allOf")) {
             findings.addAll("", compare(writer, member));
@@ -117,8 +110,7 @@ final class Inclusion {
                 }
             }
         }
-        if (strict
-                && reader.lists.containsKey("if")
+        if (reader.lists.containsKey("if")
                 && !equality.anyShares(writer.parts(), reader, "if", "then", "else")) {
             findings.notJudged("if, then and else");
         }
@@ -139,7 +131,7 @@ final class Inclusion {
         }
         for (int i = 0; i < candidates.size(); i++) {
             if (compare(atom, candidates.get(i)).isEmpty()) {
-                for (int other = 0; strict && keyword.equals("oneOf") && other < candidates.size(); other++) {
+                for (int other = 0; keyword.equals("oneOf") && other < candidates.size(); other++) {
                     if (other != i && !avoids(atom, candidates.get(other))) {
                         return new Findings()
                                 .add(

@@ -76,19 +76,10 @@ public final class JsonSchema implements ParsedSchema {
 
     @Override
     public List<Incompatibility> obstaclesToReading(ParsedSchema writer) throws SchemaException {
-        return obstacles(writer, true);
-    }
-
-    @Override
-    public List<Incompatibility> basicObstaclesToReading(ParsedSchema writer) throws SchemaException {
-        return obstacles(writer, false);
-    }
-
-    private List<Incompatibility> obstacles(ParsedSchema writer, boolean strict) throws SchemaException {
         if (!(writer instanceof JsonSchema other)) {
             throw new IllegalArgumentException("the writer is not a JSON Schema");
         }
-        return Inclusion.obstacles(other.root, root, strict);
+        return Inclusion.obstacles(other.root, root);
     }
 
     @Override

@@ -94,7 +94,6 @@ final class Linker {
             node.types = json.asBoolean() ? Types.ALL : 0;
             return node;
         }
-        node.hasDefault = json.has("default");
         var scope = enter(json, outer, place);
         // Up to draft 7, a `$ref` hides the keywords beside it. They must still be valid, and can be targets.
         boolean hidden = json.has("$ref") && !scope.draft().isAtLeast(Draft.V2019);

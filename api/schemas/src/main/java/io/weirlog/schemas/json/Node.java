@@ -44,8 +44,6 @@ final class Node {
     /// The types that remain after `allOf`, `anyOf`, `oneOf` and `enum`.
     int possibleTypes = Types.ALL;
 
-    /// Whether the subschema has the annotation `default`, with which a reader may fill in a missing property.
-    boolean hasDefault;
 
     /// The steps that one look at this node's keywords costs.
     int weight = 1;

@@ -78,7 +78,7 @@ final class ScalarRules {
 
     private ScalarRules() {}
 
-    static void compare(Written writer, Node reader, boolean strict, Findings findings, Comparison work)
+    static void compare(Written writer, Node reader,  Findings findings, Comparison work)
             throws SchemaException {
         int lost = writer.types() & ~reader.types;
         if (lost != 0) {
@@ -109,7 +109,7 @@ final class ScalarRules {
             multiple(common, reader, findings);
         }
         for (var keyword :
-                strict ? List.of("pattern", "format", "contentEncoding", "contentMediaType") : List.of("pattern")) {
+                List.of("pattern", "format", "contentEncoding", "contentMediaType")) {
             var value = reader.value(keyword);
             boolean tested = listed != null && keyword.equals("pattern") && !reader.hasOpaquePattern();
             if (common.has(Types.STRING)

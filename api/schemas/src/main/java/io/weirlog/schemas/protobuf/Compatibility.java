@@ -23,7 +23,6 @@ final class Compatibility {
     private final Comparison comparison = new Comparison();
     private final Map<Descriptor, List<FieldDescriptor>> readerExtensions;
     private final Map<Descriptor, List<FieldDescriptor>> writerExtensions;
-    private final boolean strict;
     private final Set<List<Descriptor>> seen = new HashSet<>();
 
     /// A queue replaces recursion, because a chain of types may be as long as the schema.
@@ -32,12 +31,9 @@ final class Compatibility {
     private record Pair(Descriptor reader, Descriptor writer, String path) {}
 
     /// Each list has a schema's file and all that it imports.
-    ///
-    /// @param strict whether to apply the rules that Confluent's registry lacks
-    Compatibility(List<FileDescriptor> readerFiles, List<FileDescriptor> writerFiles, boolean strict) {
-        this.strict = strict;
-        readerExtensions = strict ? byExtended(readerFiles) : Map.of();
-        writerExtensions = strict ? byExtended(writerFiles) : Map.of();
+    Compatibility(List<FileDescriptor> readerFiles, List<FileDescriptor> writerFiles) {
+        readerExtensions = byExtended(readerFiles);
+        writerExtensions = byExtended(writerFiles);
     }
 
     private static Map<Descriptor, List<FieldDescriptor>> byExtended(List<FileDescriptor> files) {
@@ -74,7 +70,7 @@ final class Compatibility {
             }
             // Deserializers resolve an index in the writer's schema, so nested types may move, as they do with each new
             // map. At the top level, some clients take the first message or pair their own index with the latest id.
-            if (strict && scope.isEmpty() && reader.getIndex() != writer.getIndex()) {
+            if (scope.isEmpty() && reader.getIndex() != writer.getIndex()) {
                 comparison.add(
                         path,
                         "MESSAGE_MOVED",
@@ -99,7 +95,7 @@ final class Compatibility {
         for (var reader : readers.values()) {
             var writer = writers.get(reader.getNumber());
             var path = pair.path() + "." + reader.getName();
-            if (reader.isRequired() && (writer == null || (!writer.isRequired() && comparesLabel(reader)))) {
+            if (reader.isRequired() && (writer == null || !writer.isRequired())) {
                 comparison.add(
                         path, "REQUIRED_FIELD_ADDED", "the reader requires this field, and the writer may omit it");
             }
@@ -156,12 +152,11 @@ final class Compatibility {
             differ(reader, writer, path, "FIELD_KIND_CHANGED");
         } else if (!reader.isMapField() && !readsType(reader, writer)) {
             differ(reader, writer, path, "FIELD_TYPE_CHANGED");
-        } else if (writer.isRepeated() && !reader.isRepeated() && comparesLabel(reader)) {
+        } else if (writer.isRepeated() && !reader.isRepeated() ) {
             differ(reader, writer, path, "FIELD_NO_LONGER_REPEATED");
         } else if (message) {
             follow(reader.getMessageType(), writer.getMessageType(), path);
-        } else if (strict
-                && reader.isRequired()
+        } else if (reader.isRequired()
                 && reader.getType() == FieldDescriptor.Type.ENUM
                 && !knowsAllValues(reader, writer)) {
             comparison.add(
@@ -179,25 +174,10 @@ final class Compatibility {
                         + Printer.labelAndType(writer) + "' for the writer");
     }
 
-    /// Confluent's registry compares only the labels of numbers, and only those that the text spells out.
-    private boolean comparesLabel(FieldDescriptor reader) {
-        boolean isNumber =
-                encoding(reader) != FieldDescriptor.Type.BYTES && reader.getType() != FieldDescriptor.Type.MESSAGE;
-        return strict || (isNumber && reader.hasPresence() && reader.getRealContainingOneof() == null);
-    }
 
-    private static String nameInPackage(Descriptor message) {
-        var scope = message.getFile().getPackage();
-        return message.getFullName().substring(scope.isEmpty() ? 0 : scope.length() + 1);
-    }
 
     /// A string is no safe reader of bytes, because parsers refuse invalid UTF-8.
-    private boolean readsType(FieldDescriptor reader, FieldDescriptor writer) {
-        if (!strict) {
-            return reader.getType() == FieldDescriptor.Type.MESSAGE
-                    ? nameInPackage(reader.getMessageType()).equals(nameInPackage(writer.getMessageType()))
-                    : encoding(reader) == encoding(writer);
-        }
+    private static boolean readsType(FieldDescriptor reader, FieldDescriptor writer) {
         if (reader.getType() == writer.getType()) {
             return Printer.typeName(reader).equals(Printer.typeName(writer));
         }

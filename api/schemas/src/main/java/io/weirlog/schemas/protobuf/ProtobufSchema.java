@@ -170,14 +170,9 @@ public final class ProtobufSchema implements ParsedSchema {
     @Override
     public List<Incompatibility> obstaclesToReading(ParsedSchema writer) throws SchemaException {
         var other = (ProtobufSchema) writer;
-        return new Compatibility(files, other.files, true).obstacles(file, other.file);
+        return new Compatibility(files, other.files).obstacles(file, other.file);
     }
 
-    @Override
-    public List<Incompatibility> basicObstaclesToReading(ParsedSchema writer) throws SchemaException {
-        var other = (ProtobufSchema) writer;
-        return new Compatibility(files, other.files, false).obstacles(file, other.file);
-    }
 
     @Override
     public String decode(ByteBuffer payload, int charsMax) throws SchemaException {

@@ -90,9 +90,6 @@ class AvroPairsTest {
         var pair = "reader " + reader.source() + ", writer " + writer.source();
         add(obstacles.isEmpty() ? "compatible" : "incompatible");
         assertTrue(accepted || !obstacles.isEmpty(), pair);
-        boolean basic = reader.ours().basicObstaclesToReading(writer.ours()).isEmpty();
-        // The library throws for an ambiguous alias even in a branch that it does not need.
-        assertTrue(basic == accepted || (basic && hasRule(obstacles, "AMBIGUOUS_ALIAS")), pair);
         if (accepted && !obstacles.isEmpty()) {
             add("stricter than the library");
             add("stricter by " + obstacles.getFirst().rule());
@@ -110,9 +107,6 @@ class AvroPairsTest {
         }
     }
 
-    private static boolean hasRule(List<Incompatibility> obstacles, String rule) {
-        return obstacles.stream().anyMatch(obstacle -> obstacle.rule().equals(rule));
-    }
 
     private static boolean isCompatibleByLibrary(Schema reader, Schema writer) {
         try {

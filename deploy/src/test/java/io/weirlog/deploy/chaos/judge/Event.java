@@ -79,14 +79,10 @@ public sealed interface Event {
     /// @param bytes [Long#MAX_VALUE] if it has no limit
     record Retention(long millis, long bytes) implements Event {}
 
-    /// The cluster has stored `cluster.defaults=safe`.
-    record SafeDefaults() implements Event {}
-
     /// Describes the record of a send.
     ///
-    /// @param isOld whether its timestamp is older than any retention
     /// @param bytesMax its size in the log, if it has a batch of its own
-    record Shaped(long send, boolean isOld, int bytesMax) implements Event {}
+    record Shaped(long send,  int bytesMax) implements Event {}
 
     /// The acknowledgement of a send named the number of replicas that have its record.
     record Copies(long send, int replicas) implements Event {}

@@ -19,7 +19,7 @@ public record Finding(Kind kind, String subject, String message) {
         EXPIRED_EARLY,
         /// Retention kept a record for minutes after its time.
         NOT_EXPIRED,
-        /// One replica acknowledged alone, despite the safe defaults.
+        /// One replica acknowledged alone.
         SINGLE_COPY,
         SKIPPED,
         WENT_BACK,

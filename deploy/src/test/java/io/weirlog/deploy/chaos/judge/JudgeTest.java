@@ -99,10 +99,9 @@ class JudgeTest {
     @Test
     void passesWhatRetentionAndDefaultsMayCause() {
         var run = new SoundRun();
-        run.in(DEFAULTS).at(LATER_MILLIS).append(COUNT, true, 100, 1).expire(COUNT + 1);
-        safe(run.at(END_MILLIS))
-                .append(COUNT, true, 100, 2)
-                .append(COUNT + 1, false, 1_000, 3)
+        expired(run.at(END_MILLIS))
+                .append(COUNT, 100, 2)
+                .append(COUNT + 1, 1_000, 3)
                 .expire(COUNT + 1);
         assertEquals(List.of(), Judge.judge(run.evidence()).findings());
     }
@@ -210,9 +209,9 @@ class JudgeTest {
                 .flatMap(List::stream);
     }
 
-    /// Returns a run whose first records have expired in time, and whose cluster has had the safe defaults since.
-    private static SoundRun safe(SoundRun run) {
-        return run.in(RETENTION).add(new Event.SafeDefaults()).at(LATER_MILLIS).expire(COUNT);
+    /// Returns a run whose first records have expired in time.
+    private static SoundRun expired(SoundRun run) {
+        return run.in(RETENTION).at(LATER_MILLIS).expire(COUNT);
     }
 
     private static List<Spoil> retention() {
@@ -224,11 +223,11 @@ class JudgeTest {
                 new Spoil(
                         "too few bytes kept",
                         Kind.EXPIRED_EARLY,
-                        run -> run.in(RETENTION).append(COUNT, false, 999, 3).expire(COUNT)),
+                        run -> run.in(RETENTION).append(COUNT, 999, 3).expire(COUNT)),
                 new Spoil(
-                        "a wrong time without its grace",
+                        "a later record without its grace",
                         Kind.EXPIRED_EARLY,
-                        run -> safe(run).append(COUNT, true, 100, 3).expire(COUNT + 1)),
+                        run -> expired(run).append(COUNT, 100, 3).expire(COUNT + 1)),
                 new Spoil(
                         "a loss after the start",
                         Kind.LOST,
@@ -237,7 +236,7 @@ class JudgeTest {
                         "a record kept for ever",
                         Kind.NOT_EXPIRED,
                         run -> run.in(RETENTION).at(1_000_000).expire(3)),
-                new Spoil("one safe copy", Kind.SINGLE_COPY, run -> safe(run).append(COUNT, false, 100, 1)));
+                new Spoil("one copy", Kind.SINGLE_COPY, run -> expired(run).append(COUNT, 100, 1)));
     }
 
     private static List<Spoil> logs() {

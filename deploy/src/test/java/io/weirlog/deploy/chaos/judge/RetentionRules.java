@@ -8,13 +8,10 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/// Retention deletes only what its limits allow, and the safe defaults keep their promises.
+/// Retention deletes only what its limits allow, and an acknowledged record has two copies.
 ///
 /// Each bound is on the safe side: a record's age counts from its invocation until the answer that shows its deletion.
 final class RetentionRules {
-    /// Brokers may take this long to learn of the safe defaults.
-    private static final long SWITCH_MILLIS = 15_000;
-
     /// The system's clock and a file's time may differ this much from the run's clock.
     private static final long CLOCK_SLACK_MILLIS = 2_000;
 
@@ -26,20 +23,16 @@ final class RetentionRules {
     private final List<Span> clockSteps;
     private final Map<Long, Send> sends = new LinkedHashMap<>();
     private final Map<Integer, Long> starts = new HashMap<>();
-    private long safeMillis = Long.MAX_VALUE;
 
     private static final class Send {
         final Entry.SendInvoked invoked;
         final long atMillis;
-        final boolean isSafe;
-        boolean isOld;
         int bytesMax;
         OptionalLong offset = OptionalLong.empty();
 
-        Send(Entry.SendInvoked invoked, long atMillis, boolean isSafe) {
+        Send(Entry.SendInvoked invoked, long atMillis) {
             this.invoked = invoked;
             this.atMillis = atMillis;
-            this.isSafe = isSafe;
         }
 
         boolean isAcknowledgedBefore(long start) {
@@ -72,17 +65,14 @@ final class RetentionRules {
     }
 
     private void note(long atMillis, Event event) {
-        if (event instanceof Event.SafeDefaults) {
-            safeMillis = atMillis + SWITCH_MILLIS;
-        } else if (event instanceof Event.Log(Entry.SendInvoked invoked)) {
-            sends.put(invoked.send(), new Send(invoked, atMillis, atMillis >= safeMillis));
-        } else if (event instanceof Event.Shaped(var send, var isOld, var bytesMax)) {
-            send(send).isOld = isOld;
+        if (event instanceof Event.Log(Entry.SendInvoked invoked)) {
+            sends.put(invoked.send(), new Send(invoked, atMillis));
+        } else if (event instanceof Event.Shaped(var send,  var bytesMax)) {
             send(send).bytesMax = bytesMax;
         } else if (event instanceof Event.Log(Entry.SendAcked(var _, var send, var offset))) {
             send(send).offset = OptionalLong.of(offset);
-        } else if (event instanceof Event.Copies(var send, var replicas) && send(send).isSafe) {
-            findings.count("acknowledgements with safe defaults", 1);
+        } else if (event instanceof Event.Copies(var send, var replicas) ) {
+            findings.count("acknowledgements with counted copies", 1);
             if (replicas < 2) {
                 findings.add(
                         Finding.Kind.SINGLE_COPY,
@@ -118,8 +108,7 @@ final class RetentionRules {
         }
         sendsTo(partition)
                 .filter(send -> send.isAcknowledgedBefore(start) && !send.isAcknowledgedBefore(before))
-                .filter(send -> (send.isSafe || !send.isOld)
-                        && atMillis - send.atMillis + CLOCK_SLACK_MILLIS < retention.millis())
+                .filter(send ->  atMillis - send.atMillis + CLOCK_SLACK_MILLIS < retention.millis())
                 .forEach(send -> findings.add(
                         Finding.Kind.EXPIRED_EARLY,
                         "%s of partition %d was deleted within %d ms",

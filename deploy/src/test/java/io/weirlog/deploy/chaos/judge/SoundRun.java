@@ -131,8 +131,8 @@ final class SoundRun {
     }
 
     /// Sends one more record, which the final read finds.
-    SoundRun append(int number, boolean isOld, int bytes, int copies) {
-        add(new Entry.SendInvoked("writer", number, 0, value(number))).add(new Event.Shaped(number, isOld, bytes));
+    SoundRun append(int number,  int bytes, int copies) {
+        add(new Entry.SendInvoked("writer", number, 0, value(number))).add(new Event.Shaped(number, bytes));
         add(new Entry.SendAcked("writer", number, number)).add(new Event.Copies(number, copies));
         return add(new Entry.FinalRead(0, number, value(number)));
     }

@@ -122,10 +122,6 @@ public final class Loads implements AutoCloseable {
         return log.startsWith(RetentionLoad.TOPIC_PREFIX);
     }
 
-    /// Notes in each history that the cluster has the safe defaults from now on.
-    public void noteSafeDefaults() {
-        loads.forEach(load -> load.recorder.add(new Event.SafeDefaults()));
-    }
 
     public List<String> skipped() {
         return List.copyOf(skipped);

@@ -109,7 +109,7 @@ final class RetentionLoad extends Load {
                             ? now.getEpochSecond()
                             : now.minus(Duration.ofDays(30)).toEpochMilli());
         }
-        recorder.add(new Event.Shaped(send.number(), isOld, SMALL_BYTES_MAX + key.length));
+        recorder.add(new Event.Shaped(send.number(), SMALL_BYTES_MAX + key.length));
         var _ = sends.send(producer, send, record).thenAccept(answer -> {
             if (recorder.now() - send.startMillis() < FIRST_ATTEMPT_MILLIS) {
                 recorder.add(new Event.Copies(send.number(), answer.acknowledgedBy()));

@@ -172,8 +172,7 @@ final class SubjectRoutes {
                 .setPermanent(call.flag("permanent"));
     }
 
-    /// The path has `/compatibility` before that of the version. Tools ask this route whether a registration would
-    /// pass, so warnings count as compatible.
+    /// The path has `/compatibility` before that of the version.
     static ByteString check(RegistryCall call) throws HttpRefusal {
         var request = CheckCompatibilityRequest.newBuilder()
                 .setSubject(call.subject(SUBJECT + 1))
@@ -184,7 +183,7 @@ final class SubjectRoutes {
         boolean verbose = call.flag("verbose");
         var verdict = call.service().checkCompatibility(request.build());
         return call.written(out -> {
-            out.beginObject().name("is_compatible").value(verdict.getCompatible() || verdict.getOnlyWarnings());
+            out.beginObject().name("is_compatible").value(verdict.getCompatible());
             if (verbose) {
                 out.name("messages").beginArray();
                 for (var incompatibility : verdict.getIncompatibilitiesList()) {

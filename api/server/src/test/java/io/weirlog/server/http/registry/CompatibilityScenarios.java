@@ -13,7 +13,7 @@ import io.weirlog.server.fixture.LogLines;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A change of a schema passes, warns or is refused. [RegistryRoutesTest] runs these tests on its node.
+/// A change of a schema passes or is refused. [RegistryRoutesTest] runs these tests on its node.
 abstract class CompatibilityScenarios {
     private final Rest admin;
 
@@ -51,59 +51,15 @@ abstract class CompatibilityScenarios {
     }
 
     @Test
-    void aStricterRuleOnlyWarnsInANewCluster() {
-        admin.register("warned", schema("message A {} message B {}", "schemaType:PROTOBUF"));
+    void aStricterRuleRefusesExceptAtTheLevelNone() {
+        admin.register("moved", schema("message A {} message B {}", "schemaType:PROTOBUF"));
         var moved = schema("message A {} message New {} message B {}", "schemaType:PROTOBUF");
-        var verdict = admin.object("POST /compatibility/subjects/warned/versions?verbose=true", moved);
-        assertTrue(verdict.get("is_compatible").getAsBoolean(), verdict::toString);
+        var verdict = admin.object("POST /compatibility/subjects/moved/versions?verbose=true", moved);
+        assertFalse(verdict.get("is_compatible").getAsBoolean(), verdict::toString);
         assertTrue(verdict.get("messages").toString().contains("MESSAGE_MOVED"), verdict::toString);
-        try (var log = LogLines.collect()) {
-            admin.register("warned", moved);
-            log.onlyWithAll("version 2 of the subject 'warned'", "MESSAGE_MOVED");
-        }
-        admin.refuses(40901, "POST /subjects/warned/versions", schema("message B {}", "schemaType:PROTOBUF"));
-    }
+        admin.refuses(40901, "POST /subjects/moved/versions", moved);
 
-    private void warns(String rule, String subject, String first, String second) {
-        assertFalse(
-                admin.object("POST /subjects/" + subject + "/versions", first).has("warnings"));
-        var answer = admin.object("POST /subjects/" + subject + "/versions", second);
-        assertEquals(2, answer.get("version").getAsInt());
-        assertTrue(String.valueOf(answer.get("warnings")).contains(rule), answer::toString);
-    }
-
-    @Test
-    void aBranchOfAUnionWithADefaultTagMayGainAField() {
-        var branch =
-                "{'type':'object','additionalProperties':false,'properties':{'kind':{'const':'%1$s','default':'%1$s'}%2$s}}";
-        var pets = "{'oneOf':[" + branch.formatted("cat", "%s") + "," + branch.formatted("dog", "") + "]}";
-        warns(
-                "BRANCHES_OVERLAP",
-                "pets",
-                schema(pets.formatted(""), "schemaType:JSON"),
-                schema(pets.formatted(",'lives':{'type':'integer'}"), "schemaType:JSON"));
-    }
-
-    @Test
-    void aRequiredPropertyWithADefaultMayBeAdded() {
-        var closed = "{'type':'object','additionalProperties':false%s}";
-        warns(
-                "REQUIRED_ADDED",
-                "defaults",
-                schema(closed.formatted(""), "schemaType:JSON"),
-                schema(closed.formatted(",'properties':{'a':{'default':1}},'required':['a']"), "schemaType:JSON"));
-    }
-
-    @Test
-    void anImportedTypeMayMoveToAnotherPackage() {
-        for (var name : List.of("v1", "v2")) {
-            var text = "syntax = 'proto3'; package %s; message Fee { int64 cents = 1; }".formatted(name);
-            admin.register(name + ".proto", schema(text, "schemaType:PROTOBUF"));
-        }
-        warns(
-                "FIELD_TYPE_CHANGED",
-                "packages",
-                importing("v1.proto", 1, "A { v1.Fee fee = 1; }"),
-                importing("v2.proto", 1, "A { v2.Fee fee = 1; }"));
+        admin.object("PUT /config/moved", "{\"compatibility\":\"NONE\"}");
+        admin.register("moved", moved);
     }
 }

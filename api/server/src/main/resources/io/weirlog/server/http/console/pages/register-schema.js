@@ -36,19 +36,17 @@ async function plan(request) {
   if (known) {
     return `${subject} has this schema already, as version ${known.version.version}.`;
   }
-  const {compatible, only_warnings: onlyWarnings, level, incompatibilities = []} = await rpc('SchemaService/CheckCompatibility', request);
+  const {compatible, level, incompatibilities = []} = await rpc('SchemaService/CheckCompatibility', request);
   const compatibility = word(level, 'COMPATIBILITY_LEVEL_');
   const reasons = incompatibilities.map((/** @type {{message: string}} */ one) => one.message).join('; ');
-  if (!compatible && !onlyWarnings) {
+  if (!compatible) {
     throw new Error(`The schema breaks the subject’s compatibility (${compatibility}): ${reasons}`);
   }
   const [direction, transitive] = compatibility.split(' ');
   const {versions: [latest] = []} = await unlessMissing('ListSchemaVersions', {subject, latest_only: true}) ?? {};
   return !latest ? p('Subject ', strong(subject), ` gets its first version. Later ones need the compatibility “${compatibility}”.`) : div(
     p('Subject ', strong(subject), ` gets a version after ${latest.version}. Stored records keep their schemas.`),
-    onlyWarnings
-      ? p({class: 'notice warn'}, `Some readers may fail, because the schema breaks a stricter rule: ${reasons}`)
-      : p({class: direction === 'none' ? 'notice warn' : ''}, PROMISES[direction](transitive ? 'any earlier version' : `version ${latest.version}`)));
+    p({class: direction === 'none' ? 'notice warn' : ''}, PROMISES[direction](transitive ? 'any earlier version' : `version ${latest.version}`)));
 }
 
 /** @param {{subject: string, schema: Schema}} [base] the version to begin with; the new one keeps its references */

@@ -95,8 +95,7 @@ export const addPartitions = topic => act({
     return div(p(`${topic.name} will have ${partitions} partitions instead of ${topic.partition_count}.`),
       p('Stored records stay where they are. New records with a key may go to another partition, so their order relative to'
         + ' earlier records is lost.'),
-      await readers(topic.name, 'Groups divide the partitions anew. Without the safe defaults, a group that starts at the end'
-        + ' can miss the first records of a new partition.'));
+      await readers(topic.name, 'Groups divide the partitions anew.'));
   },
   apply: async ({partitions}) => {
     await rpc('AdminService/CreatePartitions', {name: topic.name, partitions: whole(partitions)});
