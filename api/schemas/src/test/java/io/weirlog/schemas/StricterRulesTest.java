@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.schemas.parser.SchemaParser;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// The changes that Confluent's registry allows, and Weirlog refuses. Single quotes stand for double ones.
@@ -33,7 +32,6 @@ class StricterRulesTest {
         assertEquals(rule, rules(parse(format, reader).obstaclesToReading(parse(format, writer))), reader);
     }
 
-
     @Test
     void protobuf() throws SchemaException {
         refuses(PROTOBUF, "MESSAGE_MOVED", "message A {} message B {}", "message A {} message New {} message B {}");
@@ -44,9 +42,12 @@ class StricterRulesTest {
         refuses(PROTOBUF, "FIELD_TYPE_CHANGED", field.formatted("optional bytes"), field.formatted("optional string"));
         refuses(PROTOBUF, "FIELD_TYPE_CHANGED", field.formatted("optional E"), field.formatted("optional F"));
         refuses(PROTOBUF, "FIELD_NO_LONGER_REPEATED", field.formatted("repeated B"), field.formatted("optional B"));
-        refuses(PROTOBUF, "REQUIRED_FIELD_ADDED", field.formatted("optional string"), field.formatted("required string"));
+        refuses(
+                PROTOBUF,
+                "REQUIRED_FIELD_ADDED",
+                field.formatted("optional string"),
+                field.formatted("required string"));
     }
-
 
     @Test
     void json() throws SchemaException {
@@ -69,7 +70,11 @@ class StricterRulesTest {
 
         var record = "{'type':'record','name':'%s','fields':[%s]}";
         var empty = record.formatted("R", "");
-        refuses(AVRO, "FIELD_WITHOUT_DEFAULT", empty, record.formatted("R", "{'name':'a','type':'int','default':null}"));
+        refuses(
+                AVRO,
+                "FIELD_WITHOUT_DEFAULT",
+                empty,
+                record.formatted("R", "{'name':'a','type':'int','default':null}"));
 
         var list = record.formatted("a.R", "{'name':'next','type':['null','a.R']},{'name':'n','type':'long'}");
         var narrow = list.replace("long", "int");

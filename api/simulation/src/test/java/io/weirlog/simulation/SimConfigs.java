@@ -28,7 +28,7 @@ final class SimConfigs {
             SCRUB_INTERVAL_MILLIS + "ms",
             "metrics.group.lag.interval",
             "3s");
-    /// [SimDevices] opens the simulated store, whatever the address says.
+    /// [SimDevices] opens the simulated store, whatever the address says. A run's plan chooses the archived topics.
     private static final Map<String, String> ARCHIVE = Map.of(
             "archive.url",
             "s3://simulated",
@@ -36,6 +36,8 @@ final class SimConfigs {
             "environment",
             "archive.cache.dir",
             "/cache",
+            "topic.defaults.remote.storage.enable",
+            "false",
             "archive.interval.ms",
             "300",
             "archive.checkpoint.interval.ms",

@@ -152,10 +152,7 @@ final class SimGroups implements Activity {
                 if (life.isAlive() && committed instanceof CoordinatorPort.Committed.At(var offset)) {
                     world.count("offset of an added partition told");
                     ClusterOracle.check(
-                            offset.isPresent(),
-                            "groups: %s has no offset in the added p%s",
-                            name,
-                            id.partition());
+                            offset.isPresent(), "groups: %s has no offset in the added p%s", name, id.partition());
                 }
             });
         }

@@ -76,6 +76,7 @@ class RehearsalTest {
                         "raft.port=0",
                         "data.dir=" + folder.resolve("data"),
                         "archive.url=" + Files.createDirectory(folder.resolve("archive")),
+                        "topic.defaults.remote.storage.enable=false",
                         "archive.round.bytes=1MiB")
                 .forEach(setting -> command.addAll(List.of("-c", setting)));
         var server = NodeProcess.start(

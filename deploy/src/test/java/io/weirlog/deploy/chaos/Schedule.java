@@ -63,7 +63,6 @@ final class Schedule {
         return nodes;
     }
 
-
     boolean upgradesNext() {
         return upgradesNext;
     }

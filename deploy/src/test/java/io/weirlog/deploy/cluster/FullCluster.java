@@ -74,6 +74,7 @@ final class FullCluster implements AutoCloseable {
                 "schemas.port=8081",
                 "group.initial.rebalance.delay.ms=0",
                 "log.cleaner.backoff.ms=1000",
+                "topic.defaults.remote.storage.enable=false",
                 "archive.interval.ms=5000",
                 "archive.checkpoint.interval.ms=5000",
                 "archive.url=" + folder.resolve("archive"),

@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The cluster of `docs/guides/setup.md`: bundles, the shipped service under a real systemd, TLS, logins, the safe
-/// defaults, an archive for every topic, and the chart's heap. Node N runs on the machine `node-N`, and the first three
+/// The cluster of `docs/guides/setup.md`: bundles, the shipped service under a real systemd, TLS, logins,
+/// an archive for every topic, and the chart's heap. Node N runs on the machine `node-N`, and the first three
 /// are controllers.
 ///
 /// The administrator's commands and clients run in the test's JVM. [SystemdHosts#run] gives the real `weirlog` the same

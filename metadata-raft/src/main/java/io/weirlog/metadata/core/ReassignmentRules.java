@@ -1,8 +1,5 @@
 package io.weirlog.metadata.core;
 
-import io.weirlog.metadata.image.TopicImage;
-import java.util.ArrayList;
-import java.util.TreeMap;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.command.ElectionReason;
 import io.weirlog.metadata.command.MetadataCommand.AlterReassignments;
@@ -12,9 +9,12 @@ import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.ReplicaMove;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.Reassignment;
+import io.weirlog.metadata.image.TopicImage;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Starts, changes and cancels partition reassignments (KIP-455). [PartitionChange] decides when one is complete.
 ///
@@ -86,7 +86,11 @@ final class ReassignmentRules {
         var change = new PartitionChange(state, topic.get(), ElectionReason.REASSIGNED, Losses.NONE);
         var events = new ArrayList<MetadataEvent>();
         change.of(partition, reassignment).ifPresent(events::add);
-        int planned = partition.reassignment().map(Reassignment::target).orElse(original).size();
+        int planned = partition
+                .reassignment()
+                .map(Reassignment::target)
+                .orElse(original)
+                .size();
         if (move.target().filter(target -> target.size() < planned).isPresent()) {
             endOfGrowth(topic.get()).ifPresent(events::add);
         }

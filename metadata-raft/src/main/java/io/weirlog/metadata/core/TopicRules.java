@@ -1,6 +1,5 @@
 package io.weirlog.metadata.core;
 
-import java.util.TreeMap;
 import io.weirlog.metadata.command.MetadataCommand.CreatePartitions;
 import io.weirlog.metadata.command.MetadataCommand.CreateTopic;
 import io.weirlog.metadata.command.MetadataCommand.CreateTopics;
@@ -15,6 +14,7 @@ import io.weirlog.metadata.image.TopicImage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Creates and deletes topics, and adds partitions to them.

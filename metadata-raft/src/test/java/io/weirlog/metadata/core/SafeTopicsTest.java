@@ -181,8 +181,8 @@ class SafeTopicsTest {
         assertEquals(grows, cluster.topic().configs());
         moveTo(1);
         assertEquals(Map.of(), cluster.topic().configs());
-        cluster.rejection(new MetadataCommand.AlterTopicConfigs(
-                Commands.request(), new TopicRef.ByName("t"), grows, Set.of()));
+        cluster.rejection(
+                new MetadataCommand.AlterTopicConfigs(Commands.request(), new TopicRef.ByName("t"), grows, Set.of()));
     }
 
     private static MetadataCommand raise() {

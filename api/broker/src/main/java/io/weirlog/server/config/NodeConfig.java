@@ -1,11 +1,11 @@
 package io.weirlog.server.config;
 
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
 import io.weirlog.log.CleanerConfig;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.controller.LeaderBalancer;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.replication.scrub.ScrubConfig;
 import io.weirlog.replication.sync.SyncConfig;

@@ -1,9 +1,9 @@
 package io.weirlog.server.config;
 
-import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.common.BrokerId;
 import io.weirlog.log.CleanerConfig;
 import io.weirlog.metadata.controller.LeaderBalancer;
+import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.replication.scrub.ScrubConfig;
 import io.weirlog.replication.sync.SyncConfig;
 import io.weirlog.server.config.ConfigResult.Setting;

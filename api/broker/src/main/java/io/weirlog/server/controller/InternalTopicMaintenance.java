@@ -1,7 +1,5 @@
 package io.weirlog.server.controller;
 
-import io.weirlog.metadata.core.TopicConfigs;
-import java.util.Map;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.Submission;
@@ -9,10 +7,12 @@ import io.weirlog.metadata.Submitter;
 import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.Uuids;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;

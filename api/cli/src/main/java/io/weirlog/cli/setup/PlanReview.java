@@ -128,7 +128,8 @@ record PlanReview(ClusterPlan before, ClusterPlan after) {
                     + " docs/guides/setup.md describes");
         }
         fewControllers().ifPresent(warnings::add);
-        if (!after.settings().containsKey(ARCHIVE) && Boolean.parseBoolean(after.settings().get(BACKUP_DEFAULT))) {
+        if (!after.settings().containsKey(ARCHIVE)
+                && Boolean.parseBoolean(after.settings().get(BACKUP_DEFAULT))) {
             warnings.add("no topic can be created, because " + BACKUP_DEFAULT + " needs an archive: add --archive");
         }
         return warnings;

@@ -33,6 +33,25 @@ class ArchiveStatusTest {
     }
 
     @Test
+    void aFlushStoresANewTopicAndFailsIfNoTopicIsArchived(@TempDir Path folder) throws Exception {
+        try (var cluster = new TestCluster(folder, 1, 1)
+                .with(ArchiveKeys.ARCHIVE_URL, folder.resolve("store").toString())) {
+            cluster.start(1);
+            run(cluster, "topic create t").succeeded();
+            run(cluster, "topic create plain -c remote.storage.enable=false").succeeded();
+            run(cluster, "produce t").succeeded();
+
+            var flushed = run(cluster, "archive flush").succeeded();
+            assertTrue(flushed.err().contains("the backup has no records of 1 topic"), flushed::toString);
+            awaitOutput(cluster, "archive status t", "\n *0 +0 +2 ");
+
+            run(cluster, "topic delete t --yes").succeeded();
+            var empty = run(cluster, "archive flush");
+            assertTrue(empty.code() == 1 && empty.err().contains("no topic is archived"), empty::toString);
+        }
+    }
+
+    @Test
     void aMissingMountAndABrokerWithoutAStoreAreExplained(@TempDir Path folder) throws Exception {
         var store = folder.resolve("store");
         try (var cluster = new TestCluster(folder, 2, 1)
@@ -42,7 +61,10 @@ class ArchiveStatusTest {
             assertEquals(
                     0,
                     run(cluster, "topic create t -c remote.storage.enable=true").code());
-            assertEquals(0, run(cluster, "topic create plain").code());
+            assertEquals(
+                    0,
+                    run(cluster, "topic create plain -c remote.storage.enable=false")
+                            .code());
             assertTrue(run(cluster, "archive status plain").err().contains("is not archived"));
             assertEquals(0, run(cluster, "produce t").code());
             awaitOutput(cluster, "archive status t", "\n *0 +0 +2 ");

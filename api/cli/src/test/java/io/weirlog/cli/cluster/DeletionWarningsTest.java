@@ -40,6 +40,7 @@ class DeletionWarningsTest {
     static void start(@TempDir Path folder) {
         cluster = new TestCluster(folder, 2, 1)
                 .with(ArchiveKeys.ARCHIVE_URL, folder.resolve("store").toString())
+                .with(NodeSetup.ARCHIVES_NEW_TOPICS, "false")
                 .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "50")
                 .startAll();
         client = cluster.node(1).client();

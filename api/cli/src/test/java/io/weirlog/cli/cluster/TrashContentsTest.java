@@ -54,6 +54,7 @@ class TrashContentsTest extends CommandsBase {
     void start(@TempDir Path folder) throws NodeStartException {
         node = NodeSetup.in(folder.resolve("node-1"))
                 .with(ArchiveKeys.ARCHIVE_URL, folder.resolve("store").toString())
+                .with(NodeSetup.ARCHIVES_NEW_TOPICS, "false")
                 .with(StorageKeys.LOG_CLEANER_BACKOFF_MS, "20")
                 .start();
         node.create("brief", 1, Map.of("retention.ms", "30"));

@@ -52,7 +52,7 @@ final class Bundles {
     /// @param controllers nodes 1 to this number vote
     /// @param options further words for `cluster init`
     TestCluster create(int size, int controllers, String options, Operator operator) throws IOException {
-        var line = new StringBuilder(FOR_TESTS + " -c topic.defaults.remote.storage.enable=true");
+        var line = new StringBuilder(FOR_TESTS);
         for (int id = 1; id <= size; id++) {
             line.append(" %s=%c".formatted(host(id), (char) ('a' + id - 1)));
             line.append(id <= controllers ? " --controller " : " --no-controller ")

@@ -51,6 +51,7 @@ final class TwoClusters implements AutoCloseable {
                         "WEIRLOG_ARCHIVE_URL",
                         Files.createDirectories(folder.resolve("store")).toString())
                 .withVariable("WEIRLOG_ARCHIVE_INTERVAL_MS", "50")
+                .with(NodeSetup.ARCHIVES_NEW_TOPICS, "false")
                 .withVariable("WEIRLOG_LOG_CLEANER_BACKOFF_MS", "20")
                 .start();
         Await.await(

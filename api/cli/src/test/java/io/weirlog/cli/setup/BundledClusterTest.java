@@ -69,8 +69,7 @@ class BundledClusterTest extends SetupBase {
     void everySortOfNewTopicIsBackedUp() throws Exception {
         // A file in the place of the store keeps the cluster from claiming it.
         var archive = Files.createFile(root.resolve("archive"));
-        succeeds(init(host(1) + "=a --archive " + archive
-                + " -c topic.defaults.remote.storage.enable=true -c auth.mode=off " + nodes.options()));
+        succeeds(init(host(1) + "=a --archive " + archive + " -c auth.mode=off " + nodes.options()));
         nodes.start(1);
         var first = CompletableFuture.supplyAsync(() -> admin("topic create first"), Thread::startVirtualThread);
         assertTrue(admin("topic create own -c remote.storage.enable=true").err().contains("has no archive"));

@@ -108,8 +108,8 @@ public record ArchiveFlush(BackupContext context, UploadFlushes flushes) {
                 .setCheckpointTime(ProtoTimes.timestamp(written.key().time()))
                 .addAllPartitions(unflushed.stream().limit(NAMED_MAX).toList())
                 .setUnflushedCount(unflushed.size())
-.setTopicCount(topics.size())
-.setUnarchivedCount(unarchivedCount())
+                .setTopicCount(topics.size())
+                .setUnarchivedCount(unarchivedCount())
                 .setMissingDelayedJobs(topics.stream()
                         .filter(_ -> delays.getStepsCount() == 0)
                         .mapToLong(topic ->

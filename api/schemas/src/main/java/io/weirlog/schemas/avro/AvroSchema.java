@@ -70,7 +70,6 @@ public final class AvroSchema implements ParsedSchema {
         return new Resolution(types, ((AvroSchema) writer).types).obstacles();
     }
 
-
     @Override
     public String decode(ByteBuffer payload, int charsMax) throws SchemaException {
         try {

@@ -40,7 +40,7 @@ final class ContainerRules {
                             "the writer may allow names that the reader's propertyNames rejects");
                 }
             }
-            if (  reader.lists.containsKey("unevaluatedProperties")) {
+            if (reader.lists.containsKey("unevaluatedProperties")) {
                 findings.notJudged("subschema with unevaluatedProperties");
             }
         }
@@ -52,7 +52,7 @@ final class ContainerRules {
     private void required(Written writer, Node reader, Findings findings) throws SchemaException {
         var present = writer.required();
         for (var name : reader.value("required")) {
-            if (!present.contains(name.asText()) ) {
+            if (!present.contains(name.asText())) {
                 findings.add(
                         step(name.asText()),
                         "REQUIRED_ADDED",
@@ -208,11 +208,11 @@ final class ContainerRules {
                 && !equality.anyShares(writer.parts(), reader, "uniqueItems")) {
             findings.add("UNIQUE_ITEMS_ADDED", "the reader demands unique items, and the writer does not");
         }
-        if (  reader.lists.containsKey("contains")
+        if (reader.lists.containsKey("contains")
                 && !equality.anyShares(writer.parts(), reader, "contains", "minContains", "maxContains")) {
             findings.notJudged("contains");
         }
-        if (  reader.lists.containsKey("unevaluatedItems")) {
+        if (reader.lists.containsKey("unevaluatedItems")) {
             findings.notJudged("subschema with unevaluatedItems");
         }
     }

@@ -37,7 +37,6 @@ final class Inclusion {
         return findings.list();
     }
 
-
     /// Compares the subschemas of a whole document, a property or an item.
     Findings inside(List<Node> writer, Node reader) throws SchemaException {
         work.spend(1 + writer.size());
@@ -110,8 +109,7 @@ final class Inclusion {
                 }
             }
         }
-        if (reader.lists.containsKey("if")
-                && !equality.anyShares(writer.parts(), reader, "if", "then", "else")) {
+        if (reader.lists.containsKey("if") && !equality.anyShares(writer.parts(), reader, "if", "then", "else")) {
             findings.notJudged("if, then and else");
         }
         return findings;

@@ -44,7 +44,6 @@ final class Node {
     /// The types that remain after `allOf`, `anyOf`, `oneOf` and `enum`.
     int possibleTypes = Types.ALL;
 
-
     /// The steps that one look at this node's keywords costs.
     int weight = 1;
 

@@ -78,8 +78,7 @@ final class ScalarRules {
 
     private ScalarRules() {}
 
-    static void compare(Written writer, Node reader,  Findings findings, Comparison work)
-            throws SchemaException {
+    static void compare(Written writer, Node reader, Findings findings, Comparison work) throws SchemaException {
         int lost = writer.types() & ~reader.types;
         if (lost != 0) {
             findings.add(
@@ -108,8 +107,7 @@ final class ScalarRules {
             bounds(common, reader, findings);
             multiple(common, reader, findings);
         }
-        for (var keyword :
-                List.of("pattern", "format", "contentEncoding", "contentMediaType")) {
+        for (var keyword : List.of("pattern", "format", "contentEncoding", "contentMediaType")) {
             var value = reader.value(keyword);
             boolean tested = listed != null && keyword.equals("pattern") && !reader.hasOpaquePattern();
             if (common.has(Types.STRING)

@@ -152,7 +152,7 @@ final class Compatibility {
             differ(reader, writer, path, "FIELD_KIND_CHANGED");
         } else if (!reader.isMapField() && !readsType(reader, writer)) {
             differ(reader, writer, path, "FIELD_TYPE_CHANGED");
-        } else if (writer.isRepeated() && !reader.isRepeated() ) {
+        } else if (writer.isRepeated() && !reader.isRepeated()) {
             differ(reader, writer, path, "FIELD_NO_LONGER_REPEATED");
         } else if (message) {
             follow(reader.getMessageType(), writer.getMessageType(), path);
@@ -173,8 +173,6 @@ final class Compatibility {
                 "field " + reader.getNumber() + " is '" + Printer.labelAndType(reader) + "' for the reader, and '"
                         + Printer.labelAndType(writer) + "' for the writer");
     }
-
-
 
     /// A string is no safe reader of bytes, because parsers refuse invalid UTF-8.
     private static boolean readsType(FieldDescriptor reader, FieldDescriptor writer) {

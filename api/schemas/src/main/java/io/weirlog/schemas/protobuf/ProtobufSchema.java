@@ -173,7 +173,6 @@ public final class ProtobufSchema implements ParsedSchema {
         return new Compatibility(files, other.files).obstacles(file, other.file);
     }
 
-
     @Override
     public String decode(ByteBuffer payload, int charsMax) throws SchemaException {
         try {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.schemas.Incompatibility;
 import io.weirlog.schemas.ParsedSchema;
 import io.weirlog.schemas.SchemaException;
 import io.weirlog.schemas.SchemaSource;
@@ -14,7 +13,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -106,7 +104,6 @@ class AvroPairsTest {
             }
         }
     }
-
 
     private static boolean isCompatibleByLibrary(Schema reader, Schema writer) {
         try {

@@ -65,6 +65,7 @@ class DelayRestoreTest {
     private TestNode start(String name) throws Exception {
         return NodeSetup.in(folder.resolve(name))
                 .with(ArchiveKeys.ARCHIVE_URL, folder.resolve("store").toString())
+                .with(NodeSetup.ARCHIVES_NEW_TOPICS, "false")
                 .with(ArchiveKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "600000")
                 .start();
     }

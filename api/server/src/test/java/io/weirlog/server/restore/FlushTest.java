@@ -34,6 +34,7 @@ class FlushTest {
     private TestNode start(String name) throws Exception {
         return NodeSetup.in(folder.resolve(name))
                 .with(ArchiveKeys.ARCHIVE_URL, folder.resolve("store").toString())
+                .with(NodeSetup.ARCHIVES_NEW_TOPICS, "false")
                 .start();
     }
 

@@ -51,6 +51,7 @@ public final class RestoreScene extends StoreScene {
 
     public NodeSetup archiving(NodeSetup setup) {
         return setup.with(ArchiveKeys.ARCHIVE_URL, root.toString())
+                .with(NodeSetup.ARCHIVES_NEW_TOPICS, "false")
                 .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "50")
                 .with(ArchiveKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "200");
     }

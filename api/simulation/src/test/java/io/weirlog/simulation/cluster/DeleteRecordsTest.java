@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualTime;
@@ -65,6 +66,7 @@ class DeleteRecordsTest {
     void requestsAndQueuesDeleteRecordsThatOnlyTheArchiveHas() throws Exception {
         try (var cluster = new VirtualCluster(3, 1)) {
             cluster.withArchive(new FaultyStore())
+                    .with(NodeSetup.ARCHIVES_NEW_TOPICS, "false")
                     .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "1000")
                     .startAll();
             var node = cluster.node(1);

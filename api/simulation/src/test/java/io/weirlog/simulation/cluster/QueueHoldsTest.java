@@ -14,6 +14,7 @@ import io.weirlog.server.Uuids;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.HistoryProposal;
+import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.SomeRequests;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.simulation.VirtualCluster;
@@ -121,6 +122,7 @@ class QueueHoldsTest {
     void theArchiveKeepsJobsWhoseLocalCopiesGo() {
         var cluster = new VirtualCluster(1, 1)
                 .withArchive(new FaultyStore())
+                .with(NodeSetup.ARCHIVES_NEW_TOPICS, "false")
                 .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "5000")
                 .startAll();
         var node = cluster.node(1);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.RestoreOptions;
 import io.weirlog.server.restore.RestoreScene;
 import io.weirlog.server.restore.StoreScene;
@@ -28,6 +29,7 @@ class RestoredReplicasTest {
         var scene = new StoreScene(() -> store);
         try (var cluster = new VirtualCluster(3, 1)
                 .withArchive(store)
+                .with(NodeSetup.ARCHIVES_NEW_TOPICS, "false")
                 .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "50")
                 .with(ArchiveKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "200")
                 .startAll()) {

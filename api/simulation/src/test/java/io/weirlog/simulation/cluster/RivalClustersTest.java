@@ -20,6 +20,7 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.Backups;
+import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.RestoreOptions;
 import io.weirlog.server.restore.StoreScene;
 import io.weirlog.simulation.VirtualCluster;
@@ -59,6 +60,7 @@ class RivalClustersTest {
     private VirtualCluster archiving(int nodes) {
         return new VirtualCluster(nodes, 1)
                 .withArchive(store)
+                .with(NodeSetup.ARCHIVES_NEW_TOPICS, "false")
                 .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "50")
                 .with(ArchiveKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "200");
     }

@@ -1,25 +1,18 @@
 package io.weirlog.simulation.cluster;
 
-import io.weirlog.log.fault.FaultyStore;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.weirlog.v1.UpgradeClusterRequest;
-import io.weirlog.v1.ClusterServiceGrpc;
-import io.weirlog.client.WeirlogException;
-import io.weirlog.client.NewTopic;
-import java.util.OptionalInt;
-import java.util.Optional;
-import java.time.Duration;
-import io.grpc.StatusRuntimeException;
-import static org.junit.jupiter.api.Assertions.assertLinesMatch;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
+import io.weirlog.client.NewTopic;
+import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
+import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.StorageKeys;
@@ -27,12 +20,20 @@ import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.AppendRequest;
+import io.weirlog.v1.BackupServiceGrpc;
+import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.FlushArchiveRequest;
+import io.weirlog.v1.UpgradeClusterRequest;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 @VirtualTime
@@ -126,7 +127,8 @@ class SafeDefaultsTest {
             node.createTopic("declined", 1, Map.of("remote.storage.enable", "false"));
             node.write("new", 0, 0, 10);
 
-            var flushed = node.client().backups().flush(Optional.empty(), Duration.ofMinutes(1));
+            var flushed = BackupServiceGrpc.newBlockingStub(node.channel)
+                    .flushArchive(FlushArchiveRequest.getDefaultInstance());
 
             assertEquals(List.of(1, 2), List.of(flushed.getTopicCount(), flushed.getUnarchivedCount()));
             var head = node.image().topic("new").orElseThrow().archiveHead(0);
@@ -150,7 +152,7 @@ class SafeDefaultsTest {
             cluster.stop(3);
             node.awaitInSync("t", 1);
 
-            var check = admin.checkUpgrade(OptionalInt.empty());
+            var check = admin.checkUpgrade(OptionalInt.empty(), Map.of());
             assertLinesMatch(
                     List.of(
                             "min.insync.replicas rises to 2 for these topics: t",
@@ -192,7 +194,12 @@ class SafeDefaultsTest {
             var node = cluster.node(1);
             node.awaitInSync("t", 3);
             assertEquals(numbers(10), node.values("t", 0));
-            assertEquals(7, node.client().admin().upgradeCluster(OptionalInt.empty(), false).level());
+            assertEquals(
+                    7,
+                    node.client()
+                            .admin()
+                            .upgradeCluster(OptionalInt.empty(), false)
+                            .level());
             assertEquals("2", config(node, "t", "min.insync.replicas"));
         }
     }

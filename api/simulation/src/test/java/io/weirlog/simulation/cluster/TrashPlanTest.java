@@ -13,6 +13,7 @@ import io.weirlog.client.TrashRestore;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.server.fixture.Backups;
+import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.server.restore.RestoreScene;
 import io.weirlog.server.restore.StoreScene;
@@ -43,7 +44,7 @@ class TrashPlanTest extends TrashCalls {
 
     @BeforeEach
     void start() {
-        start(new VirtualCluster(3, 3).withArchive(store));
+        start(new VirtualCluster(3, 3).withArchive(store).with(NodeSetup.ARCHIVES_NEW_TOPICS, "false"));
     }
 
     @Test

@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
@@ -43,7 +44,10 @@ abstract class MarkedTopic {
     }
 
     static VirtualCluster archived(FaultyStore store) {
-        return new VirtualCluster(1, 1).withArchive(store).with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "1000");
+        return new VirtualCluster(1, 1)
+                .withArchive(store)
+                .with(NodeSetup.ARCHIVES_NEW_TOPICS, "false")
+                .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "1000");
     }
 
     void close(String mark) {

@@ -82,7 +82,7 @@ public sealed interface Event {
     /// Describes the record of a send.
     ///
     /// @param bytesMax its size in the log, if it has a batch of its own
-    record Shaped(long send,  int bytesMax) implements Event {}
+    record Shaped(long send, int bytesMax) implements Event {}
 
     /// The acknowledgement of a send named the number of replicas that have its record.
     record Copies(long send, int replicas) implements Event {}

@@ -67,11 +67,11 @@ final class RetentionRules {
     private void note(long atMillis, Event event) {
         if (event instanceof Event.Log(Entry.SendInvoked invoked)) {
             sends.put(invoked.send(), new Send(invoked, atMillis));
-        } else if (event instanceof Event.Shaped(var send,  var bytesMax)) {
+        } else if (event instanceof Event.Shaped(var send, var bytesMax)) {
             send(send).bytesMax = bytesMax;
         } else if (event instanceof Event.Log(Entry.SendAcked(var _, var send, var offset))) {
             send(send).offset = OptionalLong.of(offset);
-        } else if (event instanceof Event.Copies(var send, var replicas) ) {
+        } else if (event instanceof Event.Copies(var send, var replicas)) {
             findings.count("acknowledgements with counted copies", 1);
             if (replicas < 2) {
                 findings.add(
@@ -108,7 +108,7 @@ final class RetentionRules {
         }
         sendsTo(partition)
                 .filter(send -> send.isAcknowledgedBefore(start) && !send.isAcknowledgedBefore(before))
-                .filter(send ->  atMillis - send.atMillis + CLOCK_SLACK_MILLIS < retention.millis())
+                .filter(send -> atMillis - send.atMillis + CLOCK_SLACK_MILLIS < retention.millis())
                 .forEach(send -> findings.add(
                         Finding.Kind.EXPIRED_EARLY,
                         "%s of partition %d was deleted within %d ms",

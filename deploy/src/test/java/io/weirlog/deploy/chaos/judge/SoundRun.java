@@ -131,7 +131,7 @@ final class SoundRun {
     }
 
     /// Sends one more record, which the final read finds.
-    SoundRun append(int number,  int bytes, int copies) {
+    SoundRun append(int number, int bytes, int copies) {
         add(new Entry.SendInvoked("writer", number, 0, value(number))).add(new Event.Shaped(number, bytes));
         add(new Entry.SendAcked("writer", number, number)).add(new Event.Copies(number, copies));
         return add(new Entry.FinalRead(0, number, value(number)));

@@ -1,6 +1,5 @@
 package io.weirlog.deploy.chaos.load;
 
-import io.weirlog.deploy.chaos.judge.Event;
 import io.weirlog.deploy.chaos.judge.Recording;
 import io.weirlog.deploy.chaos.judge.Workload;
 import java.io.IOException;
@@ -121,7 +120,6 @@ public final class Loads implements AutoCloseable {
     public static boolean mayExpire(String log) {
         return log.startsWith(RetentionLoad.TOPIC_PREFIX);
     }
-
 
     public List<String> skipped() {
         return List.copyOf(skipped);

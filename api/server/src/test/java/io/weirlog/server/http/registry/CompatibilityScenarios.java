@@ -4,13 +4,9 @@ import static io.weirlog.server.http.registry.Rest.schema;
 import static io.weirlog.server.http.registry.SomeSchemas.BREAKING;
 import static io.weirlog.server.http.registry.SomeSchemas.FIRST;
 import static io.weirlog.server.http.registry.SomeSchemas.SECOND;
-import static io.weirlog.server.http.registry.SomeSchemas.importing;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.server.fixture.LogLines;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// A change of a schema passes or is refused. [RegistryRoutesTest] runs these tests on its node.
