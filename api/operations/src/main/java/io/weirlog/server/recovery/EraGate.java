@@ -70,7 +70,8 @@ public final class EraGate implements Submitter {
         }
         var image = metadata.get();
         boolean isRaised = wasBelowFloor && !image.isBelowFloor();
-        wasBelowFloor = image.isBelowFloor();
+        // A new cluster is below the floor too. It has used no epoch or schema id, so its first ones need no leap.
+        wasBelowFloor = image.isBelowFloor() && !image.topics().isEmpty();
         if (isRaised) {
             followedNanos = OptionalLong.empty();
         }
