@@ -26,7 +26,7 @@ public final class ConfigNames {
     }
 
     /// Returns whether the config sets a level of compression. A topic lists those only if they are set.
-    public static boolean isLevel(String name) {
+    private static boolean isLevel(String name) {
         return LenientConfigs.isLevel(name);
     }
 
