@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Defines the replicas and configs that internal topics should have, and builds the commands that apply them.
 ///
@@ -57,7 +58,12 @@ public final class InternalTopicRules {
                 .toList();
     }
 
-    /// Describes how the topic is less safe than the uncordoned brokers allow; empty if it is not.
+    /// The topics of clients that get replicas as the internal ones do.
+    public static Stream<TopicImage> growing(MetadataImage image) {
+        return image.topics().stream().filter(topic -> topic.configs().containsKey(TopicConfigs.REPLICAS_GROW));
+    }
+
+    /// Describes how an internal or growing topic is less safe than the uncordoned brokers allow; empty if it is not.
     public static Optional<String> shortfall(MetadataImage image, TopicImage topic) {
         long wanted = Math.min(
                 REPLICAS,
@@ -69,7 +75,7 @@ public final class InternalTopicRules {
         if (fewest < wanted) {
             return Optional.of("%s has %d of %d replicas".formatted(topic.name(), fewest, wanted));
         }
-        return wanted == REPLICAS && minInSync(topic) < MIN_IN_SYNC
+        return InternalTopics.isInternal(topic.name()) && wanted == REPLICAS && minInSync(topic) < MIN_IN_SYNC
                 ? Optional.of("%s has min.insync.replicas=%d".formatted(topic.name(), minInSync(topic)))
                 : Optional.empty();
     }

@@ -146,7 +146,7 @@ class ClientTroublesTest {
     @Order(Integer.MAX_VALUE)
     void aNewBrokerIsAFindingUnlessItIsCordoned() {
         // Enough partitions to outweigh the internal topics, which grow onto a new broker.
-        done("topic create wide -p 100");
+        done("topic create wide -p 100 -r 2");
         assertFalse(done("explain cluster").contains("cluster rebalance"));
         cluster.start(3);
         awaitBothSay("explain cluster", "weirlog cluster rebalance --dry-run");

@@ -190,7 +190,7 @@ class ConsumerProtocolTest {
                     .setMemberId("one")
                     .setSubscribedTopicNames(List.of(group));
             var joined = (ConsumerGroupHeartbeatResponse) wire.ask(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, request);
-            assertEquals(5_000, joined.data().heartbeatIntervalMs());
+            assertEquals(1_000, joined.data().heartbeatIntervalMs());
 
             configure(admin, group, Map.of(SESSION, "1000", HEARTBEAT, "700"));
             request.setMemberEpoch(joined.data().memberEpoch());

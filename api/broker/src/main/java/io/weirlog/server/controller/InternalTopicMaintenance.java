@@ -7,7 +7,6 @@ import io.weirlog.metadata.Submitter;
 import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.Uuids;
@@ -20,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Proposes the changes of [InternalTopicRules] while this node is the active controller, and adds replicas to the
-/// topics with [TopicConfigs#REPLICAS_GROW]. Each check starts from the metadata, so a proposal that is lost or
+/// growing topics of clients. Each check starts from the metadata, so a proposal that is lost or
 /// refused is simply made again.
 public final class InternalTopicMaintenance implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(InternalTopicMaintenance.class);
@@ -49,8 +48,7 @@ public final class InternalTopicMaintenance implements AutoCloseable {
                 InternalTopicRules.nextChange(image, topic, Uuids.newRequestId())
                         .ifPresent(command -> propose(topic.name(), command));
             }
-            image.topics().stream()
-                    .filter(topic -> topic.configs().containsKey(TopicConfigs.REPLICAS_GROW))
+            InternalTopicRules.growing(image)
                     .flatMap(topic -> InternalTopicRules.growth(image, topic, Uuids.newRequestId()).stream()
                             .map(command -> Map.entry(topic.name(), command)))
                     .limit(GROWTHS_MAX)

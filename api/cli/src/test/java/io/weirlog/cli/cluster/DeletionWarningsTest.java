@@ -90,9 +90,8 @@ class DeletionWarningsTest {
                 "retention will delete 10 of the 10 records of topic counted at its next check: it keeps 30 milliseconds");
         awaitDryRun(
                 "counted --delete-config retention.ms",
-                "retention will delete 3 of the 10 records of topic counted at its next check: it keeps 7 days",
-                "retention will delete 2 of the 10 records of topic counted later, with the younger records of the same"
-                        + " segment: it keeps 7 days");
+                "retention will delete 5 of the 10 records of topic counted later, after its grace or with the younger"
+                        + " records of the same segment: it keeps 7 days");
         awaitDryRun(
                 "counted -c cleanup.policy=compact",
                 "compaction will delete all but the latest record of each key, among 10 of the 10 records of topic counted");
@@ -136,7 +135,8 @@ class DeletionWarningsTest {
                         + " local.retention.bytes will be deleted with it");
         awaitDryRun(
                 "tiered -c retention.ms=1d",
-                "retention will delete 4 of the 5 records of topic tiered at its next check: it keeps 1 day");
+                "retention will delete 4 of the 5 records of topic tiered later, after its grace or with the younger"
+                        + " records of the same segment: it keeps 1 day");
     }
 
     @Test

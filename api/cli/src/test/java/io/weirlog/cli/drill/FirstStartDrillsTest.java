@@ -92,7 +92,7 @@ class FirstStartDrillsTest extends LocalDrill {
     void oneNodeGrowsToThreeAndOutlivesTheFirst() throws Exception {
         beginAlone(1);
         var first = nodes.node(1).client();
-        first.admin().createTopic(NewTopic.named("payments").withPartitions(3));
+        first.admin().createTopic(new NewTopic("payments", 3, 1, Map.of()));
         succeed("consume orders --group billing --max-records 1 --timeout 60s");
         assertContains(operator.run("cluster info"), "test-cluster");
         restartWithList(1);
@@ -100,9 +100,8 @@ class FirstStartDrillsTest extends LocalDrill {
 
         assertEquals(2, operator.improvise("topic alter -r 3").code());
         assertEquals(2, operator.improvise("topic alter orders --all -r 3").code());
-        assertContains(operator.run("topic alter"), "4 partitions moved");
-        // Without a plan, the command would watch the moves by which the internal topics still grow.
         operator.awaitOutput("cluster health", "healthy");
+        assertContains(operator.run("topic alter"), "3 partitions moved");
         assertContains(operator.run("topic alter", "3", "2"), "nothing is being moved");
         operator.run("cluster rebalance");
         awaitThreeVoters();

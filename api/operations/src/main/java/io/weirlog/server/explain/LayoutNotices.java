@@ -2,6 +2,7 @@ package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.core.TrashRules;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
@@ -47,6 +48,7 @@ public final class LayoutNotices {
         }
         var single = image.topics().stream()
                 .filter(topic -> !InternalTopics.isInternal(topic.name()) && topic.replicationFactor() == 1)
+                .filter(topic -> !topic.configs().containsKey(TopicConfigs.REPLICAS_GROW))
                 .map(TopicImage::name)
                 .filter(seesTopic)
                 .toList();

@@ -217,6 +217,13 @@ public final class ClusterHealth {
                 InternalTopicRules.topics(snapshot.image()).stream()
                         .flatMap(topic -> InternalTopicRules.shortfall(snapshot.image(), topic).stream())
                         .toList());
+        add(
+                HealthProblemKind.HEALTH_PROBLEM_KIND_INCOMPLETE_INTERNAL_TOPICS,
+                "topic is still growing",
+                "topics are still growing",
+                InternalTopicRules.growing(snapshot.image())
+                        .flatMap(topic -> InternalTopicRules.shortfall(snapshot.image(), topic).stream())
+                        .toList());
     }
 
     private void addFenced() {

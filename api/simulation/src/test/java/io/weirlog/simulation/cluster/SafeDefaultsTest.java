@@ -100,6 +100,8 @@ class SafeDefaultsTest {
             node.awaitInSync("grown", 2);
             assertEquals("1", config(node, "grown", "min.insync.replicas"));
             cluster.start(3);
+            await(() -> !node.client().admin().checkHealth().toString().contains("still growing"));
+            assertEquals(3, node.describe("grown").getPartitions(0).getInSyncReplicasCount());
             node.awaitInSync("grown", 3);
 
             assertEquals("2", config(node, "grown", "min.insync.replicas"));

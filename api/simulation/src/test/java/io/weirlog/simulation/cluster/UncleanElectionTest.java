@@ -4,6 +4,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.server.fixture.SomeRequests;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.CheckHealthRequest;
@@ -15,6 +16,7 @@ import io.weirlog.v1.HealthProblemKind;
 import io.weirlog.v1.Partition;
 import io.weirlog.v1.PartitionRef;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +31,9 @@ class UncleanElectionTest {
     void theMostCompleteLogIsFoundAndTheLossTold() {
         try (var cluster = new VirtualCluster(4, 1)) {
             cluster.start(1, 2, 3, 4);
-            cluster.node(1).createOn(TOPIC, 2, 3, 4);
+            cluster.node(1)
+                    .admin()
+                    .createTopic(SomeRequests.topicRequestOn(TOPIC, Map.of("min.insync.replicas", "1"), 2, 3, 4));
             append(cluster, "a");
             cluster.stop(3);
             append(cluster, "b");
