@@ -1,6 +1,7 @@
 package io.weirlog.cli;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.internal.v1.DirectoryRoom;
 import io.weirlog.internal.v1.FullRoom;
 import io.weirlog.internal.v1.RegistryVitals;
 import io.weirlog.internal.v1.SubjectSize;
@@ -35,7 +36,6 @@ import io.weirlog.server.metrics.SlowestAppends;
 import io.weirlog.server.partition.RefusedAppends;
 import io.weirlog.server.peer.Contact;
 import io.weirlog.server.status.FailedDirectory;
-import io.weirlog.server.status.Vitals;
 import io.weirlog.v1.ArchiveLoss;
 import io.weirlog.v1.ArchiveRange;
 import io.weirlog.v1.LetterObstacle;
@@ -77,7 +77,13 @@ final class SomeFindings {
     }
 
     private static Stream<Finding> cluster(String topic, PartitionName partition) {
-        var room = new Vitals.Room("/data", 1, 100, 2, Map.of(topic, 9L), 0);
+        var room = DirectoryRoom.newBuilder()
+                .setDirectory("/data")
+                .setUsableBytes(1)
+                .setTotalBytes(100)
+                .setHoursToFull(2)
+                .putLargestTopics(topic, 9)
+                .build();
         return Stream.of(
                 new ClusterFinding.NoActiveController(CONTACTS),
                 new RecoveryFinding(Optional.empty(), List.of(BROKER), 1, Optional.empty()),

@@ -77,7 +77,7 @@ public final class ArchiveCauses {
                         + " has a shorter archive.keep.ms than another one, whose "
                         + FindingTexts.time(Duration.ofMillis(ProtoTimes.millis(broker.getLongerKeep()))) + " apply.");
         var sweeps = snapshot.answers().reports().stream()
-                .flatMap(report -> report.vitals().archive().getSweepNoticesList().stream())
+                .flatMap(report -> report.vitals().getArchive().getSweepNoticesList().stream())
                 .distinct();
         return Stream.concat(
                         of(snapshot.answers()).stream()

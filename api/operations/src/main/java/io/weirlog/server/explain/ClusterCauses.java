@@ -9,6 +9,7 @@ import io.weirlog.server.explain.finding.Finding;
 import io.weirlog.server.explain.finding.PartitionName;
 import io.weirlog.server.explain.finding.Since;
 import io.weirlog.server.status.BrokerReport;
+import io.weirlog.server.status.VitalsReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -203,7 +204,7 @@ public final class ClusterCauses {
     }
 
     private static List<ClusterFinding.DirectoryLate> late(BrokerReport report) {
-        return new TreeMap<>(report.vitals().lateDirectories())
+        return new TreeMap<>(report.vitals().getLateDirectoriesMap())
                 .entrySet().stream()
                         .map(late -> new ClusterFinding.DirectoryLate(report.broker(), late.getKey(), late.getValue()))
                         .toList();
@@ -218,9 +219,9 @@ public final class ClusterCauses {
                         report.broker(),
                         text,
                         since(report, text),
-                        report.vitals().rooms().stream()
-                                .filter(room -> room.directory().equals(text))
-                                .flatMap(room -> room.topics().stream())
+                        report.vitals().getRoomsList().stream()
+                                .filter(room -> room.getDirectory().equals(text))
+                                .flatMap(room -> VitalsReader.topics(room).stream())
                                 .toList()))
                 .toList();
     }

@@ -41,7 +41,7 @@ public final class CutRecords {
 
     private static Stream<String> lines(Snapshot snapshot, boolean lost) {
         return snapshot.answers().reports().stream()
-                .flatMap(report -> report.vitals().keptTails().stream()
+                .flatMap(report -> report.vitals().getKeptTailsList().stream()
                         .filter(tail -> tail.getLost() == lost)
                         .map(tail -> "broker %s keeps offsets %s to %s in %s"
                                 .formatted(

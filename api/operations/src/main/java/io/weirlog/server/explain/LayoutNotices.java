@@ -117,7 +117,10 @@ public final class LayoutNotices {
     public static List<String> ofListeners(Snapshot snapshot) {
         return Stream.concat(
                         merged(snapshot, NodeReport::openListeners, OpenListener::notice),
-                        merged(snapshot, NodeReport::unrestrictedListeners, LayoutNotices::unrestricted))
+                        merged(
+                                snapshot,
+                                node -> node.facts().getUnrestrictedListenersList(),
+                                LayoutNotices::unrestricted))
                 .toList();
     }
 

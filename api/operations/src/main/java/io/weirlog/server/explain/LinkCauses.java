@@ -57,7 +57,7 @@ final class LinkCauses {
     /// Returns the verdict of one report, because two reports may be from before and after a change.
     private static List<ClusterFinding.Demoted> demoted(Snapshot snapshot) {
         return snapshot.answers().reports().stream()
-                .map(report -> demoted(report.vitals().links())
+                .map(report -> demoted(report.vitals().getLinks())
                         .filter(one -> snapshot.isInService(one.broker()))
                         .toList())
                 .filter(verdict -> !verdict.isEmpty())
@@ -141,7 +141,7 @@ final class LinkCauses {
     }
 
     private static Stream<ClusterFinding.LinkLate> links(BrokerReport report) {
-        return report.vitals().links().getLinksList().stream()
+        return report.vitals().getLinks().getLinksList().stream()
                 .map(link -> new ClusterFinding.LinkLate(
                         report.broker(),
                         new BrokerId(link.getBrokerId()),

@@ -1,6 +1,7 @@
 package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.internal.v1.BrokerVitals;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
@@ -16,7 +17,6 @@ import io.weirlog.server.status.ArchiveReporter;
 import io.weirlog.server.status.BrokerReport;
 import io.weirlog.server.status.NodeReport;
 import io.weirlog.server.status.OpenFileLimit;
-import io.weirlog.server.status.Vitals;
 import io.weirlog.v1.BrokerArchiveStatus;
 import io.weirlog.v1.ProductionCheck;
 import io.weirlog.v1.TopicArchiveStatus;
@@ -174,7 +174,7 @@ public final class ProductionChecks {
     private ProductionCheck logins() {
         return ofSettings("logins", brokers)
                 .failFor(
-                        nodesWith(brokers, node -> !node.authMode().equals("on")),
+                        nodesWith(brokers, node -> !node.facts().getAuthMode().equals("on")),
                         "Brokers that let every client do everything",
                         "Create users and rules, then set auth.mode=on: see docs/guides/security.md.")
                 .failFor(
@@ -202,9 +202,12 @@ public final class ProductionChecks {
                                         .isPresent()),
                         "Nodes that accept plain text",
                         "Take tls.mode through allow and prefer to on: see docs/guides/tls.md.")
-                .failFor(nodesWith(nodes, NodeReport::plaintextHttp), "Nodes with plain HTTP", "Set http.tls=true.")
                 .failFor(
-                        nodesWith(nodes, NodeReport::plaintextListener),
+                        nodesWith(nodes, node -> node.facts().getPlaintextHttp()),
+                        "Nodes with plain HTTP",
+                        "Set http.tls=true.")
+                .failFor(
+                        nodesWith(nodes, node -> node.facts().getPlaintextListener()),
                         "Nodes with a Kafka listener without TLS",
                         "Set the listener's tls.mode=on: see docs/guides/tls.md#kafka-listeners.")
                 .noting(TlsCauses.certificateNotices(snapshot, now))
@@ -212,9 +215,9 @@ public final class ProductionChecks {
     }
 
     private ProductionCheck heap() {
-        return ofVitals("heap", Vitals::liveBytesMax, ClusterFinding.HeapNearlyFull.class)
+        return ofVitals("heap", BrokerVitals::getLiveBytesMax, ClusterFinding.HeapNearlyFull.class)
                 .failFor(
-                        brokersBelow(Vitals::liveBytesMax, _ -> HEAP_BYTES_MIN),
+                        brokersBelow(BrokerVitals::getLiveBytesMax, _ -> HEAP_BYTES_MIN),
                         "Brokers with less than 256 MiB for long-lived objects",
                         "Set WEIRLOG_JAVA_OPTS=-Xmx512m, or more.")
                 .orPass("No broker's heap is small or nearly full.");
@@ -222,9 +225,9 @@ public final class ProductionChecks {
 
     private ProductionCheck openFiles(ToIntFunction<BrokerId> hosted) {
         ToLongFunction<BrokerId> needed = id -> OpenFileLimit.needed(hosted.applyAsInt(id));
-        return ofVitals("open-files", Vitals::openFilesMax, ClusterFinding.OpenFilesNearLimit.class)
+        return ofVitals("open-files", BrokerVitals::getOpenFilesMax, ClusterFinding.OpenFilesNearLimit.class)
                 .failFor(
-                        brokersBelow(Vitals::openFilesMax, needed),
+                        brokersBelow(BrokerVitals::getOpenFilesMax, needed),
                         "Brokers that may open too few files",
                         "Raise LimitNOFILE, or `ulimit -n`, to at least "
                                 + brokers.stream().mapToLong(needed).max().orElse(0) + ".")
@@ -298,7 +301,7 @@ public final class ProductionChecks {
                 .unknownIf(!seesSettings, "You may not see the nodes' settings.", "Ask as a super user.");
     }
 
-    private CheckResult ofVitals(String name, ToLongFunction<Vitals> limit, Class<? extends Finding> nearLimit) {
+    private CheckResult ofVitals(String name, ToLongFunction<BrokerVitals> limit, Class<? extends Finding> nearLimit) {
         var reports = snapshot.answers().reports();
         var result = withNodes(new CheckResult(name), brokers);
         reports.stream()
@@ -335,7 +338,7 @@ public final class ProductionChecks {
                 .toList();
     }
 
-    private List<BrokerId> brokersBelow(ToLongFunction<Vitals> limit, ToLongFunction<BrokerId> needed) {
+    private List<BrokerId> brokersBelow(ToLongFunction<BrokerVitals> limit, ToLongFunction<BrokerId> needed) {
         return snapshot.answers().reports().stream()
                 .filter(one -> limit.applyAsLong(one.vitals()) > 0)
                 .filter(one -> limit.applyAsLong(one.vitals()) < needed.applyAsLong(one.broker()))

@@ -75,7 +75,7 @@ public final class QuotaCauses {
     /// script that waits for a healthy cluster.
     public static List<String> notices(Snapshot snapshot) {
         var registry = snapshot.answers().reports().stream()
-                .map(report -> report.vitals().registry())
+                .map(report -> report.vitals().getRegistry())
                 .filter(VitalCauses::fills)
                 .map(QuotaTexts::notice);
         return Stream.concat(registry, ofQuotas(snapshot).stream()).toList();

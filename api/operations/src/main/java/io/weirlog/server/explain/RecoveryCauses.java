@@ -33,7 +33,7 @@ public final class RecoveryCauses {
         }
         boolean isDue = image.isRecovering()
                 && answers.reports().stream()
-                        .map(report -> report.vitals().archive())
+                        .map(report -> report.vitals().getArchive())
                         .anyMatch(archive -> archive.getAwaitsNewerHead()
                                 || archive.getBroker().getFolderTaken());
         return isDue ? Optional.of("The archive may have records that these metadata do not list") : Optional.empty();

@@ -15,11 +15,14 @@ public final class StrayNotices {
                 ? "they may hold the last copy of records, so keep them during the recovery"
                 : "delete these directories unless you need them, with `weirlog disk delete-stray`";
         return snapshot.answers().reports().stream()
-                .flatMap(report -> report.vitals().rooms().stream()
-                        .filter(room -> room.strayBytes() > 0)
+                .flatMap(report -> report.vitals().getRoomsList().stream()
+                        .filter(room -> room.getStrayBytes() > 0)
                         .map(room -> "broker %s keeps %s in %s/*.stray*: %s"
                                 .formatted(
-                                        report.broker(), Units.showSize(room.strayBytes()), room.directory(), advice)))
+                                        report.broker(),
+                                        Units.showSize(room.getStrayBytes()),
+                                        room.getDirectory(),
+                                        advice)))
                 .limit(NAMED_MAX)
                 .toList();
     }

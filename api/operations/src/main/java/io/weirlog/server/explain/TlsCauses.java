@@ -27,7 +27,8 @@ public final class TlsCauses {
                         .filter(TlsMode::isTransitional)
                         .ifPresent(mode -> {
                             nodes.computeIfAbsent(mode, _ -> new ArrayList<>()).add(node);
-                            report.plaintextConnections()
+                            report.facts()
+                                    .getPlaintextConnectionsMap()
                                     .forEach((listener, count) -> connections.merge(listener, count, Integer::sum));
                         }));
         return nodes.isEmpty()

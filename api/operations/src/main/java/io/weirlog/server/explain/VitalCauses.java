@@ -30,31 +30,33 @@ final class VitalCauses {
         var broker = report.broker();
         var vitals = report.vitals();
         var findings = new ArrayList<ClusterFinding>();
-        vitals.rooms().stream()
-                .filter(room -> !report.fullDirectories().contains(room.directory()))
-                .filter(room -> room.usableBytes() < ROOM_MIN * room.totalBytes() || room.hoursToFull() < HOURS_MIN)
+        vitals.getRoomsList().stream()
+                .filter(room -> !report.fullDirectories().contains(room.getDirectory()))
+                .filter(room ->
+                        room.getUsableBytes() < ROOM_MIN * room.getTotalBytes() || room.getHoursToFull() < HOURS_MIN)
                 .map(room -> new ClusterFinding.DirectoryFills(broker, room))
                 .forEach(findings::add);
-        if (isBeyond(vitals.openFiles(), FILES_MAX, vitals.openFilesMax())) {
-            findings.add(new ClusterFinding.OpenFilesNearLimit(broker, vitals.openFiles(), vitals.openFilesMax()));
+        if (isBeyond(vitals.getOpenFiles(), FILES_MAX, vitals.getOpenFilesMax())) {
+            findings.add(
+                    new ClusterFinding.OpenFilesNearLimit(broker, vitals.getOpenFiles(), vitals.getOpenFilesMax()));
         }
-        if (isBeyond(vitals.liveBytes(), HEAP_MAX, vitals.liveBytesMax())) {
-            findings.add(new ClusterFinding.HeapNearlyFull(broker, vitals.liveBytes(), vitals.liveBytesMax()));
+        if (isBeyond(vitals.getLiveBytes(), HEAP_MAX, vitals.getLiveBytesMax())) {
+            findings.add(new ClusterFinding.HeapNearlyFull(broker, vitals.getLiveBytes(), vitals.getLiveBytesMax()));
         }
-        if (fills(vitals.registry())) {
-            findings.add(new ClusterFinding.RegistryFills(broker, vitals.registry()));
+        if (fills(vitals.getRegistry())) {
+            findings.add(new ClusterFinding.RegistryFills(broker, vitals.getRegistry()));
         }
-        if (vitals.uncleanableLogs() > 0) {
-            findings.add(new ClusterFinding.CompactionFails(broker, vitals.uncleanableLogs()));
+        if (vitals.getUncleanableLogs() > 0) {
+            findings.add(new ClusterFinding.CompactionFails(broker, vitals.getUncleanableLogs()));
         }
-        new TreeMap<>(vitals.scrubAges()).forEach((directory, seconds) -> {
+        new TreeMap<>(vitals.getScrubAgesMap()).forEach((directory, seconds) -> {
             if (seconds > SCRUB_AGE_MAX.toSeconds()) {
                 findings.add(new ClusterFinding.ScrubOverdue(
                         broker, directory, Duration.ofSeconds(seconds).toDays()));
             }
         });
-        if (!vitals.refusedInputs().isEmpty()) {
-            findings.add(new ClusterFinding.PeersRefused(broker, vitals.refusedInputs()));
+        if (!vitals.getRefusedInputsMap().isEmpty()) {
+            findings.add(new ClusterFinding.PeersRefused(broker, vitals.getRefusedInputsMap()));
         }
         return findings;
     }
@@ -83,7 +85,7 @@ final class VitalCauses {
     static Optional<ClusterFinding> versions(Map<BrokerId, NodeReport> reports) {
         var nodes = new TreeMap<String, List<BrokerId>>();
         new TreeMap<>(reports)
-                .forEach((node, report) -> nodes.computeIfAbsent(report.version(), _ -> new ArrayList<>())
+                .forEach((node, report) -> nodes.computeIfAbsent(report.facts().getVersion(), _ -> new ArrayList<>())
                         .add(node));
         return nodes.size() > 1 ? Optional.of(new ClusterFinding.VersionsDiffer(nodes)) : Optional.empty();
     }

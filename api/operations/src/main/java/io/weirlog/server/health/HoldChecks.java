@@ -63,7 +63,7 @@ public record HoldChecks(Queues queues, ClusterStateCollector collector) {
                     && full.topics().contains(topic)) {
                 names.accept("a disk of broker " + full.broker());
             } else if (trouble instanceof ClusterFinding.DirectoryFills(var broker, var room)
-                    && room.topics().contains(topic)) {
+                    && room.containsLargestTopics(topic)) {
                 names.accept("a disk of broker " + broker);
             }
         });

@@ -2,6 +2,7 @@ package io.weirlog.server.status;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.internal.v1.BrokerVitals;
 import io.weirlog.internal.v1.ClientTroubles;
 import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.replication.directory.DirectoryAdvice;
@@ -33,7 +34,7 @@ public record BrokerReport(
         Duration loadingSince,
         Map<String, Instant> directoriesSince,
         Map<TopicPartition, ReplicaReport> replicas,
-        Vitals vitals,
+        BrokerVitals vitals,
         ClientTroubles clients,
         List<DirectoryAdvice> advice) {
     public BrokerReport {

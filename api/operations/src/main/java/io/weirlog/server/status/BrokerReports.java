@@ -64,7 +64,7 @@ public final class BrokerReports {
 
         public List<BrokerArchiveStatus> archiveStores() {
             return reports.stream()
-                    .map(report -> report.vitals().archive().getBroker().toBuilder()
+                    .map(report -> report.vitals().getArchive().getBroker().toBuilder()
                             .setBrokerId(report.broker().value())
                             .build())
                     .sorted(Comparator.comparingInt(BrokerArchiveStatus::getBrokerId))
@@ -74,7 +74,7 @@ public final class BrokerReports {
         /// Returns the lag of each archived topic, over all its leaders.
         public Map<String, TopicArchiveStatus> archiveLags() {
             return reports.stream()
-                    .flatMap(report -> report.vitals().archive().getTopicsList().stream())
+                    .flatMap(report -> report.vitals().getArchive().getTopicsList().stream())
                     .collect(Collectors.toMap(TopicArchiveStatus::getTopic, topic -> topic, ArchiveReporter::sum));
         }
 
@@ -122,10 +122,9 @@ public final class BrokerReports {
                 .setLoadingGroupPartitions(report.loadingGroupPartitions())
                 .setLoadingMillis(report.loadingSince().toMillis())
                 .setClients(report.clients())
-                .setVitals(report.vitals().message());
+                .setVitals(report.vitals());
         report.failedDirectories()
-                .forEach(one -> response.addFailedDirectories(one.text())
-                        .addDirectoryFailuresBuilder()
+                .forEach(one -> response.addDirectoryFailuresBuilder()
                         .setDirectory(one.path())
                         .setReason(one.reason())
                         .setJournalNotReplayed(one.journalNotReplayed()));
@@ -188,7 +187,7 @@ public final class BrokerReports {
                 Duration.ofMillis(response.getLoadingMillis()),
                 since,
                 replicas,
-                Vitals.of(response.getVitals()),
+                response.getVitals(),
                 response.getClients(),
                 response.getRemediesList().stream()
                         .map(one -> new DirectoryAdvice(one.getDirectory(), one.getCause(), one.getRemedy()))
@@ -196,13 +195,8 @@ public final class BrokerReports {
     }
 
     static List<FailedDirectory> failedDirectories(DescribeBrokerResponse response) {
-        return response.getDirectoryFailuresCount() == 0
-                ? response.getFailedDirectoriesList().stream()
-                        .map(ReportedWords::directory)
-                        .toList()
-                : response.getDirectoryFailuresList().stream()
-                        .map(one ->
-                                new FailedDirectory(one.getDirectory(), one.getReason(), one.getJournalNotReplayed()))
-                        .toList();
+        return response.getDirectoryFailuresList().stream()
+                .map(one -> new FailedDirectory(one.getDirectory(), one.getReason(), one.getJournalNotReplayed()))
+                .toList();
     }
 }

@@ -10,12 +10,10 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.ListenerNames;
-import io.weirlog.server.config.TlsMode;
 import io.weirlog.server.controller.Controllers;
 import io.weirlog.server.peer.Contact;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
-import io.weirlog.server.security.OpenListener;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +27,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -165,7 +162,8 @@ public final class NodeReports {
     private Optional<NodeReport> call(BrokerId node, Endpoint address, boolean withSetup, Duration waitMax) {
         long askedNanos = System.nanoTime();
         try {
-            return Optional.of(report(describe(node, address, withSetup, waitMax), askedNanos));
+            var answer = describe(node, address, withSetup, waitMax);
+            return Optional.of(new NodeReport(answer, clockOffsetMillis(answer, askedNanos)));
         } catch (StatusRuntimeException e) {
             LOG.debug("node {} does not report its version", node, e);
             return Optional.empty();
@@ -185,26 +183,6 @@ public final class NodeReports {
                         .setCaller(identity.callerTo(node))
                         .setWithSetup(withSetup)
                         .build());
-    }
-
-    private static NodeReport report(DescribeNodeResponse answer, long askedNanos) {
-        var mode = Stream.of(TlsMode.values())
-                .filter(one -> one.value().equals(answer.getTlsMode()))
-                .findFirst();
-        return new NodeReport(
-                answer.getVersion(),
-                mode,
-                answer.getPlaintextConnectionsMap(),
-                answer.getConsoleUrl(),
-                answer.getAuthMode(),
-                answer.getPlaintextHttp(),
-                answer.getPlaintextListener(),
-                answer.getListenerUsersList().stream()
-                        .map(one -> new OpenListener(one.getListener(), one.getUser(), one.getSuperUser()))
-                        .toList(),
-                answer.getUnrestrictedListenersList(),
-                clockOffsetMillis(answer, askedNanos),
-                answer.hasSetup() ? Optional.of(answer.getSetup()) : Optional.empty());
     }
 
     /// The node has read its clock at some moment of the call. A pause of either node makes that too vague.

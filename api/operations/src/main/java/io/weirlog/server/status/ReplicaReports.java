@@ -106,7 +106,7 @@ final class ReplicaReports {
                 if (message.getDirectoryFailed()) {
                     yield End.DIRECTORY;
                 }
-                yield message.getJournalNotReplayed() ? End.JOURNAL : ReportedWords.end(message.getFailure());
+                yield message.getJournalNotReplayed() ? End.JOURNAL : End.REPAIR;
             }
         };
     }

@@ -2,6 +2,8 @@ package io.weirlog.server.status;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.internal.v1.BrokerVitals;
+import io.weirlog.internal.v1.DirectoryRoom;
 import io.weirlog.internal.v1.KeptTail;
 import io.weirlog.internal.v1.RegistryVitals;
 import io.weirlog.metadata.image.TopicImage;
@@ -20,7 +22,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Reads [Vitals] from the meters that alerts use, so that an explanation shows the same numbers as the alert.
+/// Reads [BrokerVitals] from the meters that alerts use, so that an explanation shows the same numbers as the alert.
 public final class VitalsReader {
     /// The largest topics are computed only if the free fraction is below this, or the disk fills within `HOURS_MIN`
     /// hours.
@@ -55,21 +57,30 @@ public final class VitalsReader {
         this.links = links;
     }
 
-    Vitals now() {
-        return new Vitals(
-                (long) value("process.files.open", 0),
-                (long) value("process.files.max", 0),
-                (long) value("jvm.gc.live.data.size", 0),
-                (long) value("jvm.gc.max.data.size", 0),
-                partitions.cleanerStats().uncleanableLogs(),
-                refused(),
-                rooms(),
-                lateDirectories(),
-                scrubAges(),
-                archive.now(),
-                keptTails(),
-                links.vitals(),
-                schemas.get());
+    BrokerVitals now() {
+        return BrokerVitals.newBuilder()
+                .setOpenFiles((long) value("process.files.open", 0))
+                .setOpenFilesMax((long) value("process.files.max", 0))
+                .setLiveBytes((long) value("jvm.gc.live.data.size", 0))
+                .setLiveBytesMax((long) value("jvm.gc.max.data.size", 0))
+                .setUncleanableLogs(partitions.cleanerStats().uncleanableLogs())
+                .putAllRefusedInputs(refused())
+                .addAllRooms(rooms())
+                .putAllLateDirectories(lateDirectories())
+                .putAllScrubAges(scrubAges())
+                .setArchive(archive.now())
+                .addAllKeptTails(keptTails())
+                .setLinks(links.vitals())
+                .setRegistry(schemas.get())
+                .build();
+    }
+
+    /// Returns the topics that use the most space on a disk, largest first.
+    public static List<String> topics(DirectoryRoom room) {
+        return room.getLargestTopicsMap().entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private List<KeptTail> keptTails() {
@@ -119,8 +130,8 @@ public final class VitalsReader {
         return refused;
     }
 
-    private List<Vitals.Room> rooms() {
-        var rooms = new ArrayList<Vitals.Room>();
+    private List<DirectoryRoom> rooms() {
+        var rooms = new ArrayList<DirectoryRoom>();
         for (var gauge : registry.find("weirlog.data.directory.total.bytes").gauges()) {
             var directory = gauge.getId().getTag("directory");
             var totalBytes = gauge.value();
@@ -129,13 +140,15 @@ public final class VitalsReader {
                 var usableBytes = value("weirlog.data.directory.usable.bytes", totalBytes, "directory", directory);
                 var hours =
                         value("weirlog.data.directory.hours.to.full", Double.POSITIVE_INFINITY, "directory", directory);
-                rooms.add(new Vitals.Room(
-                        directory,
-                        (long) usableBytes,
-                        (long) totalBytes,
-                        hours,
-                        usableBytes < ROOMY * totalBytes || hours < HOURS_MIN ? largestTopics(directory) : Map.of(),
-                        (long) value("weirlog.data.directory.stray.bytes", 0, "directory", directory)));
+                boolean isTight = usableBytes < ROOMY * totalBytes || hours < HOURS_MIN;
+                rooms.add(DirectoryRoom.newBuilder()
+                        .setDirectory(directory)
+                        .setUsableBytes((long) usableBytes)
+                        .setTotalBytes((long) totalBytes)
+                        .setHoursToFull(hours)
+                        .putAllLargestTopics(isTight ? largestTopics(directory) : Map.of())
+                        .setStrayBytes((long) value("weirlog.data.directory.stray.bytes", 0, "directory", directory))
+                        .build());
             }
         }
         return rooms;

@@ -7,32 +7,17 @@ import io.weirlog.server.status.NodeReport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class ClockNoticesTest {
     private static final String REMEDY = ": set the wrong clock, and check its NTP";
 
-    /// One more node is too old to tell its time.
+    /// One more node has answered too late to tell its time.
     private static List<String> notices(long... offsets) {
-        var nodes = new HashMap<>(Map.of(new BrokerId(0), NodeReport.ofVersion("0.4.0")));
+        var nodes = new HashMap<>(Map.of(new BrokerId(0), NodeReport.UNKNOWN));
         for (int i = 0; i < offsets.length; i++) {
-            var offset = OptionalLong.of(offsets[i]);
-            nodes.put(
-                    new BrokerId(i + 1),
-                    new NodeReport(
-                            "",
-                            Optional.empty(),
-                            Map.of(),
-                            "",
-                            "",
-                            false,
-                            false,
-                            List.of(),
-                            List.of(),
-                            offset,
-                            Optional.empty()));
+            nodes.put(new BrokerId(i + 1), new NodeReport(NodeReport.UNKNOWN.facts(), OptionalLong.of(offsets[i])));
         }
         return LayoutNotices.ofClocks(nodes);
     }

@@ -10,10 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.internal.v1.ArchiveVitals;
+import io.weirlog.internal.v1.BrokerVitals;
 import io.weirlog.internal.v1.DemotedBroker;
+import io.weirlog.internal.v1.DescribeNodeResponse;
+import io.weirlog.internal.v1.DirectoryRoom;
 import io.weirlog.internal.v1.LinkVitals;
-import io.weirlog.internal.v1.RegistryVitals;
 import io.weirlog.internal.v1.TroubledLink;
 import io.weirlog.metadata.image.Reassignment;
 import io.weirlog.replication.core.ReplicaLag;
@@ -27,7 +28,6 @@ import io.weirlog.server.partition.RefusedAppends;
 import io.weirlog.server.peer.Contact;
 import io.weirlog.server.status.NodeReport;
 import io.weirlog.server.status.ReplicaReport;
-import io.weirlog.server.status.Vitals;
 import io.weirlog.v1.FindingKind;
 import io.weirlog.v1.HealthProblem;
 import java.time.Duration;
@@ -35,6 +35,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -116,26 +117,28 @@ class FaultsTest {
         assertSays("Keep the old disk if a partition has no other complete replica.", cluster.remedy());
     }
 
-    private static Vitals vitals(LinkVitals.Builder links) {
+    private static BrokerVitals vitals(LinkVitals.Builder links) {
         return vitals(links, Map.of());
     }
 
-    private static Vitals vitals(LinkVitals.Builder links, Map<String, Long> lateDirectories) {
-        var archive = ArchiveVitals.getDefaultInstance();
-        return new Vitals(
-                0,
-                0,
-                0,
-                0,
-                0,
-                Map.of(),
-                List.of(),
-                lateDirectories,
-                Map.of(),
-                archive,
-                List.of(),
-                links.build(),
-                RegistryVitals.getDefaultInstance());
+    private static BrokerVitals vitals(LinkVitals.Builder links, Map<String, Long> lateDirectories) {
+        return BrokerVitals.newBuilder()
+                .setLinks(links)
+                .putAllLateDirectories(lateDirectories)
+                .build();
+    }
+
+    private static DirectoryRoom.Builder room(String directory, long usableGib, double hoursToFull) {
+        return DirectoryRoom.newBuilder()
+                .setDirectory(directory)
+                .setUsableBytes(usableGib << 30)
+                .setTotalBytes(100L << 30)
+                .setHoursToFull(hoursToFull);
+    }
+
+    private static NodeReport ofVersion(String version) {
+        return new NodeReport(
+                DescribeNodeResponse.newBuilder().setVersion(version).build(), OptionalLong.empty());
     }
 
     private static LinkVitals.Builder linkToTwo(boolean broken, long waitMillis, String error) {
@@ -418,25 +421,19 @@ class FaultsTest {
     /// Just beyond the bounds of the alerts.
     @Test
     void aBrokerIsShortOfEverything() {
-        var gib = 1L << 30;
-        var vitals = new Vitals(
-                801,
-                1_000,
-                851,
-                1_000,
-                2,
-                Map.of("batches", 3L),
-                List.of(
-                        new Vitals.Room(
-                                "/data/a", 9 * gib, 100 * gib, Double.POSITIVE_INFINITY, Map.of("orders", 40 * gib), 0),
-                        new Vitals.Room("/data/b", 50 * gib, 100 * gib, 23, Map.of(), 0),
-                        new Vitals.Room("/data/c", 50 * gib, 100 * gib, 25, Map.of(), 0)),
-                Map.of(),
-                Map.of("/data/a", 14 * 86_400L, "/data/b", 14 * 86_400L + 1),
-                ArchiveVitals.getDefaultInstance(),
-                List.of(),
-                LinkVitals.getDefaultInstance(),
-                RegistryVitals.getDefaultInstance());
+        var vitals = BrokerVitals.newBuilder()
+                .setOpenFiles(801)
+                .setOpenFilesMax(1_000)
+                .setLiveBytes(851)
+                .setLiveBytesMax(1_000)
+                .setUncleanableLogs(2)
+                .putRefusedInputs("batches", 3)
+                .addRooms(room("/data/a", 9, Double.POSITIVE_INFINITY).putLargestTopics("orders", 40L << 30))
+                .addRooms(room("/data/b", 50, 23))
+                .addRooms(room("/data/c", 50, 25))
+                .putScrubAges("/data/a", 14 * 86_400L)
+                .putScrubAges("/data/b", 14 * 86_400L + 1)
+                .build();
         scene.with(vitals).says(TWO, WELL);
         var told = Explanations.broker(scene.snapshot(), TWO, List.of(), 0, LATER).findings().stream()
                 .map(FindingTexts::of)
@@ -465,13 +462,7 @@ class FaultsTest {
     void aBrokerStartsAgainAndAgainAndAnotherRunsAnOlderVersion() {
         scene.starts(TWO).starts(TWO).starts(TWO);
         var snapshot = scene.snapshot()
-                .withNodes(Map.of(
-                        ONE,
-                        NodeReport.ofVersion("0.2.0"),
-                        TWO,
-                        NodeReport.ofVersion("0.3.0"),
-                        THREE,
-                        NodeReport.ofVersion("0.2.0")));
+                .withNodes(Map.of(ONE, ofVersion("0.2.0"), TWO, ofVersion("0.3.0"), THREE, ofVersion("0.2.0")));
         var told = Explanations.cluster(snapshot, List.of(), 0, List.of(), LATER).findings().stream()
                 .map(FindingTexts::of)
                 .toList();

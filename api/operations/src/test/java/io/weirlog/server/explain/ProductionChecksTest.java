@@ -9,9 +9,9 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
 import io.weirlog.internal.v1.ArchiveVitals;
+import io.weirlog.internal.v1.BrokerVitals;
 import io.weirlog.internal.v1.ClientTroubles;
-import io.weirlog.internal.v1.LinkVitals;
-import io.weirlog.internal.v1.RegistryVitals;
+import io.weirlog.internal.v1.DescribeNodeResponse;
 import io.weirlog.internal.v1.SetupReport;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataEvent;
@@ -26,7 +26,6 @@ import io.weirlog.server.security.OpenListener;
 import io.weirlog.server.status.BrokerReport;
 import io.weirlog.server.status.BrokerReports;
 import io.weirlog.server.status.NodeReport;
-import io.weirlog.server.status.Vitals;
 import io.weirlog.v1.ProductionCheck;
 import io.weirlog.v1.ProductionStatus;
 import io.weirlog.v1.TopicArchiveStatus;
@@ -218,33 +217,23 @@ class ProductionChecksTest {
             boolean plainHttp,
             boolean plainListener,
             List<OpenListener> open) {
-        return new NodeReport(
-                version,
-                Optional.of(tls),
-                Map.of(),
-                "",
-                auth,
-                plainHttp,
-                plainListener,
-                open,
-                List.of(),
-                OptionalLong.empty(),
-                Optional.empty());
+        var facts = DescribeNodeResponse.newBuilder()
+                .setVersion(version)
+                .setTlsMode(tls.value())
+                .setAuthMode(auth)
+                .setPlaintextHttp(plainHttp)
+                .setPlaintextListener(plainListener);
+        open.forEach(one -> facts.addListenerUsersBuilder()
+                .setListener(one.name())
+                .setUser(one.user())
+                .setSuperUser(one.isSuperUser()));
+        return new NodeReport(facts.build(), OptionalLong.empty());
     }
 
     private NodeReport node(BrokerId id) {
-        return new NodeReport(
-                node.version(),
-                node.tlsMode(),
-                node.plaintextConnections(),
-                node.consoleUrl(),
-                node.authMode(),
-                node.plaintextHttp(),
-                node.plaintextListener(),
-                node.openListeners(),
-                node.unrestrictedListeners(),
-                node.clockOffsetMillis(),
-                Optional.ofNullable(setups.get(id.value())).map(SetupReport.Builder::build));
+        var facts = node.facts().toBuilder();
+        Optional.ofNullable(setups.get(id.value())).ifPresent(facts::setSetup);
+        return new NodeReport(facts.build(), node.clockOffsetMillis());
     }
 
     private ProductionCheck check(String name) {
@@ -297,20 +286,13 @@ class ProductionChecksTest {
 
     private BrokerReport report(BrokerId id) {
         var led = ArchiveVitals.newBuilder().addAllTopics(id.value() == 1 ? List.of(archive.build()) : List.of());
-        var vitals = new Vitals(
-                used,
-                limit,
-                used,
-                limit,
-                0,
-                Map.of(),
-                List.of(),
-                Map.of(),
-                Map.of(),
-                led.build(),
-                List.of(),
-                LinkVitals.getDefaultInstance(),
-                RegistryVitals.getDefaultInstance());
+        var vitals = BrokerVitals.newBuilder()
+                .setOpenFiles(used)
+                .setOpenFilesMax(limit)
+                .setLiveBytes(used)
+                .setLiveBytesMax(limit)
+                .setArchive(led)
+                .build();
         return new BrokerReport(
                 id,
                 Map.of(),

@@ -5,6 +5,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.internal.v1.BrokerVitals;
 import io.weirlog.internal.v1.ClientTroubles;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataEvent;
@@ -21,10 +22,9 @@ import io.weirlog.replication.core.ReplicaLag;
 import io.weirlog.replication.partition.ReplicaDamage;
 import io.weirlog.server.status.BrokerReport;
 import io.weirlog.server.status.BrokerReports;
+import io.weirlog.server.status.FailedDirectory;
 import io.weirlog.server.status.ReplicaReport;
 import io.weirlog.server.status.ReplicaReport.End;
-import io.weirlog.server.status.ReportedWords;
-import io.weirlog.server.status.Vitals;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ final class Scene {
     private final Map<BrokerId, Map<String, Endpoint>> endpoints = new HashMap<>();
     private final Map<BrokerId, String> racks = new HashMap<>();
     private int partitionEpoch;
-    private Vitals vitals = Vitals.UNKNOWN;
+    private BrokerVitals vitals = BrokerVitals.getDefaultInstance();
 
     Scene(Map<String, String> configs) {
         times.onSnapshot(MetadataImage.of(state));
@@ -172,7 +172,7 @@ final class Scene {
     }
 
     /// What the metrics of all brokers show that speak from now on.
-    Scene with(Vitals shown) {
+    Scene with(BrokerVitals shown) {
         vitals = shown;
         return this;
     }
@@ -189,6 +189,11 @@ final class Scene {
     }
 
     /// What a broker says of its disks, too. All of them have been as they are since [#LATER].
+    private static FailedDirectory failedDirectory(String text) {
+        var parts = text.split(": ", 2);
+        return new FailedDirectory(parts[0], parts[1], parts[1].startsWith("its journal cannot be replayed"));
+    }
+
     Scene says(BrokerId id, List<String> full, List<String> failed, ReplicaReport replica) {
         var since = new HashMap<String, Instant>();
         full.forEach(text -> since.put(text, LATER));
@@ -197,7 +202,7 @@ final class Scene {
                 id,
                 logs.getOrDefault(id, Map.of()),
                 full,
-                failed.stream().map(ReportedWords::directory).toList(),
+                failed.stream().map(Scene::failedDirectory).toList(),
                 0,
                 Duration.ZERO,
                 since,

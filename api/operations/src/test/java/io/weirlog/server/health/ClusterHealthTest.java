@@ -8,6 +8,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.internal.v1.BrokerVitals;
 import io.weirlog.internal.v1.ClientTroubles;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataEvent;
@@ -25,7 +26,6 @@ import io.weirlog.server.explain.Voters;
 import io.weirlog.server.status.BrokerReport;
 import io.weirlog.server.status.BrokerReports;
 import io.weirlog.server.status.FailedDirectory;
-import io.weirlog.server.status.Vitals;
 import io.weirlog.v1.HealthProblem;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,7 +57,7 @@ class ClusterHealthTest {
                 Duration.ofSeconds(70),
                 Map.of(),
                 Map.of(),
-                Vitals.UNKNOWN,
+                BrokerVitals.getDefaultInstance(),
                 ClientTroubles.getDefaultInstance(),
                 List.of());
         var starting = new BrokerReport(
@@ -69,7 +69,7 @@ class ClusterHealthTest {
                 Duration.ofSeconds(1),
                 Map.of(),
                 Map.of(),
-                Vitals.UNKNOWN,
+                BrokerVitals.getDefaultInstance(),
                 ClientTroubles.getDefaultInstance(),
                 List.of());
         var answers = new BrokerReports.Answers(List.of(troubled, starting), List.of(new BrokerId(3)));
@@ -169,7 +169,7 @@ class ClusterHealthTest {
                 Duration.ZERO,
                 Map.of(),
                 Map.of(),
-                Vitals.UNKNOWN,
+                BrokerVitals.getDefaultInstance(),
                 ClientTroubles.getDefaultInstance(),
                 List.of());
     }

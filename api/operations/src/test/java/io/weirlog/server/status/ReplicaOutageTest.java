@@ -12,18 +12,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ReplicaOutageTest {
-    /// The test spells out the messages, because released brokers send these words without the field.
     @ParameterizedTest
-    @CsvSource({
-        "any words, true, DIRECTORY",
-        "any words, false, REPAIR",
-        "its data directory /b is offline: its journal cannot be replayed: full, false, JOURNAL",
-        "its data directory has failed, false, DIRECTORY",
-        "the log failed and takes no more writes until the node restarts, false, DIRECTORY"
-    })
-    void aFailedDirectoryIsKnownFromNewAndOlderBrokers(String failure, boolean field, End end) {
+    @CsvSource({"true, DIRECTORY", "false, REPAIR"})
+    void aFailedDirectoryIsKnownByItsField(boolean field, End end) {
         var report = ReplicaReports.read(ReplicaState.newBuilder()
-                .setFailure(failure)
+                .setFailure("any words")
                 .setDirectoryFailed(field)
                 .build());
         assertEquals(end, report.outage().orElseThrow().end());
@@ -36,7 +29,7 @@ class ReplicaOutageTest {
         assertEquals(
                 End.JOURNAL,
                 ReplicaReports.read(replica.build()).outage().orElseThrow().end());
-        var broker = DescribeBrokerResponse.newBuilder().addFailedDirectories("/a: b: any words");
+        var broker = DescribeBrokerResponse.newBuilder();
         broker.addDirectoryFailuresBuilder()
                 .setDirectory("/a: b")
                 .setReason("any words")

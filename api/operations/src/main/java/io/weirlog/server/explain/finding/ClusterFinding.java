@@ -1,13 +1,13 @@
 package io.weirlog.server.explain.finding;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.internal.v1.DirectoryRoom;
 import io.weirlog.internal.v1.FullRoom;
 import io.weirlog.internal.v1.RegistryVitals;
 import io.weirlog.replication.directory.DirectoryAdvice;
 import io.weirlog.server.config.TlsMode;
 import io.weirlog.server.peer.Contact;
 import io.weirlog.server.status.FailedDirectory;
-import io.weirlog.server.status.Vitals;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -100,7 +100,7 @@ public sealed interface ClusterFinding extends Finding {
     public record ReplicasFlap(BrokerId broker, int replicas) implements ClusterFinding {}
 
     /// A disk will be full soon.
-    public record DirectoryFills(BrokerId broker, Vitals.Room room) implements ClusterFinding {}
+    public record DirectoryFills(BrokerId broker, DirectoryRoom room) implements ClusterFinding {}
 
     public record OpenFilesNearLimit(BrokerId broker, long open, long max) implements ClusterFinding {}
 

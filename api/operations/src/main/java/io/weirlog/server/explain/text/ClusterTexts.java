@@ -1,6 +1,7 @@
 package io.weirlog.server.explain.text;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.internal.v1.DirectoryRoom;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.replication.directory.DirectoryAdvice;
 import io.weirlog.server.InternalTopics;
@@ -9,7 +10,7 @@ import io.weirlog.server.explain.finding.ClusterFinding;
 import io.weirlog.server.peer.Contact;
 import io.weirlog.server.status.EmptyControllers;
 import io.weirlog.server.status.FailedDirectory;
-import io.weirlog.server.status.Vitals;
+import io.weirlog.server.status.VitalsReader;
 import io.weirlog.v1.FindingKind;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -363,25 +364,27 @@ public final class ClusterTexts {
                 .toList();
     }
 
-    private static FindingText fills(BrokerId broker, Vitals.Room room) {
+    private static FindingText fills(BrokerId broker, DirectoryRoom room) {
+        var topics = VitalsReader.topics(room);
         return new FindingText(
                 FindingKind.FINDING_KIND_DIRECTORY_FILLS,
-                "The disk under " + room.directory() + " of broker " + broker + " has "
-                        + Units.showSize(room.usableBytes()) + " of " + Units.showSize(room.totalBytes()) + " left"
-                        + enough(room.hoursToFull()) + ".",
-                room.topics().isEmpty()
+                "The disk under " + room.getDirectory() + " of broker " + broker + " has "
+                        + Units.showSize(room.getUsableBytes()) + " of " + Units.showSize(room.getTotalBytes())
+                        + " left"
+                        + enough(room.getHoursToFull()) + ".",
+                topics.isEmpty()
                         ? ""
                         : "The largest topics there are "
-                                + room.topics().stream()
+                                + topics.stream()
                                         .map(topic -> topic + " with "
-                                                + Units.showSize(
-                                                        room.largestTopics().getOrDefault(topic, 0L)))
+                                                + Units.showSize(room.getLargestTopicsMap()
+                                                        .getOrDefault(topic, 0L)))
                                         .collect(Collectors.joining(", ", "", ".")),
                 "Check what fills the disk: other programs may share it. If topics do, lower their retention.ms or"
                         + " retention.bytes, or move partitions to other brokers. Space is freed after"
                         + " file.delete.delay.ms.",
-                describeLargest(room.topics()),
-                about(broker, room.directory()));
+                describeLargest(topics),
+                about(broker, room.getDirectory()));
     }
 
     private static String enough(double hours) {

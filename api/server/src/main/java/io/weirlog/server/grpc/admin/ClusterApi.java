@@ -159,8 +159,8 @@ public final class ClusterApi {
         for (var broker : image.brokers()) {
             var report = report(nodes, broker.id());
             var entry = broker(broker, counts)
-                    .setVersion(report.version())
-                    .setConsoleUrl(report.consoleUrl())
+                    .setVersion(report.facts().getVersion())
+                    .setConsoleUrl(report.facts().getConsoleUrl())
                     .addAllListeners(report.listeners(broker));
             var internal = broker.endpoints().get(ListenerNames.INTERNAL);
             if (request.getWithVersions() && !nodes.containsKey(broker.id()) && internal != null) {
@@ -171,7 +171,7 @@ public final class ClusterApi {
         controllers
                 .addresses()
                 .forEach((id, address) -> answer.addControllers(controller(image, id, address)
-                        .setVersion(report(nodes, id).version())));
+                        .setVersion(report(nodes, id).facts().getVersion())));
         controllers.active().ifPresent(id -> answer.setActiveControllerId(id.value()));
         request.getTopicsList().stream()
                 .distinct()
@@ -213,7 +213,7 @@ public final class ClusterApi {
     }
 
     private static NodeReport report(Map<BrokerId, NodeReport> nodes, BrokerId id) {
-        return nodes.getOrDefault(id, NodeReport.ofVersion(""));
+        return nodes.getOrDefault(id, NodeReport.UNKNOWN);
     }
 
     private CompletableFuture<CheckHealthResponse> checkHealth(CheckHealthRequest request) {
