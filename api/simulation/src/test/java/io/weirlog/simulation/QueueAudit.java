@@ -89,6 +89,17 @@ final class QueueAudit {
         var isWhole = partitions.size() == (oracle.operator.grownMillis == QueueInterventions.NEVER ? 1 : 2);
         check(!isWhole || counted >= arrived, "Q3: %s jobs have arrived, but the queue has %s", arrived, text(figures));
         check(balances(figures), "Q3: the books do not balance: %s", text(figures));
+        checkHold(oracle, figures);
+    }
+
+    /// Only the operator can take a job from a holding queue: by a deletion, or by a seek back to expired records.
+    private static void checkHold(QueueOracle oracle, QueueFigures figures) {
+        check(
+                !oracle.plan.expires()
+                        || oracle.operator.mayCountMarkers()
+                        || figures.getGoneBy().getRetention() == 0,
+                "Q14: retention has deleted unfinished jobs: %s",
+                text(figures));
     }
 
     private static boolean balances(QueueFigures figures) {
@@ -128,6 +139,7 @@ final class QueueAudit {
         expect("gone", figures.getGone(), gone.min, gone.max);
         expect("finished", finished(figures), ended.min, ended.max);
         check(balances(figures), "Q3: the books do not balance: %s", text(figures));
+        checkHold(oracle, figures);
         if (figures.hasPut()) {
             var handedOut = oracle.plan.repetition() == Repetition.KICK ? kicked.size() : 0;
             expect("counted as kicked", figures.getKicked(), handedOut, handedOut);

@@ -10,6 +10,8 @@ import java.util.Random;
 ///
 /// @param keys the number of keys that most jobs share
 /// @param retains whether the topic has `retention.queue`
+/// @param holds whether the queue holds its topic from the start, and not only from a raise of the level on
+/// @param expires whether the topic's retention is so short that only the queue's hold keeps its jobs
 /// @param deletes whether the operator deletes records of the topic
 /// @param waitsLong whether some retries wait until the operator ends their wait
 record QueuePlan(
@@ -19,6 +21,8 @@ record QueuePlan(
         boolean compacted,
         boolean archived,
         boolean retains,
+        boolean holds,
+        boolean expires,
         boolean deletes,
         boolean waitsLong,
         Repetition repetition) {
@@ -37,8 +41,10 @@ record QueuePlan(
         var retains = mayDelete && random.nextInt(plan.compacted() ? 2 : 4) == 0;
         var seeks = random.nextInt(5) == 0;
         var deletes = mayDelete && plan.has(Operation.RECORD_DELETIONS);
+        var holds = !plan.has(Operation.RISING_LEVEL);
+        var expires = holds && mayDelete && !retains && !plan.compacted() && random.nextInt(3) > 0;
         // Only the whole topic tells the oracle how often a job was appended again.
-        var redrives = !retains && !deletes && !plan.compacted() && random.nextBoolean();
+        var redrives = !retains && !expires && !deletes && !plan.compacted() && random.nextBoolean();
         var forLetters = redrives ? Repetition.REDRIVE : Repetition.KICK;
         return new QueuePlan(
                 random.nextBoolean(),
@@ -47,6 +53,8 @@ record QueuePlan(
                 plan.compacted(),
                 archived,
                 retains,
+                holds,
+                expires,
                 deletes,
                 random.nextInt(3) == 0,
                 seeks ? Repetition.SEEK : forLetters);
@@ -57,7 +65,7 @@ record QueuePlan(
     }
 
     boolean compactsUnfinished() {
-        return compacted && !retains;
+        return compacted && !retains && !holds;
     }
 
     Map<String, String> outcomeConfigs() {
@@ -76,6 +84,9 @@ record QueuePlan(
         if (compacted) {
             configs.put(TopicConfigs.CLEANUP_POLICY, "compact");
             configs.put(TopicConfigs.MIN_CLEANABLE_DIRTY_RATIO, "0.1");
+        }
+        if (expires) {
+            configs.put(TopicConfigs.RETENTION_MS, "1");
         }
         if (retains) {
             configs.put(TopicConfigs.RETENTION_QUEUE, SimQueues.NAME);

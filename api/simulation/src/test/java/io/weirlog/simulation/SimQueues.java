@@ -221,6 +221,9 @@ final class SimQueues implements Activity {
         if (jobs.isEmpty() || outcomes.isEmpty()) {
             return Optional.of("the queue's topics cannot be read to their end");
         }
+        if (plan.expires() && !plan.deletes() && jobs.get().keySet().stream().noneMatch(place -> place.offset() == 0)) {
+            cluster.world.count("queue: finished jobs expired");
+        }
         var offsets = queue.getPartitionsList().stream()
                 .filter(one -> !one.getOfDeadTopic())
                 .mapToLong(QueuePartition::getEndOffset)
