@@ -1,4 +1,4 @@
-"""An operator's calls about a queue. """
+"""An operator's calls about a queue."""
 
 from dataclasses import dataclass
 from operator import index

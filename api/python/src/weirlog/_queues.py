@@ -67,7 +67,7 @@ async def create_queue(
     backoff: float | None = None,
     order_by_key: bool = False,
     dead_topic: str | None = None,
-    hold: bool | None = None,
+    hold: bool = True,
     exist_ok: bool = False,
 ) -> None:
     """Creates a queue over existing `topics`, or over a topic of its own name, which is created if it is missing.
@@ -85,8 +85,9 @@ async def create_queue(
         backoff=duration(backoff),
         order_by_key=order_by_key,
         dead_topic=dead_topic,
-        hold=hold,
     )
+    if not hold:
+        settings.hold = False
     request = pb.CreateQueueRequest(queue=name, settings=settings, request_id=new_request_id())
     for topic in [topics] if isinstance(topics, str) else topics:
         request.topics.add(topic=topic)

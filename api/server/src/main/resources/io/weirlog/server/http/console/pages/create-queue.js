@@ -7,7 +7,7 @@ import {demand} from '../js/rights.js';
 import {measureTopic, storedRecords} from './effects.js';
 import {describe} from './queue-actions.js';
 
-const NEW_QUEUE = {name: '', topic: '', start: 'earliest', lease: '', attempts: '', dead: 'keep', order: 'any'};
+const NEW_QUEUE = {name: '', topic: '', start: 'earliest', lease: '', attempts: '', dead: 'keep', order: 'any', old: 'hold'};
 
 /** @param {typeof NEW_QUEUE} entries */
 function names({name, topic, dead}) {
@@ -63,6 +63,7 @@ async function apply(entries) {
   const {warnings = []} = await rpc('QueueService/CreateQueue', {queue, topics: source === queue ? [] : [{topic: source}], settings: {
     start: {[entries.start]: {}}, dead_topic: letters, lease: entries.lease || undefined,
     max_attempts: entries.attempts || undefined, order_by_key: entries.order === 'key',
+    hold: entries.old === 'hold' ? undefined : false,
   }});
   return [p(`Queue ${queue} was created.`), warnings.map(text => p({class: 'notice warn'}, sentence(text)))];
 }
@@ -77,5 +78,6 @@ export const createQueue = () => act({
     durationField('Lease', values.lease, lease => set({lease}), {placeholder: '30s', hint: 'How long a silent worker keeps a job.'}),
     field('Attempts', values.attempts, attempts => set({attempts}),
       {inputMode: 'numeric', pattern: '[1-9][0-9]*', hint: 'Empty: the broker’s default.'}),
+    choice('Old jobs', values.old, old => set({old}), [['hold', 'stay until they are finished'], ['expire', 'expire (no hold)']]),
     choice('Dead jobs', values.dead, dead => set({dead}), [['keep', 'go to a topic of their own'], ['count', 'are only counted']])),
 });

@@ -22,6 +22,7 @@ const settingsLine = settings => div({class: 'summary'},
   span(plural(settings.max_attempts, 'attempt')),
   settings.max_crashes > 0 && span(`Crash limit ${count(settings.max_crashes)}`),
   span(`Backoff ${time(settings.backoff)} to ${time(settings.max_backoff)}`),
+  span(settings.hold ? 'Holds its topics' : 'No hold'),
   settings.order_by_key && span('Ordered by key'));
 
 const figures = ({figures: all = {}, idle_workers: idle}, settings, readsLetters) => div({class: 'figures'},
