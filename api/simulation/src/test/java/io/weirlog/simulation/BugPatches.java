@@ -129,6 +129,7 @@ final class BugPatches {
             case COMPACTED_JOBS_UNCOUNTED -> List.of(former(JOB_COUNTS, "skip", "ofDeadTopic", "isAlways"));
             case SOUGHT_JOBS_UNCOUNTED -> List.of(former(JOB_COUNTS, "sought", "with", "unchanged"));
             case PAUSE_IGNORED -> List.of(former("io.weirlog.coordinator.queue.Takes", "serve", "paused", "isNever"));
+            case HOLD_IGNORED -> List.of(new Patch.Returns("io.weirlog.log.LogConfig", "waitsForQueues", false));
             case LARGE_JOB_STAYS_DYING ->
                 List.of(new Patch.Returns("io.weirlog.server.mover.DeadLetter", "jobFits", false));
             case SCHEMA_IDS_REPEAT ->

@@ -10,7 +10,7 @@ import java.util.Random;
 ///
 /// @param keys the number of keys that most jobs share
 /// @param retains whether the topic has `retention.queue`
-/// @param holds whether the queue holds its topic from the start, and not only from a raise of the level on
+/// @param holds whether the queue holds its topic from the start
 /// @param expires whether the topic's retention is so short that only the queue's hold keeps its jobs
 /// @param deletes whether the operator deletes records of the topic
 /// @param waitsLong whether some retries wait until the operator ends their wait
@@ -41,8 +41,8 @@ record QueuePlan(
         var retains = mayDelete && random.nextInt(plan.compacted() ? 2 : 4) == 0;
         var seeks = random.nextInt(5) == 0;
         var deletes = mayDelete && plan.has(Operation.RECORD_DELETIONS);
-        var holds = !plan.has(Operation.RISING_LEVEL);
-        var expires = holds && mayDelete && !retains && !plan.compacted() && random.nextInt(3) > 0;
+        var holds = !plan.has(Operation.RISING_LEVEL) && random.nextInt(plan.compacted() ? 2 : 8) > 0;
+        var expires = holds && mayDelete && !retains && !plan.compacted() && random.nextInt(4) > 0;
         // Only the whole topic tells the oracle how often a job was appended again.
         var redrives = !retains && !expires && !deletes && !plan.compacted() && random.nextBoolean();
         var forLetters = redrives ? Repetition.REDRIVE : Repetition.KICK;

@@ -162,6 +162,7 @@ final class SimQueues implements Activity {
                 .setBackoff(Durations.fromMillis(50))
                 .setMaxOpenJobs(plan.openMax())
                 .setOrderByKey(plan.ordered())
+                .setHold(plan.holds())
                 .setDeadTopic(OUTCOMES);
         return request.build();
     }

@@ -233,6 +233,8 @@ public enum Bug {
     COMMON_RECORDS_KEPT_ASIDE,
     /// A paused queue leases jobs.
     PAUSE_IGNORED,
+    /// Retention deletes the unfinished jobs of a queue that holds its topic.
+    HOLD_IGNORED,
     /// Q7: a job that fits its topic stays dying, because the headers of its letter exceed the same limit.
     LARGE_JOB_STAYS_DYING,
     /// S5: a new coordinator continues with the next id of its log, which may have lost later ones.

@@ -166,6 +166,31 @@ class QueueRestoreTest {
     }
 
     @Test
+    void aNewClusterGetsTheHoldsOfItsQueues() throws Exception {
+        var holds = Map.of("held", true, "free", false);
+        RestoreOptions options;
+        try (var old = scene.startNode("old")) {
+            holds.forEach((name, hold) -> {
+                old.create(name, 1, RestoreScene.TIERED);
+                old.write(name, 0, 0, 5);
+                new TestQueue(old.channel, name).create(TestQueue.settings().setHold(hold));
+            });
+            scene.awaitBackup(old.client(), "held", "free");
+            options = RestoreOptions.cluster(scene.backupOf(old.client()).name());
+        }
+        try (var node = scene.startNode("new")) {
+            assertEquals(List.of(), RestoreScene.restore(node.client(), options).problems());
+            holds.forEach((name, hold) -> {
+                assertEquals(hold, node.client().queues().status(name).holds());
+                assertEquals(
+                        hold,
+                        node.describe(name).getConfigsList().stream()
+                                .anyMatch(config -> config.getKey().equals("retention.holds")));
+            });
+        }
+    }
+
+    @Test
     void aNewClusterGetsTheConfigsOfARestoredGroup() throws Exception {
         var configs = Map.of(ConfigQueues.MARK, ConfigQueues.MARK_CONFIGS, "consumer.session.timeout.ms", "60000");
         RestoreOptions options;

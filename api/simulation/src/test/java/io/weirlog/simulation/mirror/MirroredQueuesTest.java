@@ -88,7 +88,9 @@ class MirroredQueuesTest {
                         .addTopics(QueueTopic.newBuilder().setTopic("urgent").setPriority(5))
                         .build());
         queues(a)
-                .createQueue(creation("held", QueueSettings.newBuilder().setPaused(true).setHold(false))
+                .createQueue(creation(
+                                "held",
+                                QueueSettings.newBuilder().setPaused(true).setHold(false))
                         .build());
         var configs = QueueSettings.newBuilder()
                 .putShareConfigs(ConfigQueues.MARK, ConfigQueues.MARK_CONFIGS)
@@ -109,7 +111,11 @@ class MirroredQueuesTest {
         assertEquals(
                 before,
                 Stream.of("q", "held", "group").map(name -> definition(b, name)).toList());
-        assertEquals(List.of(true, false), Stream.of("q", "held").map(name -> describe(b, name).getSummary().getHolds()).toList());
+        assertEquals(
+                List.of(true, false),
+                Stream.of("q", "held")
+                        .map(name -> describe(b, name).getSummary().getHolds())
+                        .toList());
         assertEquals(List.of("leased", "ready"), finishAll(b));
         assertEquals(1, kick(b));
         assertEquals(List.of("dead"), finishAll(b));
