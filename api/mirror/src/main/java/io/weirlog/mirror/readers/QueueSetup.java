@@ -40,7 +40,6 @@ final class QueueSetup {
     private final boolean isFirst;
     private final Set<String> later;
     private final List<String> warnings = new ArrayList<>();
-    private Optional<String> failure = Optional.empty();
 
     /// @param topics the topics in which the queue gets its positions, by their ids
     /// @param isFirst false if the promotion may have opened other topics, in which the queue must stay as it is
@@ -66,8 +65,7 @@ final class QueueSetup {
     record Outcome(String queue, Optional<String> failure, List<String> warnings) {}
 
     Outcome run() {
-        var refusal = ReadTopic.refusal(this::setUp);
-        return new Outcome(name, refusal.or(() -> failure), warnings);
+        return new Outcome(name, ReadTopic.refusal(this::setUp), warnings);
     }
 
     /// Leaves the queue alone if an operator has started it by hand, because its workers have gone on.
@@ -89,18 +87,7 @@ final class QueueSetup {
 
     private void setUp() {
         var before = describe().orElseGet(this::create);
-        var change = change(before);
-        if (site.find(
-                        QueueServiceGrpc.getAlterQueueMethod(),
-                        change.build(),
-                        Set.of(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC))
-                .isEmpty()) {
-            site.confirmAbsence(stored.getQueueSettings().getDeadTopic());
-            change.getSettingsBuilder().setDeadTopic("");
-            site.call(QueueServiceGrpc.getAlterQueueMethod(), change.build());
-            failure = Optional.of("its dead topic does not exist: run `weirlog topic create "
-                    + stored.getQueueSettings().getDeadTopic() + "`");
-        }
+        site.call(QueueServiceGrpc.getAlterQueueMethod(), change(before).build());
         var positions = stored.toBuilder().clearPositions().addAllPositions(positions(before));
         ReadTopic.restore(site, positions, topics).seekQueue();
         // The order can change only now, since the seek has dropped the open jobs.

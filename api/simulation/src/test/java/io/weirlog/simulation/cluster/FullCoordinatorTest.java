@@ -21,6 +21,7 @@ import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.QueueServiceGrpc;
+import io.weirlog.v1.QueueSettings;
 import io.weirlog.v1.QueueTopic;
 import java.time.Duration;
 import java.util.Map;
@@ -58,6 +59,7 @@ class FullCoordinatorTest {
         var _ = QueueServiceGrpc.newBlockingStub(node.channel)
                 .createQueue(CreateQueueRequest.newBuilder()
                         .setQueue(topic)
+                        .setSettings(QueueSettings.newBuilder().setDeadTopic(""))
                         .addTopics(QueueTopic.newBuilder().setTopic(topic))
                         .build());
     }

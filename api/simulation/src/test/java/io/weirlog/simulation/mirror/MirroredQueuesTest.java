@@ -2,7 +2,6 @@ package io.weirlog.simulation.mirror;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -46,6 +45,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -264,36 +264,26 @@ class MirroredQueuesTest {
     }
 
     @Test
-    void aQueueWithoutItsDeadTopicStaysPausedAloneUntilARepetition() throws Exception {
+    void aQueueWhoseDeadTopicIsNotMirroredGetsANewOne() throws Exception {
         queues(a)
                 .createQueue(creation("q", QueueSettings.newBuilder().setDeadTopic("dead"))
                         .build());
-        queues(a).createQueue(creation("whole", QueueSettings.newBuilder()).build());
         a.append("mail", 0, "done", "ready");
         settle(a, take(a, 1), JobOutcome.JOB_OUTCOME_DONE);
         followWithout("dead");
 
-        for (int attempt = 0; attempt < 2; attempt++) {
-            sites.assertFails(
-                    () -> sites.promote(sites.b, true), "queue 'q' is not set up", "weirlog topic create dead");
-        }
-        assertFalse(describe(b, "whole").getSettings().getPaused());
-        assertEquals(List.of(), finishAll(b));
-        b.append("mail", 0, "new");
-        b.create("dead", 1);
         sites.promote(sites.b, true);
+        b.append("mail", 0, "new");
 
+        assertTrue(b.image().topic("dead").isPresent());
         assertEquals(definition(a, "q"), definition(b, "q"));
         assertEquals(List.of("ready", "new"), finishAll(b));
     }
 
     @Test
     void aRepetitionDoesNotRewindAQueueThatWasResumedByHand() throws Exception {
-        queues(a)
-                .createQueue(creation("q", QueueSettings.newBuilder().setDeadTopic("dead"))
-                        .build());
-        a.append("mail", 0, "one");
-        followWithout("dead");
+        // Only the last call of the setup names the start, so the queue already has its topics.
+        followWithInvalid(settings -> settings.getStartBuilder().setOffset(0));
         sites.assertFails(() -> sites.promote(sites.b, true), "queue 'q'");
         b.client().queues().resume("q");
         assertEquals(List.of("one"), finishAll(b));
@@ -306,15 +296,7 @@ class MirroredQueuesTest {
 
     @Test
     void aRefusedQueueKeepsThePromotionUnfinishedUntilItIsGivenUp() throws Exception {
-        queues(a).createQueue(creation("q", QueueSettings.newBuilder()).build());
-        a.append("mail", 0, "one");
-        var mirror = sites.follow();
-        sites.awaitCheckpoint(mirror);
-        mirror.close();
-        var log = log(sites.site(sites.b));
-        var stored = log.state().get(Kind.QUEUE, "q").orElseThrow().toBuilder();
-        stored.getQueueSettingsBuilder().setMaxAttempts(-1);
-        log.write(new Changes().put(Kind.QUEUE, "q", stored.build()));
+        followWithInvalid(settings -> settings.setMaxAttempts(-1));
 
         for (int attempt = 0; attempt < 2; attempt++) {
             sites.assertFails(
@@ -332,6 +314,19 @@ class MirroredQueuesTest {
 
         sites.assertFails(
                 () -> sites.promote(sites.b, true), "weirlog queue alter q --topic mail=0", "the cluster is promoted");
+    }
+
+    /// Mirrors a queue with one job, and spoils the settings that the standby has stored for it.
+    private void followWithInvalid(Consumer<QueueSettings.Builder> change) throws Exception {
+        queues(a).createQueue(creation("q", QueueSettings.newBuilder()).build());
+        a.append("mail", 0, "one");
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+        mirror.close();
+        var log = log(sites.site(sites.b));
+        var stored = log.state().get(Kind.QUEUE, "q").orElseThrow().toBuilder();
+        change.accept(stored.getQueueSettingsBuilder());
+        log.write(new Changes().put(Kind.QUEUE, "q", stored.build()));
     }
 
     private void followWithout(String topic) throws Exception {

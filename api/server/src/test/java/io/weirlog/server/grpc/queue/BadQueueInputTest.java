@@ -15,6 +15,7 @@ import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.v1.AlterQueueRequest;
+import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.QueueSeek;
@@ -162,7 +163,11 @@ class BadQueueInputTest {
                     refusal(() -> new TestQueue(node.channel, name).create(settings())));
         }
         var missing = new TestQueue(node.channel, SHARED.name("missing"));
-        assertEquals(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC, refusal(() -> missing.create(settings())));
+        var ofMissingTopic = CreateQueueRequest.newBuilder().setQueue(missing.name());
+        ofMissingTopic.addTopicsBuilder().setTopic(missing.name());
+        assertEquals(
+                ErrorReason.ERROR_REASON_UNKNOWN_TOPIC,
+                refusal(() -> missing.stub().createQueue(ofMissingTopic.build())));
         assertEquals(ErrorReason.ERROR_REASON_UNKNOWN_QUEUE, refusal(missing::poll));
         assertEquals(ErrorReason.ERROR_REASON_QUEUE_EXISTS, refusal(() -> queue.create(settings())));
         assertEquals(
