@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -99,11 +98,11 @@ final class FullCluster implements AutoCloseable {
         return prefix;
     }
 
-    /// Starts the three controllers.
+    /// Starts the three controllers, with the defaults that the release has unless it is told otherwise.
     void start() throws InterruptedException {
         servers.startAll();
         administer();
-        command("config set cluster.name=full");
+        command("config set cluster.defaults=compatible trash.keep.ms=1d cluster.name=full");
     }
 
     /// Stores the user, its rights and quotas, and the cluster's settings.
@@ -120,7 +119,7 @@ final class FullCluster implements AutoCloseable {
         Checkpoints.awaitStore(operator);
     }
 
-    /// Returns the stored users, roles, rules, quotas and settings.
+    /// Returns the stored users, roles, rules, quotas and settings, without the retired choice of defaults.
     List<List<?>> administration() {
         var access = operator.admin().access();
         return List.of(
@@ -129,7 +128,9 @@ final class FullCluster implements AutoCloseable {
                 access.listRoleRules(ROLE),
                 access.listQuotas(),
                 access.listCapacityQuotas().stream().map(CapacityQuota::limits).toList(),
-                operator.settings().describe().stored());
+                operator.settings().describe().stored().stream()
+                        .filter(setting -> !setting.key().equals("cluster.defaults"))
+                        .toList());
     }
 
     Run node(int id) {
@@ -155,9 +156,7 @@ final class FullCluster implements AutoCloseable {
     }
 
     void createTopic(String topic, int partitions, Map<String, String> configs) {
-        var all = new HashMap<>(configs);
-        all.put("min.insync.replicas", "2");
-        operator.admin().createTopic(new NewTopic(topic, partitions, NODES, all));
+        operator.admin().createTopic(new NewTopic(topic, partitions, NODES, configs));
     }
 
     /// Runs a command as the super user at the first node, and returns its output.

@@ -17,7 +17,7 @@ import java.util.Map;
 
 /// A queue that a release fills and pauses, and that has no worker until the feature level has risen. Each job has its
 /// state as its value.
-final class IdleQueue {
+final class IdleQueue implements Holdover {
     private static final String QUEUE = "idle";
     private static final String DEAD_TOPIC = "idle.dead";
     private static final Duration LONG = Duration.ofHours(12);
@@ -43,7 +43,8 @@ final class IdleQueue {
     }
 
     /// Lets the jobs run, one cause at a time.
-    void workOff() {
+    @Override
+    public void finish() {
         assertTrue(queues.status(QUEUE).paused());
         queues.resume(QUEUE);
         queues.settle(take("kicked"), JobResult.done());

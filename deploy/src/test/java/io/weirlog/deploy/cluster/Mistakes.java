@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /// A deleted topic, and deleted records of another one. They wait in the trash while nodes change their versions.
-final class Mistakes {
+final class Mistakes implements Holdover {
     private static final int RECORDS = 20;
     private static final int DELETED_END = 12;
 
@@ -36,7 +36,8 @@ final class Mistakes {
     }
 
     /// Restores both entries, and checks that all records are back.
-    void undo() {
+    @Override
+    public void finish() {
         for (var topic : List.of(deleted, trimmed)) {
             var report = operator.trash().restore(TrashRestore.of(topic), Duration.ofMinutes(2), _ -> {});
             assertEquals(List.of(), report.problems(), report::toString);

@@ -36,7 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// data, back to the release, forward again, and then to the new feature level. All workloads run all the time. No
 /// request fails, and nothing acknowledged is lost, repeated or out of order.
 ///
-/// Each version restores from the trash what the other one has put there.
+/// Each version restores from the trash what the other one has put there. A [SteppedLoad] works all the
+/// time, and a [Holdover] at each step: add one of them for whatever a release changes.
 ///
 /// `-Dweirlog.upgrade.back=10` goes back and forward ten times.
 ///
@@ -73,6 +74,7 @@ class RollingUpgradeTest {
     private final FullCluster cluster;
     private final KafkaGroupsLoad kafka;
     private final List<SteppedLoad> loads = new ArrayList<>();
+    private final List<Holdover> holdovers = new ArrayList<>();
 
     RollingUpgradeTest(@TempDir Path folder) throws IOException, InterruptedException {
         cluster = new FullCluster(folder, RELEASE);
@@ -90,11 +92,14 @@ class RollingUpgradeTest {
     void goesForwardBackAndForwardAgainUnderLoad() throws Exception {
         cluster.start();
         kafka.create();
-        var administration = cluster.administration();
         // The final read of this topic comes from objects that both versions have uploaded.
         cluster.createTopic(TOPIC, PARTITIONS, Map.of("remote.storage.enable", "true", "local.retention.bytes", "0"));
-        var idleQueue = new IdleQueue(cluster);
-        var firstMistakes = new Mistakes(cluster, "first");
+        holdovers.addAll(List.of(
+                new IdleQueue(cluster),
+                new Mistakes(cluster, "first"),
+                new WaitingJobs(cluster),
+                new OldTopics(cluster)));
+        var administration = cluster.administration();
         loads.addAll(List.of(
                 new TopicMaker(cluster),
                 new TransactionLoad(cluster),
@@ -117,14 +122,9 @@ class RollingUpgradeTest {
             for (int step = 1; step < NODES * (1 + 2 * WAYS_BACK); step++) {
                 var mistakes = new Mistakes(cluster, "step-" + step);
                 replace(1 + step % NODES);
-                mistakes.undo();
+                mistakes.finish();
             }
-            assertEquals(
-                    "raised the feature level from " + RELEASE.featureLevel() + " to " + LEVEL,
-                    cluster.command("cluster upgrade --yes").getLast());
-            System.out.println("the feature level is " + LEVEL);
-            awaitProgress();
-            firstMistakes.undo();
+            raiseLevel();
 
             await("enough records are written", () -> workload.history.acks() >= RECORDS_MIN);
             loads.forEach(SteppedLoad::stop);
@@ -132,7 +132,7 @@ class RollingUpgradeTest {
             workload.finish();
             check(workload, readers);
             loads.forEach(SteppedLoad::finish);
-            idleQueue.workOff();
+            holdovers.forEach(Holdover::finish);
             checkArchive(workload.history.acks());
         }
         cluster.awaitHealth();
@@ -158,6 +158,7 @@ class RollingUpgradeTest {
         }
         cluster.awaitHealth();
         awaitProgress();
+        holdovers.forEach(Holdover::use);
         haveTheSameMetadata();
         System.out.printf(
                 "the nodes run %s after %d ms%n",
@@ -165,6 +166,17 @@ class RollingUpgradeTest {
                         .map(NodeDescription::version)
                         .toList(),
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos));
+    }
+
+    private void raiseLevel() {
+        var said = cluster.command("cluster upgrade --yes");
+        assertTrue(
+                said.contains("raised the feature level from " + RELEASE.featureLevel() + " to " + LEVEL),
+                said::toString);
+        System.out.println("the feature level is " + LEVEL);
+        holdovers.forEach(Holdover::raised);
+        awaitProgress();
+        holdovers.forEach(Holdover::use);
     }
 
     private void awaitProgress() {
