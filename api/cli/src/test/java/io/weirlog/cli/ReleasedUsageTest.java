@@ -20,8 +20,16 @@ import org.junit.jupiter.api.Test;
 class ReleasedUsageTest {
     private static final String VERSION = "0.6.0";
 
+    private static final String RETIRED = "the key is accepted and ignored, because its safer value always applies";
+
     /// The beginnings of the release's lines that are gone on purpose, each with its reason.
-    private static final Map<String, String> GONE = Map.of();
+    private static final Map<String, String> GONE = Map.of(
+"auth.topic.configs.strict", RETIRED,
+"cluster.defaults", RETIRED,
+"kafka.group.names.strict", RETIRED,
+"queue.long.retries.enable", RETIRED,
+"schemas.compatibility.strict", RETIRED,
+"client.host, WEIRLOG_CLIENT_HOST: default 0.0.0.0", "without auth.mode, a node listens only on loopback");
 
     @Test
     void whatCouldBeWrittenMeansTheSame() {

@@ -1,5 +1,7 @@
 package io.weirlog.deploy.compatibility;
 
+import java.util.Set;
+import java.util.regex.Pattern;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -37,8 +39,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Tag("side-by-side")
 class ClientApiTest {
-    /// What a program may notice, and why it is so all the same.
-    private static final Map<String, String> DELIBERATE = Map.of();
+    /// Finds the types and methods that are gone on purpose. The manual showed none of them, and `calls()` replaces them.
+    static final Pattern GONE = Pattern.compile("client\\.(Backups|Recoveries|Rebalances|RecoveryDescription|RebalancePlan"
+            + "|RebalanceStatus|RestoreOptions|RestoreSettings|WeirlogClient\\.(backups|recoveries|rebalances))\\b");
 
     @TempDir
     private Path folder;
@@ -59,7 +62,8 @@ class ClientApiTest {
                 "there is something to compare");
         var found = new TreeSet<String>();
         differences.stream().filter(ClientApiTest::isForPrograms).forEach(type -> found.addAll(broken(type)));
-        assertEquals(new TreeSet<>(DELIBERATE.keySet()), found);
+        assertTrue(found.removeIf(GONE.asPredicate()), "the deliberate differences are found");
+        assertEquals(Set.of(), found);
         assertEquals(
                 List.of(), gainedConstants(differences, release.files()), "constants that closed enums have gained");
     }

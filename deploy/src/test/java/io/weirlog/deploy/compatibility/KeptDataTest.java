@@ -207,7 +207,7 @@ class KeptDataTest {
         if (release.isAtLeast(Released.V0_4_0)) {
             KeptQueueControls.goOn(client);
             KeptSchemas.check(client, folder);
-            KeptSchemas.goOn(client, address, release);
+            KeptSchemas.goOn(client, address);
             new KeptKafkaGroups(host(count)).goOn();
         }
         if (release.isAtLeast(Released.V0_5_0)) {
@@ -263,10 +263,10 @@ class KeptDataTest {
         }
     }
 
-    private boolean allInSync(WeirlogClient client) {
+    private static boolean allInSync(WeirlogClient client) {
         return client.admin().listTopics().stream()
                 .flatMap(topic -> client.admin().describeTopic(topic.name()).partitions().stream())
-                .allMatch(partition -> partition.inSyncReplicas().size() == count);
+                .allMatch(partition -> partition.inSyncReplicas().size() == partition.replicas().size());
     }
 
     private void write() throws Exception {

@@ -1,5 +1,6 @@
 package io.weirlog.deploy.compatibility;
 
+import java.util.Set;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -22,7 +23,7 @@ final class KeptQueueDefaults {
     /// Has no settings, and so no dead topic.
     private static final String PLAIN = "plain";
 
-    /// Has chosen to have no dead topic.
+    /// Has asked for no dead topic. Version 0.6.0 stored it like a queue that had not chosen.
     private static final String COUNTING = "counting";
 
     /// Has only a backoff of its own, and so got five attempts.
@@ -44,7 +45,7 @@ final class KeptQueueDefaults {
 
     private KeptQueueDefaults() {}
 
-    /// Uses the contract, because the libraries of 0.6.0 choose a dead topic themselves.
+    /// Uses the contract, so that no library chooses a dead topic.
     static void write(AdminSession session, int replicas) {
         var client = session.client();
         client.admin().createTopic(new NewTopic(FORGETFUL + ".dead", 1, replicas, Map.of()));
@@ -71,21 +72,23 @@ final class KeptQueueDefaults {
         return settings.build();
     }
 
-    /// Before the raise, each queue is as the release left it.
+    /// Before the raise, each queue is as the release left it. One repeats its choice, as the upgrade guide says.
     static void check(WeirlogClient client) {
         for (var queue : QUEUES) {
             checkSettings(client, queue, queue.equals(FORGETFUL));
         }
+        var none = io.weirlog.client.QueueSettings.builder().deadTopic("");
+        client.queues().alter(COUNTING, Map.of(), Set.of(), none.build());
     }
 
     /// After the raise, each queue hands out its waiting jobs, and keeps the letter of the last one unless it has
-    /// chosen
-    /// not to.
+    /// chosen not to.
     static void goOn(WeirlogClient client) {
         var queues = client.queues();
         for (var queue : QUEUES) {
             boolean keepsLetters = !queue.equals(COUNTING);
             checkSettings(client, queue, keepsLetters);
+            assertEquals("true", KeptDefaults.config(client, queue, "retention.holds"), queue);
             var worked = new ArrayList<String>();
             await(() -> queue + " hands out more than " + worked, () -> {
                 for (var job : queues.take(queue, 1, KeptData.POLL)) {
@@ -95,13 +98,13 @@ final class KeptQueueDefaults {
                 return worked.contains("last");
             });
             assertEquals(JOBS.subList(1, JOBS.size()), worked);
-            if (keepsLetters) {
-                var dead = queue + ".dead";
+                if (keepsLetters) {
+var dead = queue + ".dead";
                 await(
                         dead + " has its letter",
                         () -> KeptData.committedValues(client, dead).equals(List.of("last")));
                 assertEquals("-1", KeptDefaults.config(client, dead, "retention.ms"), dead);
-            }
+}
         }
         assertEquals(DRAINING, KeptDefaults.config(client, DRAINING, "retention.queue"));
     }

@@ -170,7 +170,7 @@ final class KeptSchemas {
     }
 
     /// Decodes the release's records, and checks that its ids and its rules still hold.
-    static void goOn(WeirlogClient client, String address, Released release) {
+    static void goOn(WeirlogClient client, String address) {
         var consume = "consume %s --from earliest --decode value --max-records %d -b %s --token %s"
                 .formatted(TOPIC, FORMATS.size(), address, AdminSession.TOKEN);
         assertEquals(
@@ -180,7 +180,7 @@ final class KeptSchemas {
         var schemas = client.schemas();
         var wider = schema(SCHEMA_TYPE_AVRO, "'double'");
         assertFalse(schemas.check(DRAFTS, wider, OptionalInt.empty()).getCompatible());
-        // Only a stricter rule objects to this change. It refuses it in a cluster that 0.4.0 has founded.
+        // The stricter rules refuse this change, whichever release has founded the cluster.
         schemas.setLevel("moves", CompatibilityLevel.COMPATIBILITY_LEVEL_BACKWARD);
         schemas.register("moves", schema(SCHEMA_TYPE_PROTOBUF, "message A {}"));
         var moved = schema(SCHEMA_TYPE_PROTOBUF, "message New {} message A {}");
@@ -188,10 +188,7 @@ final class KeptSchemas {
                 .setSubject("moves")
                 .setSchema(moved)
                 .build();
-        var objection = release == Released.V0_4_0
-                ? assertThrows(WeirlogException.class, () -> schemas.register(move))
-                        .toString()
-                : schemas.register(move).getWarningsList().toString();
+        var objection = assertThrows(WeirlogException.class, () -> schemas.register(move)).toString();
         assertTrue(objection.contains("MESSAGE_MOVED"), objection);
         assertEquals(PURGED_ID, schemas.register("returns", PURGED).getId());
         // A subject also finds its versions by text and by meaning. A new one gets the id only by the fingerprint.

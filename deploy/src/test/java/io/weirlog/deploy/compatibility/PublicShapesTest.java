@@ -38,7 +38,7 @@ class PublicShapesTest {
                 "java",
                 () -> withoutOpenEnums(
                         RELEASE.files(), JavaShapes.of(RELEASE.home().resolve("lib"))));
-        assertEquals(List.of(), changed(frozen, today));
+        assertEquals(List.of(), changed(frozen, today).stream().filter(ClientApiTest.GONE.asPredicate().negate()).toList());
         frozen.forEach(line -> JavaShapes.enumOf(line).ifPresent(silent::remove));
         var sentences = List.of(EnumComments.OPEN, EnumComments.CLOSED);
         silent.removeIf(name -> sentences.stream().anyMatch(one -> EnumComments.says(Repository.ROOT, name, one)));
