@@ -18,7 +18,6 @@ class QueueInfo:
     """
 
     paused: bool
-    holds: bool
     put: int | None
     repeated: int
     kicked: int
@@ -32,6 +31,7 @@ class QueueInfo:
     dead_letters: int
     gone: int
     gone_by: dict[str, int]
+    holds: bool = False
 
 
 async def describe_queue(cluster: Cluster, name: str) -> QueueInfo:

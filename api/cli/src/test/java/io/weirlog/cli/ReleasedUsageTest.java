@@ -24,12 +24,12 @@ class ReleasedUsageTest {
 
     /// The beginnings of the release's lines that are gone on purpose, each with its reason.
     private static final Map<String, String> GONE = Map.of(
-"auth.topic.configs.strict", RETIRED,
-"cluster.defaults", RETIRED,
-"kafka.group.names.strict", RETIRED,
-"queue.long.retries.enable", RETIRED,
-"schemas.compatibility.strict", RETIRED,
-"client.host, WEIRLOG_CLIENT_HOST: default 0.0.0.0", "without auth.mode, a node listens only on loopback");
+            "auth.topic.configs.strict", RETIRED,
+            "cluster.defaults", RETIRED,
+            "kafka.group.names.strict", RETIRED,
+            "queue.long.retries.enable", RETIRED,
+            "schemas.compatibility.strict", RETIRED,
+            "client.host, WEIRLOG_CLIENT_HOST: default 0.0.0.0", "without auth.mode, a node listens only on loopback");
 
     @Test
     void whatCouldBeWrittenMeansTheSame() {

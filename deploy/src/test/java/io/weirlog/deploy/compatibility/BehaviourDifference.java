@@ -19,7 +19,24 @@ record BehaviourDifference(Cause cause, String reason, List<Change> changes) {
     /// @param name the end of the result's name
     record Change(String name, String then, String now) {}
 
-    static final List<BehaviourDifference> ALL = List.of();
+    static final List<BehaviourDifference> ALL = List.of(
+            of(
+                    Cause.NODE,
+                    "every new queue has a dead topic",
+                    new Change("node: new queue: dead_topic", "(empty)", "node-new.dead")),
+            of(
+                    Cause.NEWEST_LEVEL,
+                    "a queue holds its unfinished jobs",
+                    new Change("node: new topic: own configs", "[]", "[retention.holds=true]"),
+                    new Change("python: new topic: own configs", "[]", "[retention.holds=true]")),
+            of(
+                    Cause.CLIENT,
+                    "baggage can hold personal data, so Node stores it only on request",
+                    new Change("node-sources: default of cluster traceBaggage", "true", "false")));
+
+    private static BehaviourDifference of(Cause cause, String reason, Change... changes) {
+        return new BehaviourDifference(cause, reason, List.of(changes));
+    }
 
     /// Returns today's value of a recorded result, if this difference changes it.
     Optional<String> now(String name, String recorded) {

@@ -1,7 +1,5 @@
 package io.weirlog.deploy.compatibility;
 
-import java.util.Set;
-import java.util.regex.Pattern;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,8 +21,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,9 +38,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Tag("side-by-side")
 class ClientApiTest {
-    /// Finds the types and methods that are gone on purpose. The manual showed none of them, and `calls()` replaces them.
-    static final Pattern GONE = Pattern.compile("client\\.(Backups|Recoveries|Rebalances|RecoveryDescription|RebalancePlan"
-            + "|RebalanceStatus|RestoreOptions|RestoreSettings|WeirlogClient\\.(backups|recoveries|rebalances))\\b");
+    /// Finds the types and methods that are gone on purpose. The manual showed none of them, and `calls()` replaces
+    /// them.
+    static final Pattern GONE = Pattern.compile(
+            "client\\.(Backups|Recoveries|Rebalances|RecoveryDescription|RebalancePlan"
+                    + "|RebalanceStatus|RestoreOptions|RestoreSettings|WeirlogClient\\.(backups|recoveries|rebalances))\\b");
 
     @TempDir
     private Path folder;

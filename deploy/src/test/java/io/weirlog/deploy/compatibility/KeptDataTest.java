@@ -266,7 +266,8 @@ class KeptDataTest {
     private static boolean allInSync(WeirlogClient client) {
         return client.admin().listTopics().stream()
                 .flatMap(topic -> client.admin().describeTopic(topic.name()).partitions().stream())
-                .allMatch(partition -> partition.inSyncReplicas().size() == partition.replicas().size());
+                .allMatch(partition -> partition.inSyncReplicas().size()
+                        == partition.replicas().size());
     }
 
     private void write() throws Exception {

@@ -1,6 +1,5 @@
 package io.weirlog.deploy.compatibility;
 
-import java.util.Set;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// Queues that got the defaults of `compatible`. Each reads the topic of its name, has finished the first job, and has
 /// the others waiting. The raise to level 7 gives them holds and dead topics.
@@ -98,13 +98,13 @@ final class KeptQueueDefaults {
                 return worked.contains("last");
             });
             assertEquals(JOBS.subList(1, JOBS.size()), worked);
-                if (keepsLetters) {
-var dead = queue + ".dead";
+            if (keepsLetters) {
+                var dead = queue + ".dead";
                 await(
                         dead + " has its letter",
                         () -> KeptData.committedValues(client, dead).equals(List.of("last")));
                 assertEquals("-1", KeptDefaults.config(client, dead, "retention.ms"), dead);
-}
+            }
         }
         assertEquals(DRAINING, KeptDefaults.config(client, DRAINING, "retention.queue"));
     }

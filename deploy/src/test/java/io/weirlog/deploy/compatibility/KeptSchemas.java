@@ -15,7 +15,6 @@ import io.weirlog.client.Schemas;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.deploy.Command;
-import io.weirlog.deploy.Released;
 import io.weirlog.v1.CompatibilityLevel;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListSchemaVersionsRequest;
@@ -188,7 +187,8 @@ final class KeptSchemas {
                 .setSubject("moves")
                 .setSchema(moved)
                 .build();
-        var objection = assertThrows(WeirlogException.class, () -> schemas.register(move)).toString();
+        var objection = assertThrows(WeirlogException.class, () -> schemas.register(move))
+                .toString();
         assertTrue(objection.contains("MESSAGE_MOVED"), objection);
         assertEquals(PURGED_ID, schemas.register("returns", PURGED).getId());
         // A subject also finds its versions by text and by meaning. A new one gets the id only by the fingerprint.

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -26,6 +27,11 @@ import org.junit.jupiter.api.io.TempDir;
 class PublicShapesTest {
     private static final Released RELEASE = Released.LATEST;
 
+    /// The names that have lost a line on purpose, apart from [ClientApiTest#GONE]. Each has its reason.
+    private static final Map<String, Map<String, String>> DELIBERATE = Map.of(
+            "generated", Map.of("v1.RebalanceState", "the enum is unchanged, but no method of the library returns it"),
+            "python", Map.of("QueueInfo", "its new field `holds` has a default, and all its fields are keywords"));
+
     @TempDir
     private Path folder;
 
@@ -38,7 +44,11 @@ class PublicShapesTest {
                 "java",
                 () -> withoutOpenEnums(
                         RELEASE.files(), JavaShapes.of(RELEASE.home().resolve("lib"))));
-        assertEquals(List.of(), changed(frozen, today).stream().filter(ClientApiTest.GONE.asPredicate().negate()).toList());
+        assertEquals(
+                List.of(),
+                changed(frozen, today).stream()
+                        .filter(ClientApiTest.GONE.asPredicate().negate())
+                        .toList());
         frozen.forEach(line -> JavaShapes.enumOf(line).ifPresent(silent::remove));
         var sentences = List.of(EnumComments.OPEN, EnumComments.CLOSED);
         silent.removeIf(name -> sentences.stream().anyMatch(one -> EnumComments.says(Repository.ROOT, name, one)));
@@ -53,7 +63,7 @@ class PublicShapesTest {
                 () -> withoutOpenEnums(
                         RELEASE.files(),
                         JavaShapes.generatedEnums(RELEASE.home().resolve("lib"))));
-        assertEquals(List.of(), changed(frozen, today));
+        assertEquals(deliberate("generated"), changed(frozen, today));
         assertEquals(
                 List.of("v1.ErrorReason is A"),
                 withoutOpenEnums(Repository.ROOT, List.of("v1.ErrorReason is A", "v1.JobState is A")));
@@ -104,7 +114,13 @@ class PublicShapesTest {
     private void assertKept(Library library) throws Exception {
         var today = library.shapes(library.today());
         var frozen = frozen(library.language(), () -> library.shapes(library.released(folder)));
-        assertEquals(List.of(), changed(frozen, today));
+        assertEquals(deliberate(library.language()), changed(frozen, today));
+    }
+
+    private static List<String> deliberate(String language) {
+        return DELIBERATE.getOrDefault(language, Map.of()).keySet().stream()
+                .sorted()
+                .toList();
     }
 
     private static List<String> frozen(String language, Callable<List<String>> shapes) throws Exception {
