@@ -133,8 +133,8 @@ final class SchemaCopies {
         }
     }
 
-    /// Records need no metadata, so a refused version is imported without them. They may be too large, the feature
-    /// level may be too low, or an earlier run may have given the id its schema without them.
+    /// Records need no metadata, so a refused version is imported without them. They may be too large, or an
+    /// earlier run may have given the id its schema without them.
     private SchemaVersion imported(RegisterSchemaRequest.Builder request) {
         try {
             return target.register(request.build()).getVersion();
