@@ -176,7 +176,7 @@ record NewPartitions(
                 partition,
                 replicas,
                 live,
-                LeaderChooser.choose(state, live),
+                ElectionRules.choose(state, live),
                 epoch,
                 0,
                 List.of(),

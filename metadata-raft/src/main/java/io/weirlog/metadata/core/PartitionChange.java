@@ -197,9 +197,9 @@ final class PartitionChange {
             var current = (reason == ElectionReason.HANDED_OVER ? candidate : before.leader())
                     .filter(live::contains)
                     .filter(leader -> !losses.renewed().contains(leader));
-            return outcome(layout, live, complete, LeaderChooser.chooseInSync(state, live, current));
+            return outcome(layout, live, complete, ElectionRules.chooseInSync(state, live, current));
         }
-        var eligible = LeaderChooser.choose(state, complete);
+        var eligible = ElectionRules.choose(state, complete);
         if (eligible.isPresent()) {
             return outcome(layout, List.of(eligible.get()), complete, eligible);
         }
@@ -231,9 +231,9 @@ final class PartitionChange {
         boolean needsLogs =
                 state.has(Feature.ELECTIONS_COMPARE_LOGS) && layout.replicas().size() > 1;
         var chosen = atAnyPrice || (rules.unclean() && !needsLogs)
-                ? LeaderChooser.choose(state, layout.settled())
+                ? ElectionRules.choose(state, layout.settled())
                 : Optional.<BrokerId>empty();
-        return chosen.isEmpty() && atAnyPrice ? LeaderChooser.choose(state, layout.replicas()) : chosen;
+        return chosen.isEmpty() && atAnyPrice ? ElectionRules.choose(state, layout.replicas()) : chosen;
     }
 
     /// The replicas certain to hold all that was acknowledged.
