@@ -1,7 +1,5 @@
 package io.weirlog.metadata.core;
 
-import java.util.List;
-import io.weirlog.metadata.image.BrokerLists;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.command.ElectionKind;
@@ -11,9 +9,11 @@ import io.weirlog.metadata.command.MetadataCommand.ElectLeaders;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.image.BrokerLists;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
