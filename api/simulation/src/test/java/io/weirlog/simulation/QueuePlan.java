@@ -85,6 +85,10 @@ record QueuePlan(
             configs.put(TopicConfigs.CLEANUP_POLICY, "compact");
             configs.put(TopicConfigs.MIN_CLEANABLE_DIRTY_RATIO, "0.1");
         }
+        if (holds) {
+            // A broker's metadata can lag for longer than this retention, or than the first segment lasts.
+            configs.put(TopicConfigs.RETENTION_HOLDS, "true");
+        }
         if (expires) {
             configs.put(TopicConfigs.RETENTION_MS, "1");
         }

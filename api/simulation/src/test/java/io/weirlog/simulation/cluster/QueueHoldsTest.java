@@ -1,5 +1,8 @@
 package io.weirlog.simulation.cluster;
 
+import io.weirlog.client.ProducerRecord;
+import java.time.Instant;
+import java.util.Set;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -58,6 +61,7 @@ class QueueHoldsTest {
                         .build());
         cluster.runFor(EXPIRY);
         assertTrue(queue.describe().getSettings().getHold());
+        assertThrows(WeirlogException.class, () -> node.client().admin().alterTopic("mail", Map.of(), Set.of("retention.holds")));
 
         var jobs = queue.take(100);
         assertEquals(0, queue.figures().getGone());
@@ -202,6 +206,9 @@ class QueueHoldsTest {
         topics.forEach(topic -> node.create(topic, 1, Map.of("retention.ms", "120000")));
         topics.forEach(topic -> queue(node, topic));
         List.of("dropped", "kept").forEach(topic -> node.write(topic, 0, 0, 5));
+        node.create("keys", 1, Map.of("cleanup.policy", "compact"));
+        queue(node, "keys");
+        node.client().producer().send(ProducerRecord.of("keys", "key", "job").at(Instant.ofEpochSecond(1))).join();
         cluster.runFor(Duration.ofSeconds(70));
         node.write("busy", 0, 0, 5);
         assertFalse(new TestQueue(node.channel, "busy").describe().getSettings().hasHold());
@@ -210,13 +217,13 @@ class QueueHoldsTest {
         var check = admin.checkUpgrade(OptionalInt.empty(), Map.of("typo", false));
         assertTrue(check.notes().toString().contains("against retention: busy, dropped, kept"), check::toString);
         assertLinesMatch(
-                List.of("there is no queue .typo.", "queue dropped has a job .*", "queue kept has a job .*"),
+                List.of("there is no queue .typo.", "queue dropped has a job .*", "queue kept has a job .*", "queue keys has a job .*"),
                 check.refusals());
         assertThrows(
                 WeirlogException.class, () -> admin.upgradeCluster(OptionalInt.empty(), false, Map.of("kept", true)));
         assertEquals(6, node.image().featureLevel());
 
-        admin.upgradeCluster(OptionalInt.empty(), false, Map.of("kept", true, "dropped", false));
+        admin.upgradeCluster(OptionalInt.empty(), false, Map.of("kept", true, "keys", true, "dropped", false));
         cluster.runFor(EXPIRY.plus(EXPIRY));
         assertEquals(
                 List.of(0L, 5L, 0L),

@@ -1,5 +1,7 @@
 package io.weirlog.server.grpc.admin;
 
+import io.weirlog.server.partition.RestoredTopics;
+import io.weirlog.server.queue.HeldTopics;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.grpc.ServerInterceptors;
@@ -144,10 +146,22 @@ public final class AdminApi {
         if (InternalTopics.isInternal(request.getName()) && fixed.stream().anyMatch(key -> names(request, key))) {
             throw new ProblemException(ServerProblems.internalTopic(request.getName()));
         }
+        if (removesHolds(request)) {
+            throw ProblemException.invalid("retention.holds protects unfinished jobs, and stays on its topic. To end a"
+                    + " hold, delete its queue or run weirlog queue alter --no-hold");
+        }
         return request.hasIfMirror()
                 ? onceMarked(
                         request.getName(), request.getIfMirror(), () -> changes.alterTopic(request, archive, estimates))
                 : changes.alterTopic(request, archive, estimates);
+    }
+
+    /// A closed topic may lose the mark, because no queue works it.
+    private boolean removesHolds(AlterTopicRequest request) {
+        return names(request, TopicConfigs.RETENTION_HOLDS)
+                && !request.getSetConfigsOrDefault(TopicConfigs.RETENTION_HOLDS, "").equals("true")
+                && topics.image().topic(request.getName()).stream()
+                        .anyMatch(topic -> HeldTopics.isMarked(topic) && !RestoredTopics.isClosed(topic));
     }
 
     /// The metadata machine applies the guard. This broker's own checks and dry runs must not see older metadata.

@@ -1,5 +1,9 @@
 package io.weirlog.server.grpc.queue;
 
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.common.TopicDefaults;
+import java.util.Optional;
+import java.time.Duration;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.collect.Lists;
@@ -134,16 +138,19 @@ public final class QueueUpgrade {
                 .toList();
     }
 
+    /// A topic that is only compacted has no retention, so the default one measures its jobs.
     private static Stream<String> abandonment(TopicHold hold) {
-        return hold.retention().stream()
+        var ofCompaction = Optional.of(Duration.ofMillis(TopicDefaults.RETENTION_MS))
+                .filter(_ -> !TopicConfigs.effective(hold.topic().configs()).waitsForQueues()
+                        && TopicConfigs.effective(hold.topic().configs()).isCompacted());
+        return hold.retention().or(() -> ofCompaction).stream()
                 .filter(retention -> hold.age().compareTo(retention.dividedBy(2)) > 0)
-                .map(retention ->
-                        "queue %1$s has a job that is %2$s old, and would stop the retention of topic %3$s (%4$s) until it is finished: give --hold %1$s or --no-hold %1$s"
+                .map(_ ->
+                        "queue %1$s has a job that is %2$s old, and would stop the retention or compaction of topic %3$s until it is finished: give --hold %1$s or --no-hold %1$s"
                                 .formatted(
                                         hold.queue(),
                                         FindingTexts.time(hold.age()),
-                                        hold.topic().name(),
-                                        FindingTexts.time(retention)));
+                                        hold.topic().name()));
     }
 
     /// Makes the changes that precede the raise.
