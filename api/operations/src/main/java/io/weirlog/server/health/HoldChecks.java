@@ -1,5 +1,6 @@
 package io.weirlog.server.health;
 
+import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.explain.ClusterCauses;
 import io.weirlog.server.explain.Snapshot;
@@ -53,14 +54,17 @@ public record HoldChecks(Queues queues, ClusterStateCollector collector) {
         return new QueueFinding.Holds(hold.queue(), hold.topic().name(), hold.age(), filled);
     }
 
-    /// Names a full quota that covers the topic, or a disk without room on which it is among the largest.
+    /// Names a full quota that covers the topic, or a disk without room on which it is among the largest. If a broker
+    /// reports no sizes, any replica there counts.
     private static Optional<String> filled(String topic, Snapshot snapshot, List<ClusterFinding> troubles) {
         var quotas = snapshot.fullQuotas().stream()
                 .filter(full -> full.limit().topics().includes(topic))
                 .map(full -> "the quota of topics " + full.limit().topics().pattern());
         var disks = troubles.stream().<String>mapMulti((trouble, names) -> {
             if (trouble instanceof ClusterFinding.DirectoryFull full
-                    && full.topics().contains(topic)) {
+                    && (full.topics().isEmpty()
+                            ? hasReplica(snapshot, topic, full.broker())
+                            : full.topics().contains(topic))) {
                 names.accept("a disk of broker " + full.broker());
             } else if (trouble instanceof ClusterFinding.DirectoryFills(var broker, var room)
                     && room.containsLargestTopics(topic)) {
@@ -68,5 +72,11 @@ public record HoldChecks(Queues queues, ClusterStateCollector collector) {
             }
         });
         return Stream.concat(quotas, disks).findFirst();
+    }
+
+    private static boolean hasReplica(Snapshot snapshot, String topic, BrokerId broker) {
+        return snapshot.image().topic(topic).stream()
+                .flatMap(found -> found.partitions().stream())
+                .anyMatch(partition -> partition.replicas().contains(broker));
     }
 }

@@ -1,8 +1,5 @@
 package io.weirlog.simulation.cluster;
 
-import io.weirlog.client.ProducerRecord;
-import java.time.Instant;
-import java.util.Set;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.metadata.command.MetadataCommand;
@@ -31,9 +29,11 @@ import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.QueueSettings;
 import io.weirlog.v1.QueueTopic;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,7 +61,9 @@ class QueueHoldsTest {
                         .build());
         cluster.runFor(EXPIRY);
         assertTrue(queue.describe().getSettings().getHold());
-        assertThrows(WeirlogException.class, () -> node.client().admin().alterTopic("mail", Map.of(), Set.of("retention.holds")));
+        assertThrows(
+                WeirlogException.class,
+                () -> node.client().admin().alterTopic("mail", Map.of(), Set.of("retention.holds")));
 
         var jobs = queue.take(100);
         assertEquals(0, queue.figures().getGone());
@@ -208,7 +210,10 @@ class QueueHoldsTest {
         List.of("dropped", "kept").forEach(topic -> node.write(topic, 0, 0, 5));
         node.create("keys", 1, Map.of("cleanup.policy", "compact"));
         queue(node, "keys");
-        node.client().producer().send(ProducerRecord.of("keys", "key", "job").at(Instant.ofEpochSecond(1))).join();
+        node.client()
+                .producer()
+                .send(ProducerRecord.of("keys", "key", "job").at(Instant.ofEpochSecond(1)))
+                .join();
         cluster.runFor(Duration.ofSeconds(70));
         node.write("busy", 0, 0, 5);
         assertFalse(new TestQueue(node.channel, "busy").describe().getSettings().hasHold());
@@ -217,7 +222,11 @@ class QueueHoldsTest {
         var check = admin.checkUpgrade(OptionalInt.empty(), Map.of("typo", false));
         assertTrue(check.notes().toString().contains("against retention: busy, dropped, kept"), check::toString);
         assertLinesMatch(
-                List.of("there is no queue .typo.", "queue dropped has a job .*", "queue kept has a job .*", "queue keys has a job .*"),
+                List.of(
+                        "there is no queue .typo.",
+                        "queue dropped has a job .*",
+                        "queue kept has a job .*",
+                        "queue keys has a job .*"),
                 check.refusals());
         assertThrows(
                 WeirlogException.class, () -> admin.upgradeCluster(OptionalInt.empty(), false, Map.of("kept", true)));
@@ -252,7 +261,7 @@ class QueueHoldsTest {
 
     private static void awaitNotice(VirtualNode node, String part) {
         await(
-                () -> holdNotices(node).toString(),
+                () -> node.client().admin().health().toString(),
                 () -> holdNotices(node).toString().contains(part));
     }
 

@@ -1,7 +1,5 @@
 package io.weirlog.server.grpc.admin;
 
-import io.weirlog.server.partition.RestoredTopics;
-import io.weirlog.server.queue.HeldTopics;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.grpc.ServerInterceptors;
@@ -21,8 +19,10 @@ import io.weirlog.server.balance.EvacuationPlans;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.controller.OwnRoom;
 import io.weirlog.server.delay.DelayedTopic;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.TopicOpenings;
+import io.weirlog.server.queue.HeldTopics;
 import io.weirlog.server.request.ArchiveWaitLimit;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
@@ -159,7 +159,8 @@ public final class AdminApi {
     /// A closed topic may lose the mark, because no queue works it.
     private boolean removesHolds(AlterTopicRequest request) {
         return names(request, TopicConfigs.RETENTION_HOLDS)
-                && !request.getSetConfigsOrDefault(TopicConfigs.RETENTION_HOLDS, "").equals("true")
+                && !request.getSetConfigsOrDefault(TopicConfigs.RETENTION_HOLDS, "")
+                        .equals("true")
                 && topics.image().topic(request.getName()).stream()
                         .anyMatch(topic -> HeldTopics.isMarked(topic) && !RestoredTopics.isClosed(topic));
     }

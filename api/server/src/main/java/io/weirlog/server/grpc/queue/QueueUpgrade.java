@@ -1,15 +1,13 @@
 package io.weirlog.server.grpc.queue;
 
-import io.weirlog.metadata.core.TopicConfigs;
-import io.weirlog.common.TopicDefaults;
-import java.util.Optional;
-import java.time.Duration;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.collect.Lists;
 import io.grpc.Context;
 import io.weirlog.common.Futures;
 import io.weirlog.common.SafeText;
+import io.weirlog.common.TopicDefaults;
+import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.explain.text.FindingTexts;
 import io.weirlog.server.queue.AllQueues;
 import io.weirlog.server.queue.TopicHold;
@@ -21,9 +19,11 @@ import io.weirlog.v1.DescribeQueueResponse;
 import io.weirlog.v1.QueueSettings;
 import io.weirlog.v1.QueueSummary;
 import io.weirlog.v1.QueueTopic;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
