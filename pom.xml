@@ -15,11 +15,11 @@
     <module>log-engine</module>
     <module>metadata-raft</module>
     <module>replication</module>
-    <module>api/coordinator</module>
-    <module>api/schemas</module>
+    <module>api/coordinator-machines</module>
+    <module>api/schema-formats</module>
     <module>api/client</module>
-    <module>api/broker</module>
-    <module>api/services</module>
+    <module>api/broker-core</module>
+    <module>api/coordinator-runtime</module>
     <module>api/operations</module>
     <module>api/server</module>
     <module>api/kafka</module>
@@ -131,11 +131,11 @@
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-log-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-metadata-raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-replication</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-coordinator</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-schemas</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-coordinator-machines</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-schema-formats</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-client</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-broker</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-services</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-broker-core</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-coordinator-runtime</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-operations</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-kafka</artifactId><version>${project.version}</version></dependency>

@@ -40,7 +40,7 @@
             <id>test-jar</id>
             <phase>${weirlog.test-jar.phase}</phase>
             <goals><goal>test-jar</goal></goals>
-            <configuration><includes><include>io/weirlog/log/fault/**</include><include>io/weirlog/log/Markers*</include><include>io/weirlog/testing/**</include></includes></configuration>
+            <configuration><includes><include>io/weirlog/log/fault/**</include><include>io/weirlog/log/Markers*</include><include>io/weirlog/fixture/**</include></includes></configuration>
           </execution>
         </executions>
       </plugin>

@@ -18,7 +18,7 @@
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-kafka</artifactId></dependency>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-s3</artifactId></dependency>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-mirror</artifactId></dependency>
-    <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-schemas</artifactId></dependency>
+    <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-schema-formats</artifactId></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>me.tongfei</groupId><artifactId>progressbar</artifactId></dependency>

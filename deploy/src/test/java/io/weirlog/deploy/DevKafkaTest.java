@@ -3,7 +3,7 @@ package io.weirlog.deploy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.testing.FreePorts;
+import io.weirlog.fixture.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -1,12 +1,12 @@
 package io.weirlog.deploy;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.testing.PageCommand;
+import io.weirlog.fixture.PageCommand;
 import io.weirlog.v1.FindingKind;
 import io.weirlog.v1.Problem;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.weirlog.deploy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.testing.FreePorts;
+import io.weirlog.fixture.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package io.weirlog.deploy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.testing.FreePorts;
-import io.weirlog.testing.PageCommand;
+import io.weirlog.fixture.FreePorts;
+import io.weirlog.fixture.PageCommand;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

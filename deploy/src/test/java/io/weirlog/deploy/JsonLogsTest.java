@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.testing.FreePorts;
+import io.weirlog.fixture.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

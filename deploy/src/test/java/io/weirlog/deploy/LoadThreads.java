@@ -1,7 +1,7 @@
 package io.weirlog.deploy;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.weirlog.testing.Await;
+import io.weirlog.fixture.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

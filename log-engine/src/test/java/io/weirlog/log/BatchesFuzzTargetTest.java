@@ -3,6 +3,8 @@ package io.weirlog.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.weirlog.fixture.FuzzTarget;
+import io.weirlog.fixture.KeptFiles;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.BatchRewriter;
 import io.weirlog.record.CheckedBatches;
@@ -13,8 +15,6 @@ import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.record.RecordHeader;
 import io.weirlog.record.RecordReader;
 import io.weirlog.record.TransactionMarker;
-import io.weirlog.testing.FuzzTarget;
-import io.weirlog.testing.KeptFiles;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.weirlog.log;
 
-import static io.weirlog.testing.Proxies.forward;
-import static io.weirlog.testing.Proxies.proxy;
+import static io.weirlog.fixture.Proxies.forward;
+import static io.weirlog.fixture.Proxies.proxy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
+import io.weirlog.fixture.ImportedBatches;
 import io.weirlog.log.BatchCheckResult.Invalid;
 import io.weirlog.log.BatchCheckResult.Reason;
 import io.weirlog.log.BatchCheckResult.Valid;
@@ -13,7 +14,6 @@ import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Record;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.TimestampType;
-import io.weirlog.testing.ImportedBatches;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;

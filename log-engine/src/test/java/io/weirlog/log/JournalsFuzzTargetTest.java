@@ -4,10 +4,10 @@ import static io.weirlog.log.JournalBlocks.BLOCK_BYTES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.Crc;
+import io.weirlog.fixture.FuzzTarget;
+import io.weirlog.fixture.KeptFiles;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.storage.SmallFiles;
-import io.weirlog.testing.FuzzTarget;
-import io.weirlog.testing.KeptFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.fixture.Folders;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.Record;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
-import io.weirlog.testing.Folders;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;

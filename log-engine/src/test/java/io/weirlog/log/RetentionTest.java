@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.fixture.Folders;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.Record;
-import io.weirlog.testing.Folders;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.fixture.Folders;
 import io.weirlog.record.Record;
-import io.weirlog.testing.Folders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.weirlog.metadata;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.weirlog.fixture.Await;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.testing.Await;
 import java.util.List;
 
 /// A listener that follows the events and checks that they lead to the images it is shown.

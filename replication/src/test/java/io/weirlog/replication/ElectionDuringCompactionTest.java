@@ -1,8 +1,8 @@
 package io.weirlog.replication;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.replication.LonePartition.ID;
 import static io.weirlog.replication.LonePartition.SELF;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.log.LogConfig;

@@ -1,7 +1,7 @@
 package io.weirlog.replication;
 
-import static io.weirlog.testing.Proxies.forward;
-import static io.weirlog.testing.Proxies.proxy;
+import static io.weirlog.fixture.Proxies.forward;
+import static io.weirlog.fixture.Proxies.proxy;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.log.storage.FileStorage;

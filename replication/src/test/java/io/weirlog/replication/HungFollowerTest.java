@@ -1,7 +1,7 @@
 package io.weirlog.replication;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.replication.LoneFollower.progress;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.log.LogConfig;

@@ -1,10 +1,11 @@
 package io.weirlog.replication;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.common.Offset;
+import io.weirlog.fixture.ImportedBatches;
 import io.weirlog.log.LogConfig;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.append.Acks;
@@ -13,7 +14,6 @@ import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.partition.DeletionResult;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.testing.ImportedBatches;
 import io.weirlog.wire.Payload;
 import java.nio.ByteBuffer;
 import java.util.List;

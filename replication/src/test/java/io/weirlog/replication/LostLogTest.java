@@ -1,6 +1,6 @@
 package io.weirlog.replication;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -12,6 +12,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
 import io.weirlog.common.Offset;
+import io.weirlog.fixture.Folders;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.replication.append.AppendResult;
@@ -20,7 +21,6 @@ import io.weirlog.replication.directory.KeptTails;
 import io.weirlog.replication.partition.FollowerRole;
 import io.weirlog.replication.partition.IsrController;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.testing.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

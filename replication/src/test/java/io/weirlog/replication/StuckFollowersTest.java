@@ -1,12 +1,13 @@
 package io.weirlog.replication;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.fixture.Folders;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.record.Compression;
@@ -16,7 +17,6 @@ import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.directory.HighWatermarkCheckpoint;
 import io.weirlog.replication.partition.PartitionAssignment;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.testing.Folders;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 package io.weirlog.replication;
 
-import static io.weirlog.testing.Await.await;
-import static io.weirlog.testing.Await.awaitQuietly;
+import static io.weirlog.fixture.Await.await;
+import static io.weirlog.fixture.Await.awaitQuietly;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -1,10 +1,10 @@
 package io.weirlog.cli;
 
-import static io.weirlog.testing.GeneratedPage.cell;
-import static io.weirlog.testing.GeneratedPage.paragraph;
+import static io.weirlog.fixture.GeneratedPage.cell;
+import static io.weirlog.fixture.GeneratedPage.paragraph;
 
 import io.weirlog.cli.support.Streams;
-import io.weirlog.testing.GeneratedPage;
+import io.weirlog.fixture.GeneratedPage;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.ArrayList;

@@ -139,8 +139,8 @@ class DocumentedNamesTest {
     void metrics() throws IOException {
         var meters = new TreeSet<String>();
         for (var module : List.of(
-                "api/broker",
-                "api/services",
+                "api/broker-core",
+                "api/coordinator-runtime",
                 "api/operations",
                 "api/server",
                 "api/mirror",

@@ -1,7 +1,7 @@
 package io.weirlog.cli;
 
+import io.weirlog.fixture.Await;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.testing.Await;
 import io.weirlog.v1.DescribeClusterRequest;
 
 /// A stopping broker waits only two seconds for its fencing, so a busy controller may still have it in service.

@@ -1,6 +1,6 @@
 package io.weirlog.cli;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,9 +11,9 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.RebalanceListener;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.fixture.FreePorts;
+import io.weirlog.fixture.LossyProxy;
 import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.testing.FreePorts;
-import io.weirlog.testing.LossyProxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.weirlog.cli;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,10 +10,10 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
+import io.weirlog.fixture.LossyProxy;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.testing.LossyProxy;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.ErrorReason;

@@ -1,6 +1,6 @@
 package io.weirlog.cli;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,10 +12,10 @@ import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.fixture.LossyProxy;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.testing.LossyProxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

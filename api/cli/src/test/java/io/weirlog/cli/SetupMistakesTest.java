@@ -1,11 +1,12 @@
 package io.weirlog.cli;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ArchiveKeys;
@@ -15,7 +16,6 @@ import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.LogLines;
 import io.weirlog.server.fixture.NodeSetup;
-import io.weirlog.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

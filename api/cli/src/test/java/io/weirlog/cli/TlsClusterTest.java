@@ -1,6 +1,6 @@
 package io.weirlog.cli;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +11,7 @@ import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ConfigKey;
 import io.weirlog.server.config.ControllerKeys;
@@ -19,7 +20,6 @@ import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.node.Node;
 import io.weirlog.server.tls.DevelopmentCa;
-import io.weirlog.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

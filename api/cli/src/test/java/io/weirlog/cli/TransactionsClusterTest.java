@@ -1,6 +1,6 @@
 package io.weirlog.cli;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.ConsumerOptions;
@@ -11,9 +11,9 @@ import io.weirlog.client.NewTopic;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.TransactionAbortedException;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.fixture.FreePorts;
+import io.weirlog.fixture.LossyProxy;
 import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.testing.FreePorts;
-import io.weirlog.testing.LossyProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

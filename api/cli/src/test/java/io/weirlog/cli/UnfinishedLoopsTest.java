@@ -1,6 +1,6 @@
 package io.weirlog.cli;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -16,10 +16,10 @@ import io.weirlog.client.RebalanceListener;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.fixture.LossyProxy;
 import io.weirlog.server.fixture.LogLines;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.testing.LossyProxy;
 import io.weirlog.v1.ErrorReason;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

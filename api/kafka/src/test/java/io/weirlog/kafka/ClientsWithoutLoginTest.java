@@ -1,7 +1,7 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.SomeRequests.appendOf;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,10 +9,10 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.fixture.RawHttp2;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.testing.RawHttp2;
 import io.weirlog.v1.ProducerServiceGrpc;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.weirlog.kafka;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -20,11 +20,11 @@ import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.weirlog.client.StartAt;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.tls.DevelopmentCa;
-import io.weirlog.testing.FreePorts;
 import io.weirlog.tls.TlsContext;
 import io.weirlog.tls.TlsFiles;
 import io.weirlog.tls.TlsKeys;

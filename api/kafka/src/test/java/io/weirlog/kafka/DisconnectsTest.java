@@ -1,7 +1,7 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.kafka.Samples.assertServed;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

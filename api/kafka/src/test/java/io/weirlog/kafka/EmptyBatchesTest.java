@@ -1,17 +1,17 @@
 package io.weirlog.kafka;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.StartAt;
+import io.weirlog.fixture.ImportedBatches;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.testing.ImportedBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

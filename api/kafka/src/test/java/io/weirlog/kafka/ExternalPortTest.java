@@ -2,8 +2,8 @@ package io.weirlog.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.server.config.NodeKeys;
-import io.weirlog.testing.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

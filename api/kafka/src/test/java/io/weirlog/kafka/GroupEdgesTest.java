@@ -2,9 +2,9 @@ package io.weirlog.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.fixture.Await;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

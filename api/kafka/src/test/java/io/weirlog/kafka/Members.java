@@ -1,6 +1,6 @@
 package io.weirlog.kafka;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 
 import io.weirlog.server.fixture.TestNode;
 import java.time.Duration;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.fixture.Await;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.testing.Await;
-import io.weirlog.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.weirlog.kafka;
 
-import io.weirlog.testing.Await;
+import io.weirlog.fixture.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

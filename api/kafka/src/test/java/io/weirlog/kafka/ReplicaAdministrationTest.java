@@ -1,8 +1,8 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.kafka.Admins.known;
 import static io.weirlog.kafka.Admins.refused;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -1,13 +1,13 @@
 package io.weirlog.kafka;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.fixture.FreePorts;
+import io.weirlog.fixture.LossyProxy;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.testing.FreePorts;
-import io.weirlog.testing.LossyProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package io.weirlog.kafka;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 
 import io.weirlog.kafka.SchemaRequest.Edge;
 import io.weirlog.kafka.Script.Step;

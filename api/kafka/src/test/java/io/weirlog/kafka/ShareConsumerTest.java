@@ -1,14 +1,14 @@
 package io.weirlog.kafka;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.fixture.Await;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
-import io.weirlog.testing.Await;
 import io.weirlog.v1.ControlQueueRequest;
 import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.KickQueueRequest;

@@ -1,7 +1,7 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.kafka.ShareWire.batch;
-import static io.weirlog.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.ACCEPT;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.REJECT;

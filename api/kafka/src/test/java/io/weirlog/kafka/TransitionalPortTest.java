@@ -1,11 +1,12 @@
 package io.weirlog.kafka;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.RequestKeys;
@@ -15,7 +16,6 @@ import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestAuthority;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.tls.DevelopmentCa;
-import io.weirlog.testing.FreePorts;
 import io.weirlog.v1.ListClientsRequest;
 import java.io.IOException;
 import java.net.InetAddress;

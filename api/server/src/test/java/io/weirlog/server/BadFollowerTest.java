@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
+import io.weirlog.fixture.Await;
 import io.weirlog.internal.v1.Caller;
 import io.weirlog.internal.v1.FollowAck;
 import io.weirlog.internal.v1.FollowAcks;
@@ -19,7 +20,6 @@ import io.weirlog.internal.v1.ReplicationServiceGrpc;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.testing.Await;
 import io.weirlog.v1.Topic;
 import java.nio.file.Path;
 import java.util.List;

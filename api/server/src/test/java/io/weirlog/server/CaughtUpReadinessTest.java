@@ -3,10 +3,10 @@ package io.weirlog.server;
 import static io.weirlog.server.fixture.SomeRequests.topicRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.fixture.Await;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.HttpCalls;
 import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.testing.Await;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

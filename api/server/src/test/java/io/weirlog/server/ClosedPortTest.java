@@ -1,16 +1,16 @@
 package io.weirlog.server;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.Refusals.awaitAvailable;
 import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.fixture.LossyProxy;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestLinks;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.testing.LossyProxy;
 import io.weirlog.v1.DescribeQuorumRequest;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,9 +1,9 @@
 package io.weirlog.server;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.Refusals.problemOf;
 import static io.weirlog.server.fixture.SomeRequests.partitionsRequest;
 import static io.weirlog.server.fixture.SomeRequests.topicRequest;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,11 +1,11 @@
 package io.weirlog.server;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.Refusals.problemOf;
 import static io.weirlog.server.fixture.Refusals.refusal;
 import static io.weirlog.server.fixture.SomeRequests.batchAppend;
 import static io.weirlog.server.fixture.SomeRequests.commitRequest;
 import static io.weirlog.server.fixture.SomeRequests.transactionalAppend;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

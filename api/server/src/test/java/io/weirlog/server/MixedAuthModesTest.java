@@ -1,5 +1,6 @@
 package io.weirlog.server;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.Refusals.refusal;
 import static io.weirlog.server.fixture.SomeRequests.appendOf;
 import static io.weirlog.server.fixture.SomeRequests.batchAppend;
@@ -9,7 +10,6 @@ import static io.weirlog.server.fixture.SomeRequests.openConsume;
 import static io.weirlog.server.fixture.SomeRequests.readerOf;
 import static io.weirlog.server.fixture.SomeRequests.tokenRequest;
 import static io.weirlog.server.fixture.SomeRequests.topicRequest;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -19,13 +19,13 @@ import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
+import io.weirlog.fixture.Callbacks;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.testing.Callbacks;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;

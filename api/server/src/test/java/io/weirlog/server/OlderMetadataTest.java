@@ -1,7 +1,7 @@
 package io.weirlog.server;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.SomeRequests.commitRequest;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -11,6 +11,7 @@ import io.weirlog.client.JobResult;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.fixture.Folders;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.controller.RecoveryStatus;
@@ -21,7 +22,6 @@ import io.weirlog.metadata.inspect.SoleVoter;
 import io.weirlog.server.fixture.Backups;
 import io.weirlog.server.fixture.HistoryProposal;
 import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.testing.Folders;
 import io.weirlog.v1.AlterReassignmentsRequest;
 import io.weirlog.v1.ChooseLogRequest;
 import io.weirlog.v1.ConflictingLog;

@@ -1,17 +1,17 @@
 package io.weirlog.server;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.fixture.LossyProxy;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.SomeRequests;
 import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.testing.LossyProxy;
 import io.weirlog.v1.DescribeQuorumRequest;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
+import io.weirlog.fixture.Await;
+import io.weirlog.fixture.Folders;
 import io.weirlog.metadata.PreviousVoterState;
 import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.server.config.ControllerKeys;
@@ -14,8 +16,6 @@ import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.node.Node;
-import io.weirlog.testing.Await;
-import io.weirlog.testing.Folders;
 import io.weirlog.v1.Controller;
 import io.weirlog.v1.DescribeQuorumRequest;
 import io.weirlog.v1.RemoveControllerRequest;

@@ -1,5 +1,6 @@
 package io.weirlog.server;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.Refusals.problemOf;
 import static io.weirlog.server.fixture.SomeRequests.appendOf;
 import static io.weirlog.server.fixture.SomeRequests.batchAppend;
@@ -9,7 +10,6 @@ import static io.weirlog.server.fixture.SomeRequests.openConsume;
 import static io.weirlog.server.fixture.SomeRequests.readerOf;
 import static io.weirlog.server.fixture.SomeRequests.replicas;
 import static io.weirlog.server.fixture.SomeRequests.topicRequest;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;

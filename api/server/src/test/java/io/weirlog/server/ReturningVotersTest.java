@@ -1,7 +1,7 @@
 package io.weirlog.server;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.client.NewTopic;
 import io.weirlog.common.BrokerId;
+import io.weirlog.fixture.Folders;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.metadata.inspect.MetadataFiles;
 import io.weirlog.metadata.inspect.SoleVoter;
 import io.weirlog.metadata.quorum.VoterMark;
@@ -18,8 +20,6 @@ import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.Backups;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.node.Node;
-import io.weirlog.testing.Folders;
-import io.weirlog.testing.FreePorts;
 import io.weirlog.v1.DescribeQuorumRequest;
 import java.io.IOException;
 import java.nio.file.Files;

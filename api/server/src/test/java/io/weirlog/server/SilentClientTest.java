@@ -1,14 +1,14 @@
 package io.weirlog.server;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.GroupOptions;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.fixture.FreePorts;
+import io.weirlog.fixture.LossyProxy;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.NodeSetup;
-import io.weirlog.testing.FreePorts;
-import io.weirlog.testing.LossyProxy;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.grpc.stub.StreamObserver;
-import io.weirlog.testing.Await;
+import io.weirlog.fixture.Await;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.util.Optional;

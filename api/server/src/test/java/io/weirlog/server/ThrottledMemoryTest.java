@@ -7,11 +7,11 @@ import static io.weirlog.server.fixture.SomeRequests.recordOfSize;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.fixture.Await;
+import io.weirlog.fixture.Callbacks;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.testing.Await;
-import io.weirlog.testing.Callbacks;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ProduceAppend;

@@ -1,8 +1,8 @@
 package io.weirlog.server;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.SomeRequests.memberOf;
 import static io.weirlog.server.fixture.SomeRequests.openConsume;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -11,10 +11,10 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import io.weirlog.fixture.RawBytes;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.testing.RawBytes;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.DescribeClusterRequest;

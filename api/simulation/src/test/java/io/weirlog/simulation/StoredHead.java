@@ -3,13 +3,13 @@ package io.weirlog.simulation;
 import static io.weirlog.simulation.ClusterOracle.check;
 
 import io.weirlog.common.ArchiveHead;
+import io.weirlog.fixture.Archives;
 import io.weirlog.log.archive.ArchivedObject;
 import io.weirlog.log.archive.Manifest;
 import io.weirlog.log.archive.ObjectReader;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.server.partition.AbortedBatches;
-import io.weirlog.testing.Archives;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.weirlog.bench.cluster;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -10,7 +10,7 @@ import io.weirlog.client.NewTopic;
 import io.weirlog.client.QuotaKey;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.testing.FreePorts;
+import io.weirlog.fixture.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.testing.Await;
-import io.weirlog.testing.FreePorts;
+import io.weirlog.fixture.Await;
+import io.weirlog.fixture.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.weirlog.bench.cluster;
 
-import io.weirlog.testing.FreePorts;
-import io.weirlog.testing.Kdc;
+import io.weirlog.fixture.FreePorts;
+import io.weirlog.fixture.Kdc;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package io.weirlog.bench.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.weirlog.testing.Await;
+import io.weirlog.fixture.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

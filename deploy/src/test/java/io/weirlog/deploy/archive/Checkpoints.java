@@ -1,7 +1,7 @@
 package io.weirlog.deploy.archive;
 
 import static io.weirlog.deploy.Retries.eventually;
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.v1.Backup;

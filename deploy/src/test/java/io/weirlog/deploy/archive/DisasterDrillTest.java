@@ -1,6 +1,6 @@
 package io.weirlog.deploy.archive;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,9 +20,9 @@ import io.weirlog.deploy.Records;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.cluster.ServerProcesses;
+import io.weirlog.fixture.PageCommand;
 import io.weirlog.log.archive.ArchiveKey;
 import io.weirlog.log.store.ObjectStore;
-import io.weirlog.testing.PageCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,13 +1,13 @@
 package io.weirlog.deploy.archive;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.deploy.Run;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreException;
 import io.weirlog.log.store.StoreLocation;
-import io.weirlog.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

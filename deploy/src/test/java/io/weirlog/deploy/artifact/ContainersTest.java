@@ -9,7 +9,7 @@ import io.weirlog.deploy.JsonLogs;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Tool;
-import io.weirlog.testing.FreePorts;
+import io.weirlog.fixture.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import io.weirlog.deploy.KafkaRoundTrip;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Tool;
-import io.weirlog.testing.FreePorts;
+import io.weirlog.fixture.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

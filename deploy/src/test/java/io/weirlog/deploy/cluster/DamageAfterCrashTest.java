@@ -4,8 +4,8 @@ import static io.weirlog.deploy.cluster.LoadedCluster.NODES;
 import static io.weirlog.deploy.cluster.LoadedCluster.TOPIC;
 import static io.weirlog.deploy.cluster.Restarts.copy;
 import static io.weirlog.deploy.cluster.Restarts.delete;
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.InternalTopics.OFFSETS;
-import static io.weirlog.testing.Await.await;
 
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Tool;

@@ -2,8 +2,8 @@ package io.weirlog.deploy.cluster;
 
 import static io.weirlog.deploy.cluster.LoadedCluster.NODES;
 import static io.weirlog.deploy.cluster.LoadedCluster.TOPIC;
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.InternalTopics.OFFSETS;
-import static io.weirlog.testing.Await.await;
 
 import io.weirlog.client.PartitionDescription;
 import io.weirlog.client.PartitionRef;

@@ -2,7 +2,7 @@ package io.weirlog.deploy.cluster;
 
 import static io.weirlog.deploy.cluster.Restarts.copy;
 import static io.weirlog.deploy.cluster.Restarts.delete;
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.HealthProblem;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.deploy.Command;
 import io.weirlog.deploy.Networks;
-import io.weirlog.testing.FreePorts;
+import io.weirlog.fixture.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

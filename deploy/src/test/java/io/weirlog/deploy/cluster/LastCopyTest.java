@@ -1,6 +1,6 @@
 package io.weirlog.deploy.cluster;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +13,7 @@ import io.weirlog.deploy.Networks;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
-import io.weirlog.testing.PageCommand;
+import io.weirlog.fixture.PageCommand;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.weirlog.deploy.cluster;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.Acks;

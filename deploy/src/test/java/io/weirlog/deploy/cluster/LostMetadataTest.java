@@ -1,6 +1,6 @@
 package io.weirlog.deploy.cluster;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,8 +11,8 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.TopicId;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
+import io.weirlog.fixture.PageCommand;
 import io.weirlog.record.RecordBatch;
-import io.weirlog.testing.PageCommand;
 import io.weirlog.v1.ChooseLogRequest;
 import io.weirlog.v1.DescribeRecoveryRequest;
 import io.weirlog.v1.DescribeRecoveryResponse;

@@ -11,7 +11,7 @@ import static io.weirlog.deploy.cluster.Restarts.leaderless;
 import static io.weirlog.deploy.cluster.Restarts.partitions;
 import static io.weirlog.deploy.cluster.Restarts.topics;
 import static io.weirlog.deploy.cluster.Restarts.write;
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -1,6 +1,6 @@
 package io.weirlog.deploy.cluster;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.TopicListing;

@@ -1,7 +1,7 @@
 package io.weirlog.deploy.compatibility;
 
 import static io.weirlog.deploy.compatibility.BehaviourNode.ADDRESS;
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;

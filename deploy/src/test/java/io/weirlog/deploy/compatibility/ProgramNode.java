@@ -9,7 +9,7 @@ import io.weirlog.client.ResourceType;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.deploy.Released;
 import io.weirlog.deploy.Run;
-import io.weirlog.testing.FreePorts;
+import io.weirlog.fixture.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.weirlog.deploy.drill;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 
 import io.grpc.ManagedChannel;
 import io.weirlog.cli.Console;

@@ -1,8 +1,8 @@
 package io.weirlog.deploy.hostile;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
+import io.weirlog.fixture.RawHttp2;
 import io.weirlog.internal.v1.Caller;
-import io.weirlog.testing.RawHttp2;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketException;

@@ -1,6 +1,6 @@
 package io.weirlog.deploy.hostile;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -20,7 +20,7 @@ import io.weirlog.client.TopicConfig;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.deploy.Run;
-import io.weirlog.testing.FreePorts;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.v1.ErrorReason;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.weirlog.deploy.hostile;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,11 +14,11 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoServiceDescriptorSupplier;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.weirlog.deploy.Run;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.internal.v1.BrokerServiceGrpc;
 import io.weirlog.internal.v1.Caller;
 import io.weirlog.internal.v1.ControllerServiceGrpc;
 import io.weirlog.internal.v1.ReplicationServiceGrpc;
-import io.weirlog.testing.FreePorts;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResult;

@@ -11,7 +11,7 @@ import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.deploy.Command;
 import io.weirlog.deploy.Run;
-import io.weirlog.testing.FreePorts;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.tls.TlsFiles;
 import io.weirlog.tls.TlsKeys;
 import io.weirlog.v1.AccessServiceGrpc;

@@ -1,6 +1,6 @@
 package io.weirlog.deploy.installed;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 
 import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;

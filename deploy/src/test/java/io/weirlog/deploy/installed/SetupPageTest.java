@@ -1,6 +1,6 @@
 package io.weirlog.deploy.installed;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Tool;
-import io.weirlog.testing.PageCommand;
+import io.weirlog.fixture.PageCommand;
 import io.weirlog.tls.Pem;
 import io.weirlog.tls.TlsFiles;
 import io.weirlog.tls.TlsKeys;

@@ -1,13 +1,13 @@
 package io.weirlog.deploy.installed;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
-import io.weirlog.testing.PageCommand;
+import io.weirlog.fixture.PageCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.weirlog.deploy.kafka;
 
 import io.weirlog.deploy.Run;
-import io.weirlog.testing.FreePorts;
+import io.weirlog.fixture.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.weirlog.deploy.kafka;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.deploy.Run;
-import io.weirlog.testing.FreePorts;
+import io.weirlog.fixture.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;

@@ -1,6 +1,6 @@
 package io.weirlog.deploy.kafka;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 
 import java.util.function.LongSupplier;
 import org.apache.kafka.clients.admin.ListTopicsOptions;

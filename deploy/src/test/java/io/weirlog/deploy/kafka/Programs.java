@@ -1,11 +1,11 @@
 package io.weirlog.deploy.kafka;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
-import io.weirlog.testing.Await.Condition;
+import io.weirlog.fixture.Await.Condition;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

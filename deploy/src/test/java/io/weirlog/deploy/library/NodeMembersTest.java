@@ -1,6 +1,6 @@
 package io.weirlog.deploy.library;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.NewTopic;

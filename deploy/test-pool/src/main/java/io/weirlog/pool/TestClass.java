@@ -38,7 +38,7 @@ record TestClass(String module, String name, String methods, int weight, boolean
                         ? ".*"
                         : parts.group(4).replace("*", ".*").replace('+', '|'),
                 weight,
-                module.matches("deploy|bench|api/(coordinator|simulation)")
+                module.matches("deploy|bench|api/(coordinator-machines|simulation)")
                         && !source.contains("@Tag(\"side-by-side\")"),
                 BUILDS.matcher(source).find());
     }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.weirlog.common.Offset;
-import io.weirlog.testing.Archives;
+import io.weirlog.fixture.Archives;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

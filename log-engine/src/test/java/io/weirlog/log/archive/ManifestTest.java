@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.fixture.Archives;
 import io.weirlog.log.EpochEnd;
-import io.weirlog.testing.Archives;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.weirlog.common.Crc;
+import io.weirlog.fixture.FuzzTarget;
+import io.weirlog.fixture.KeptFiles;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.log.store.StoreException;
-import io.weirlog.testing.FuzzTarget;
-import io.weirlog.testing.KeptFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

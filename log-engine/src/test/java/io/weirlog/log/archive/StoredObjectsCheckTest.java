@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Offset;
+import io.weirlog.fixture.Archives;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.log.store.StoreException;
-import io.weirlog.testing.Archives;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;

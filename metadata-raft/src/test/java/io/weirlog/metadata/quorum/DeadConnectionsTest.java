@@ -1,12 +1,12 @@
 package io.weirlog.metadata.quorum;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 
+import io.weirlog.fixture.FreePorts;
+import io.weirlog.fixture.LossyProxy;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.testing.FreePorts;
-import io.weirlog.testing.LossyProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

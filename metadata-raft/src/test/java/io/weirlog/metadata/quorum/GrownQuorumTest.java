@@ -1,10 +1,11 @@
 package io.weirlog.metadata.quorum;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.MembershipResult;
 import io.weirlog.metadata.QuorumConfig;
@@ -12,7 +13,6 @@ import io.weirlog.metadata.QuorumConfig.Voter;
 import io.weirlog.metadata.QuorumStartException;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.testing.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -1,12 +1,13 @@
 package io.weirlog.metadata.quorum;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.fixture.Folders;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.MembershipResult;
 import io.weirlog.metadata.MembershipResult.Reason;
@@ -14,7 +15,6 @@ import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.VoterRules;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.testing.Folders;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;

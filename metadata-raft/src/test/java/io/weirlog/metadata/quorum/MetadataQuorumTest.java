@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.fixture.Folders;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.QuorumConfig;
@@ -19,7 +20,6 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.testing.Folders;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;

@@ -1,10 +1,11 @@
 package io.weirlog.metadata.quorum;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.weirlog.common.BrokerId;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.metadata.MembershipResult;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.QuorumRole;
@@ -13,7 +14,6 @@ import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.testing.FreePorts;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,12 +1,13 @@
 package io.weirlog.metadata.quorum;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.fixture.Folders;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.QuorumRole;
@@ -20,7 +21,6 @@ import io.weirlog.metadata.inspect.MetadataFiles;
 import io.weirlog.metadata.inspect.MetadataFilesException;
 import io.weirlog.metadata.inspect.SoleVoter;
 import io.weirlog.metadata.ratis.RaftLogFile;
-import io.weirlog.testing.Folders;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

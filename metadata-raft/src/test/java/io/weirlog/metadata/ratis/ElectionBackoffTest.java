@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.fixture.Await;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.QuorumConfigs;
-import io.weirlog.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.BrokerId;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.QuorumConfig.Voter;
 import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.testing.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;

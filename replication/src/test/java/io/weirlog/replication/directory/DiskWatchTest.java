@@ -1,6 +1,6 @@
 package io.weirlog.replication.directory;
 
-import static io.weirlog.testing.Proxies.proxy;
+import static io.weirlog.fixture.Proxies.proxy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 

@@ -1,6 +1,6 @@
 package io.weirlog.replication.scenario;
 
-import static io.weirlog.testing.LogBatches.forEachBatch;
+import static io.weirlog.fixture.LogBatches.forEachBatch;
 
 import io.weirlog.log.PartitionLog;
 import java.io.IOException;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.Console;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.log.fault.FaultyStore;
-import io.weirlog.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

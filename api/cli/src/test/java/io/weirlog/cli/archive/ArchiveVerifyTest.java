@@ -2,7 +2,7 @@ package io.weirlog.cli.archive;
 
 import static io.weirlog.cli.archive.ArchivingNode.assertSays;
 import static io.weirlog.cli.archive.ArchivingNode.offline;
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 

@@ -1,6 +1,6 @@
 package io.weirlog.cli.archive;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +10,7 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Offset;
+import io.weirlog.fixture.Archives;
 import io.weirlog.log.archive.ArchivedObject;
 import io.weirlog.log.archive.Manifest;
 import io.weirlog.log.store.StoreLocation;
@@ -20,7 +21,6 @@ import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.testing.Archives;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

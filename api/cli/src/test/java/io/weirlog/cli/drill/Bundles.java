@@ -1,10 +1,10 @@
 package io.weirlog.cli.drill;
 
 import io.weirlog.cli.Console;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.weirlog.cli.drill;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 
 import io.weirlog.client.WeirlogClient;
 import java.io.IOException;

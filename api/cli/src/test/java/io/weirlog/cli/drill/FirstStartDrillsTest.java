@@ -1,6 +1,6 @@
 package io.weirlog.cli.drill;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -10,13 +10,13 @@ import ch.qos.logback.core.AppenderBase;
 import io.weirlog.client.ControllerDescription;
 import io.weirlog.client.Isolation;
 import io.weirlog.client.NewTopic;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.node.Node;
-import io.weirlog.testing.FreePorts;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -1,8 +1,8 @@
 package io.weirlog.cli.drill;
 
+import io.weirlog.fixture.LossyProxy;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.testing.LossyProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

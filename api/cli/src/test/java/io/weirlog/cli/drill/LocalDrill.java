@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.fixture.Folders;
 import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.testing.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

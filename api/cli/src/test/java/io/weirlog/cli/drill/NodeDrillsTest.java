@@ -1,12 +1,12 @@
 package io.weirlog.cli.drill;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.Isolation;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeKeys;
-import io.weirlog.testing.FreePorts;
 import io.weirlog.v1.DescribeClusterRequest;
 import java.io.IOException;
 import java.util.List;

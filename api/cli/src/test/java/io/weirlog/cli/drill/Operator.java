@@ -1,11 +1,11 @@
 package io.weirlog.cli.drill;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.Console;
-import io.weirlog.testing.PageCommand;
+import io.weirlog.fixture.PageCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.weirlog.cli.drill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.weirlog.testing.PageCommand;
+import io.weirlog.fixture.PageCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,9 +4,9 @@ import static io.weirlog.cli.migrate.TwoClusters.assertSays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.ProducerRecord;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.testing.FreePorts;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.weirlog.cli.node;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.cli.Console;
-import io.weirlog.testing.FreePorts;
+import io.weirlog.fixture.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

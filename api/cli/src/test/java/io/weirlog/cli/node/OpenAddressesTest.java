@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.Console;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.ConfigSources;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfigLoader;
-import io.weirlog.testing.FreePorts;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

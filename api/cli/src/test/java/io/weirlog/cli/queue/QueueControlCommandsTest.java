@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.JobResult;
-import io.weirlog.testing.Await;
+import io.weirlog.fixture.Await;
 import io.weirlog.v1.ErrorReason;
 import java.time.Duration;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.client.WorkerOptions;
-import io.weirlog.testing.Await;
+import io.weirlog.fixture.Await;
 import io.weirlog.v1.ErrorReason;
 import java.nio.file.Files;
 import java.nio.file.Path;

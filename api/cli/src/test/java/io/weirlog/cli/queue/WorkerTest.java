@@ -1,6 +1,6 @@
 package io.weirlog.cli.queue;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -20,9 +20,9 @@ import io.weirlog.client.QueueSettings;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.client.WorkerOptions;
+import io.weirlog.fixture.FreePorts;
+import io.weirlog.fixture.LossyProxy;
 import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.testing.FreePorts;
-import io.weirlog.testing.LossyProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

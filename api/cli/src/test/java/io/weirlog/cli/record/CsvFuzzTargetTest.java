@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.fixture.FuzzTarget;
 import io.weirlog.server.text.MalformedInput;
-import io.weirlog.testing.FuzzTarget;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -3,12 +3,12 @@ package io.weirlog.cli.setup;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.cli.Console;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.ConfigSources;
 import io.weirlog.server.config.NodeConfigLoader;
 import io.weirlog.server.listener.ClientPort;
 import io.weirlog.server.node.Node;
-import io.weirlog.testing.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

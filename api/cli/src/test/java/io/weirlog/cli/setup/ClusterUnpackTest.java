@@ -1,6 +1,6 @@
 package io.weirlog.cli.setup;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weirlog.cli.Console;
 import io.weirlog.common.BrokerId;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.ConfigSources;
 import io.weirlog.server.config.NodeConfig;
@@ -18,7 +19,6 @@ import io.weirlog.server.listener.ClientPort;
 import io.weirlog.server.node.Node;
 import io.weirlog.server.node.directory.NodeDirectory;
 import io.weirlog.server.tls.DevelopmentCa;
-import io.weirlog.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.weirlog.server.archive;
 
-import static io.weirlog.testing.LogBatches.batchAt;
+import static io.weirlog.fixture.LogBatches.batchAt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

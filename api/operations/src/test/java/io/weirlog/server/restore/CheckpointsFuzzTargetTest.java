@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.common.Crc;
+import io.weirlog.fixture.FuzzTarget;
+import io.weirlog.fixture.KeptFiles;
 import io.weirlog.log.LogOpenException;
 import io.weirlog.log.archive.DamagedObjectException;
 import io.weirlog.log.fault.FaultyStorage;
@@ -16,8 +18,6 @@ import io.weirlog.server.backup.CheckpointKey;
 import io.weirlog.server.backup.SettledPositions;
 import io.weirlog.storage.v1.CheckpointEnd;
 import io.weirlog.storage.v1.CheckpointRecord;
-import io.weirlog.testing.FuzzTarget;
-import io.weirlog.testing.KeptFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package io.weirlog.server.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.fixture.Await;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.CommonMemory;
 import io.weirlog.server.request.RequestMemory;
-import io.weirlog.testing.Await;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;

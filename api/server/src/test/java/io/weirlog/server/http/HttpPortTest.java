@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.fixture.Await;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.memory.MemoryPlan;
 import io.weirlog.server.metrics.NodeMeters;
-import io.weirlog.testing.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

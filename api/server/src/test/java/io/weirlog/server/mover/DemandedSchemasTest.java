@@ -1,8 +1,8 @@
 package io.weirlog.server.mover;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.Refusals.problemOf;
 import static io.weirlog.server.fixture.SomeRequests.appendOf;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

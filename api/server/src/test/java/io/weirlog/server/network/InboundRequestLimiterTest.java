@@ -1,7 +1,7 @@
 package io.weirlog.server.network;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.SomeRequests.openProduce;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -22,6 +22,8 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.weirlog.common.BrokerId;
+import io.weirlog.fixture.Callbacks;
+import io.weirlog.fixture.RawHttp2;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.config.NodeConfig;
@@ -31,8 +33,6 @@ import io.weirlog.server.grpc.consume.UnreadAnswers;
 import io.weirlog.server.metrics.RequestMonitor;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.tls.NodeTls;
-import io.weirlog.testing.Callbacks;
-import io.weirlog.testing.RawHttp2;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.DescribeTopicResponse;

@@ -1,6 +1,6 @@
 package io.weirlog.server.node;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -13,6 +13,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.command.MetadataCommand;
@@ -30,7 +31,6 @@ import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.node.directory.BrokerDirectory;
 import io.weirlog.server.node.directory.CleanShutdownFile;
-import io.weirlog.testing.FreePorts;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.SchemaDefinition;
 import java.io.IOException;

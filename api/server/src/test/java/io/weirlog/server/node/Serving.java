@@ -1,6 +1,6 @@
 package io.weirlog.server.node;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;

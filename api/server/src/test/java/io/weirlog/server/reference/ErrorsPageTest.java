@@ -1,18 +1,18 @@
 package io.weirlog.server.reference;
 
-import static io.weirlog.testing.GeneratedPage.cell;
+import static io.weirlog.fixture.GeneratedPage.cell;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import io.grpc.Status;
 import io.weirlog.coordinator.schemas.SchemaRefusal;
+import io.weirlog.fixture.GeneratedPage;
 import io.weirlog.log.BatchCheckResult;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.RecordEncoder;
 import io.weirlog.server.reference.Contract.Place;
 import io.weirlog.server.schema.SchemaProblems;
-import io.weirlog.testing.GeneratedPage;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;

@@ -1,7 +1,7 @@
 package io.weirlog.server.reference;
 
-import static io.weirlog.testing.GeneratedPage.cell;
-import static io.weirlog.testing.GeneratedPage.paragraph;
+import static io.weirlog.fixture.GeneratedPage.cell;
+import static io.weirlog.fixture.GeneratedPage.paragraph;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
@@ -9,8 +9,8 @@ import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
+import io.weirlog.fixture.GeneratedPage;
 import io.weirlog.server.reference.Contract.Place;
-import io.weirlog.testing.GeneratedPage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

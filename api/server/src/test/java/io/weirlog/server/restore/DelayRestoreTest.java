@@ -1,17 +1,18 @@
 package io.weirlog.server.restore;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.restore.RestoreScene.TIERED;
 import static io.weirlog.server.restore.RestoreScene.TIMEOUT;
 import static io.weirlog.server.restore.RestoreScene.assertProblem;
 import static io.weirlog.server.restore.RestoreScene.records;
 import static io.weirlog.server.restore.RestoreScene.restore;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.RestoreReport;
+import io.weirlog.fixture.Folders;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.backup.ArchiveFlush;
 import io.weirlog.server.backup.BackupContext;
@@ -28,7 +29,6 @@ import io.weirlog.server.fixture.RestoreOptions;
 import io.weirlog.server.fixture.RestoreSettings;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.storage.v1.CheckpointDelays;
-import io.weirlog.testing.Folders;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.RestoreRequest;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.weirlog.server.restore;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.restore.RestoreScene.TIMEOUT;
 import static io.weirlog.server.restore.RestoreScene.assertRefused;
 import static io.weirlog.server.restore.RestoreScene.records;
 import static io.weirlog.server.restore.RestoreScene.restore;
 import static io.weirlog.server.restore.RestoreScene.write;
 import static io.weirlog.server.restore.StoreScene.ONLY_IN_STORE;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -1,5 +1,6 @@
 package io.weirlog.server.restore;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.SomeRequests.configRequest;
 import static io.weirlog.server.restore.RestoreScene.TIERED;
 import static io.weirlog.server.restore.RestoreScene.TIMEOUT;
@@ -7,7 +8,6 @@ import static io.weirlog.server.restore.RestoreScene.assertProblem;
 import static io.weirlog.server.restore.RestoreScene.assertRefused;
 import static io.weirlog.server.restore.RestoreScene.missing;
 import static io.weirlog.server.restore.RestoreScene.records;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.RestoreReport;

@@ -1,5 +1,6 @@
 package io.weirlog.server.restore;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.restore.RestoreScene.TIERED;
 import static io.weirlog.server.restore.RestoreScene.TIMEOUT;
 import static io.weirlog.server.restore.RestoreScene.assertProblem;
@@ -8,7 +9,6 @@ import static io.weirlog.server.restore.RestoreScene.committed;
 import static io.weirlog.server.restore.RestoreScene.records;
 import static io.weirlog.server.restore.RestoreScene.restore;
 import static io.weirlog.server.restore.RestoreScene.write;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;

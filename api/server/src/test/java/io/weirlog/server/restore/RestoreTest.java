@@ -1,5 +1,6 @@
 package io.weirlog.server.restore;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.SomeRequests.leaveRequest;
 import static io.weirlog.server.restore.RestoreScene.COMPACTED;
 import static io.weirlog.server.restore.RestoreScene.TIERED;
@@ -11,7 +12,6 @@ import static io.weirlog.server.restore.RestoreScene.committed;
 import static io.weirlog.server.restore.RestoreScene.records;
 import static io.weirlog.server.restore.RestoreScene.restore;
 import static io.weirlog.server.restore.RestoreScene.write;
-import static io.weirlog.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;

@@ -1,11 +1,13 @@
 package io.weirlog.server.restore;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.restore.RestoreScene.records;
 import static io.weirlog.server.restore.RestoreScene.write;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.WeirlogException;
+import io.weirlog.fixture.Folders;
+import io.weirlog.fixture.FreePorts;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.config.NodeKeys;
@@ -13,8 +15,6 @@ import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.RestoreOptions;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.testing.Folders;
-import io.weirlog.testing.FreePorts;
 import io.weirlog.v1.BrokerArchiveStatus;
 import io.weirlog.v1.CheckHealthRequest;
 import io.weirlog.v1.DescribeArchiveRequest;

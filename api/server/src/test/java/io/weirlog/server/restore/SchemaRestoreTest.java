@@ -1,8 +1,8 @@
 package io.weirlog.server.restore;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.restore.RestoreScene.TIMEOUT;
 import static io.weirlog.server.restore.RestoreScene.assertRefused;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -1,6 +1,6 @@
 package io.weirlog.server.restore;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 
 import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.ProducerRecord;

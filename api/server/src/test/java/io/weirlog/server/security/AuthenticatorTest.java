@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.fixture.Callbacks;
 import io.weirlog.metadata.access.AccessEvent;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.AccessToken;
@@ -23,7 +24,6 @@ import io.weirlog.server.request.ClientIdentity.Principal;
 import io.weirlog.server.request.LoginMethod;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.security.SessionTokens.Form;
-import io.weirlog.testing.Callbacks;
 import io.weirlog.v1.LoginRequest;
 import io.weirlog.v1.LoginResponse;
 import io.weirlog.v1.PasswordMechanism;

@@ -1,8 +1,8 @@
 package io.weirlog.server.security;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.MockProvider.DISCOVERY;
 import static io.weirlog.server.fixture.MockProvider.KEYS;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;

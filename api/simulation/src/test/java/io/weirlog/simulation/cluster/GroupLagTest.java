@@ -12,12 +12,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import io.weirlog.fixture.Await;
 import io.weirlog.server.StreamProbe;
 import io.weirlog.server.config.TopicKeys;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
-import io.weirlog.testing.Await;
 import io.weirlog.v1.Commit;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitPosition;

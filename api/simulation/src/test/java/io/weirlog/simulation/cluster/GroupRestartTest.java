@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
+import io.weirlog.fixture.Await;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
-import io.weirlog.testing.Await;
 import io.weirlog.v1.FetchOffsetsRequest;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.Refusals.problemOf;
 import static io.weirlog.server.fixture.SomeRequests.appendOf;
 import static io.weirlog.server.fixture.SomeRequests.commitTransaction;
 import static io.weirlog.server.fixture.SomeRequests.initRequest;
 import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static io.weirlog.server.fixture.SomeRequests.writeRequest;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

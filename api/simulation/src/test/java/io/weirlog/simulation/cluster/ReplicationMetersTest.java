@@ -4,10 +4,10 @@ import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.fixture.Await;
 import io.weirlog.server.config.TopicKeys;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualTime;
-import io.weirlog.testing.Await;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.function.DoublePredicate;

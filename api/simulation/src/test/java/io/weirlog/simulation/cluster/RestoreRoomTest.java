@@ -1,9 +1,9 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.restore.RestoreScene.TIMEOUT;
 import static io.weirlog.server.restore.RestoreScene.assertProblem;
 import static io.weirlog.server.restore.RestoreScene.records;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;

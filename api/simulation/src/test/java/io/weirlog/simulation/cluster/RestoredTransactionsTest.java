@@ -1,10 +1,10 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.SomeRequests.commitTransaction;
 import static io.weirlog.server.fixture.SomeRequests.initRequest;
 import static io.weirlog.server.fixture.SomeRequests.transactionalAppend;
 import static io.weirlog.server.restore.RestoreScene.TIMEOUT;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -1,5 +1,6 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.restore.RestoreScene.TIMEOUT;
 import static io.weirlog.server.restore.RestoreScene.assertRefused;
 import static io.weirlog.server.restore.RestoreScene.records;
@@ -12,7 +13,6 @@ import static io.weirlog.server.restore.RivalScene.awaitStopped;
 import static io.weirlog.server.restore.RivalScene.health;
 import static io.weirlog.server.restore.RivalScene.status;
 import static io.weirlog.server.restore.RivalScene.topic;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

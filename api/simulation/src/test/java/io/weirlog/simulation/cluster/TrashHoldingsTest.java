@@ -1,7 +1,7 @@
 package io.weirlog.simulation.cluster;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.SomeRequests.deletionRequest;
-import static io.weirlog.testing.Await.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

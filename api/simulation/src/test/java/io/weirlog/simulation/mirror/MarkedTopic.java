@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.fixture.ImportedBatches;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.config.ArchiveKeys;
@@ -14,7 +15,6 @@ import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
-import io.weirlog.testing.ImportedBatches;
 import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.ConfigEntry;
 import io.weirlog.v1.DeleteRecordsPartition;

@@ -1,10 +1,10 @@
 package io.weirlog.simulation.mirror;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.Refusals.problemOf;
 import static io.weirlog.server.fixture.SomeRequests.commitRequest;
 import static io.weirlog.server.fixture.SomeRequests.configRequest;
 import static io.weirlog.server.fixture.SomeRequests.partitionsRequest;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 

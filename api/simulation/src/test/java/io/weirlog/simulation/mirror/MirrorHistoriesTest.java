@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.fixture.Await;
 import io.weirlog.mirror.core.MirrorOptions;
 import io.weirlog.mirror.site.Catalog;
 import io.weirlog.mirror.site.Site;
@@ -19,7 +20,6 @@ import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.storage.v1.MirrorPause;
-import io.weirlog.testing.Await;
 import io.weirlog.v1.Record;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.weirlog.simulation.mirror;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 
 import io.weirlog.mirror.copy.PartitionStreams;
 import io.weirlog.mirror.core.Lane;

@@ -1,6 +1,6 @@
 package io.weirlog.simulation.mirror;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.fixture.ImportedBatches;
 import io.weirlog.log.ContiguousBatches;
 import io.weirlog.mirror.core.Lane;
 import io.weirlog.mirror.core.LaneEvent;
@@ -24,7 +25,6 @@ import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.storage.v1.MirroredPartition;
-import io.weirlog.testing.ImportedBatches;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Isolation;

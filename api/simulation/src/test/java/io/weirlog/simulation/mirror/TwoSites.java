@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.fixture.Await;
 import io.weirlog.mirror.Mirror;
 import io.weirlog.mirror.core.MirrorOptions;
 import io.weirlog.mirror.role.Demotion;
@@ -13,7 +14,6 @@ import io.weirlog.mirror.role.Remedies;
 import io.weirlog.mirror.role.RoleChangeFailed;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.simulation.VirtualCluster;
-import io.weirlog.testing.Await;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Channel;
+import io.weirlog.fixture.Callbacks;
 import io.weirlog.server.config.RequestKeys;
-import io.weirlog.testing.Callbacks;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AdminServiceGrpc;

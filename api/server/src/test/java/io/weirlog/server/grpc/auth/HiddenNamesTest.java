@@ -1,9 +1,9 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.SomeRequests.commitRequest;
 import static io.weirlog.server.fixture.SomeRequests.topicRequest;
 import static io.weirlog.server.fixture.SomeRequests.transactionalAppend;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

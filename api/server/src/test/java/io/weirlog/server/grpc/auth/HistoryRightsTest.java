@@ -1,9 +1,9 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.SomeRequests.appendOf;
 import static io.weirlog.server.fixture.SomeRequests.commitRequest;
 import static io.weirlog.server.fixture.SomeRequests.topicRequest;
-import static io.weirlog.testing.Await.await;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_DESCRIBE;
 import static io.weirlog.v1.AclResourceType.ACL_RESOURCE_TYPE_GROUP;
 import static io.weirlog.v1.AclResourceType.ACL_RESOURCE_TYPE_TOPIC;

@@ -2,9 +2,9 @@ package io.weirlog.server.grpc.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.fixture.Await;
+import io.weirlog.fixture.Callbacks;
 import io.weirlog.server.fixture.NodeSetup;
-import io.weirlog.testing.Await;
-import io.weirlog.testing.Callbacks;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.ErrorReason;

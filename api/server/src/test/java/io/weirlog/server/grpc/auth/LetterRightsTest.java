@@ -1,9 +1,9 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.Refusals.refusal;
 import static io.weirlog.server.fixture.SomeRequests.putRequest;
 import static io.weirlog.server.grpc.auth.Callers.rule;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;

@@ -1,6 +1,6 @@
 package io.weirlog.server.grpc.auth;
 
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_ALTER;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_READ;
 import static io.weirlog.v1.AclResourceType.ACL_RESOURCE_TYPE_CLUSTER;

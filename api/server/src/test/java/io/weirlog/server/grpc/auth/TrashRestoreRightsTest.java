@@ -5,7 +5,7 @@ import static io.weirlog.client.AccessOperation.DELETE;
 import static io.weirlog.client.AccessOperation.READ;
 import static io.weirlog.client.ResourceType.GROUP;
 import static io.weirlog.client.ResourceType.TOPIC;
-import static io.weirlog.testing.Await.await;
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,8 +1,8 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.SomeRequests.putRequest;
 import static io.weirlog.server.fixture.SomeRequests.topicRequest;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

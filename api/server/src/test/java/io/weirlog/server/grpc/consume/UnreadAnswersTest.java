@@ -1,8 +1,8 @@
 package io.weirlog.server.grpc.consume;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.SomeRequests.creditOf;
 import static io.weirlog.server.fixture.SomeRequests.openConsume;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.queue;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.SomeRequests.appendOf;
 import static io.weirlog.server.fixture.SomeRequests.initRequest;
 import static io.weirlog.server.fixture.SomeRequests.partitionsRequest;
@@ -8,7 +9,6 @@ import static io.weirlog.server.fixture.SomeRequests.writeRequest;
 import static io.weirlog.server.fixture.TestQueue.settings;
 import static io.weirlog.server.fixture.TestQueue.texts;
 import static io.weirlog.server.fixture.TestQueue.value;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

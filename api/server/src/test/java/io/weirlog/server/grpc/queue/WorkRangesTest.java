@@ -1,8 +1,8 @@
 package io.weirlog.server.grpc.queue;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.SomeRequests.batchAppend;
 import static io.weirlog.server.fixture.TestWorker.credit;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -1,9 +1,9 @@
 package io.weirlog.server.http.registry;
 
+import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.http.registry.Rest.schema;
 import static io.weirlog.server.http.registry.SomeSchemas.FIRST;
 import static io.weirlog.server.http.registry.SomeSchemas.SECOND;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

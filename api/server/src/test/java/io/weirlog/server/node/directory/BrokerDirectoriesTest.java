@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.fixture.Folders;
 import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.peer.NodeIdentity;
-import io.weirlog.testing.Folders;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
