@@ -50,7 +50,7 @@ public final class JsonInput implements AutoCloseable {
         // RFC 8259 lets a parser ignore the mark, and files that were joined have it in later lines.
         source = text.startsWith("\ufeff") ? text.substring(1) : text;
         try {
-            parser = PARSERS.createParser(source.toCharArray());
+            parser = PARSERS.createParser(source);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
