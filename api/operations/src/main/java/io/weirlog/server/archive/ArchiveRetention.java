@@ -51,12 +51,22 @@ public record ArchiveRetention(
     public static Offset startUnder(
             LogConfig config, PartitionLog log, ArchiveHead head, long checkMillis, Manifest.Source source)
             throws IOException {
-        var retention = of(config, log, head.end(), checkMillis);
-        if (head.contents().filter(retention::mayExpire).isEmpty()) {
+        return of(config, log, head.end(), checkMillis).start(head, source);
+    }
+
+    /// As [#startUnder], but also without the objects that only their grace still keeps.
+    public static Offset startAfterGrace(
+            LogConfig config, PartitionLog log, ArchiveHead head, long checkMillis, Manifest.Source source)
+            throws IOException {
+        var due = of(config, log, head.end(), checkMillis);
+        return new ArchiveRetention(due.millis, due.bytes, checkMillis, 0, due.holdOffset).start(head, source);
+    }
+
+    private Offset start(ArchiveHead head, Manifest.Source source) throws IOException {
+        if (head.contents().filter(this::mayExpire).isEmpty()) {
             return head.start();
         }
-        return retention
-                .apply(source.read(head), head.start(), checkMillis, source)
+        return apply(source.read(head), head.start(), trustedMillis, source)
                 .map(kept -> Collections.max(
                         List.of(head.start(), kept.oldest().object().start())))
                 .orElse(head.end());
