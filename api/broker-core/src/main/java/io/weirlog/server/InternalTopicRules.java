@@ -1,5 +1,8 @@
 package io.weirlog.server;
 
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.command.MetadataReply;
+import java.util.function.Supplier;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.ReservedTopics;
 import io.weirlog.metadata.command.MetadataCommand;
@@ -63,6 +66,35 @@ public final class InternalTopicRules {
         return image.topics().stream().filter(topic -> topic.configs().containsKey(TopicConfigs.REPLICAS_GROW));
     }
 
+    /// Returns the moves to begin for growing topics, by their names. A topic whose moves would be refused takes no
+    /// turn from the others.
+    ///
+    /// @param topicsMax how many topics may be copied at once
+    public static Map<String, MetadataCommand> growths(MetadataImage image, int topicsMax, Supplier<RequestId> ids) {
+        long moving = growing(image)
+                .filter(topic -> topic.partitions().stream().anyMatch(one -> one.reassignment().isPresent()))
+                .count();
+        var growths = new TreeMap<String, MetadataCommand>();
+        for (var topic : growing(image).toList()) {
+            if (moving + growths.size() < topicsMax) {
+                growth(image, topic, ids.get())
+                        .filter(command -> !(image.dryRun(command) instanceof MetadataReply.Rejected))
+                        .ifPresent(command -> growths.put(topic.name(), command));
+            }
+        }
+        return growths;
+    }
+
+    /// Returns the configs of a restored topic, which grows back if it gets too few replicas for want of brokers.
+    public static Map<String, String> restored(
+            MetadataImage image, Map<String, String> configs, int replicas, int formerReplicas) {
+        var marked = new TreeMap<>(configs);
+        if (replicas < REPLICAS && formerReplicas >= REPLICAS && image.state().has(Feature.ONE_SET_OF_DEFAULTS)) {
+            marked.put(TopicConfigs.REPLICAS_GROW, "true");
+        }
+        return marked;
+    }
+
     /// Describes how an internal or growing topic is less safe than the uncordoned brokers allow; empty if it is not.
     public static Optional<String> shortfall(MetadataImage image, TopicImage topic) {
         long wanted = Math.min(
@@ -81,7 +113,7 @@ public final class InternalTopicRules {
     }
 
     /// Returns the moves that bring any topic nearer to three replicas; empty if it needs none, or none is possible.
-    public static Optional<MetadataCommand> growth(MetadataImage image, TopicImage topic, RequestId request) {
+    private static Optional<MetadataCommand> growth(MetadataImage image, TopicImage topic, RequestId request) {
         var moves = ReassignmentPlan.growth(image.state(), topic, REPLICAS).stream()
                 .limit(MetadataLimits.MOVES_PER_COMMAND_MAX)
                 .map(move -> ReplicaMove.planned(

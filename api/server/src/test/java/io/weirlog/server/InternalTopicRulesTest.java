@@ -1,5 +1,6 @@
 package io.weirlog.server;
 
+import io.weirlog.metadata.core.MetadataMachine;
 import static io.weirlog.server.SomeBrokers.brokerImage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -87,6 +88,25 @@ class InternalTopicRulesTest {
                         .collect(Collectors.groupingBy(List::getFirst, Collectors.counting()))
                         .values()));
         assertEquals(Optional.empty(), change(topic(1, 0, OF_ONE_NODE)), "there is no leader to copy from");
+    }
+
+    @Test
+    void topicsThatAreBeingCopiedCountAgainstTheLimitOfGrowths() {
+        IntStream.rangeClosed(1, 3).forEach(id -> register(id, "a", false));
+        var partitions = topic(1, 1, Map.of()).partitions();
+        for (var name : List.of("a", "b", "c")) {
+            var id = new TopicId(new UUID(2, name.charAt(0)));
+            state = state.evolve(new MetadataEvent.TopicCreated(
+                    new TopicImage(name, id, partitions, Map.of("replicas.grow", "true"))));
+        }
+        var first = InternalTopicRules.growths(MetadataImage.of(state), 2, Uuids::newRequestId);
+        assertEquals(Set.of("a", "b"), first.keySet());
+
+        first.values().forEach(command -> state = MetadataMachine.apply(state, state.index() + 1, command).state());
+
+        var image = MetadataImage.of(state);
+        assertEquals(Map.of(), InternalTopicRules.growths(image, 2, Uuids::newRequestId));
+        assertEquals(Set.of("c"), InternalTopicRules.growths(image, 3, Uuids::newRequestId).keySet());
     }
 
     @Test

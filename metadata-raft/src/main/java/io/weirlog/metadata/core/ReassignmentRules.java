@@ -91,13 +91,13 @@ final class ReassignmentRules {
                 .map(Reassignment::target)
                 .orElse(original)
                 .size();
-        if (move.target().filter(target -> target.size() < planned).isPresent()) {
+        if (reassignment.target().size() < planned) {
             endOfGrowth(topic.get()).ifPresent(events::add);
         }
         return CapacityRules.withinRoom(state, new Decision(events, reply));
     }
 
-    /// An operator who takes a replica away has chosen the replication factor.
+    /// An operator who takes a replica away, or cancels its addition, has chosen the replication factor.
     private static Optional<MetadataEvent> endOfGrowth(TopicImage topic) {
         var configs = new TreeMap<>(topic.configs());
         return configs.remove(TopicConfigs.REPLICAS_GROW) == null

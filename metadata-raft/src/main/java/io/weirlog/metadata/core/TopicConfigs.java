@@ -72,7 +72,7 @@ public final class TopicConfigs {
     public static final String REPLICAS_GROW = "replicas.grow";
 
     /// The marks that a restored topic inherits. Users cannot set them, so validation must not see them.
-    static final List<String> MARKS = List.of(ONCE_COMPACTED, LEADERS_COMPRESS, REPLICAS_GROW);
+    static final List<String> MARKS = List.of(ONCE_COMPACTED, LEADERS_COMPRESS);
 
     static final String INHERITED_PREFIX = "topic.defaults.";
 

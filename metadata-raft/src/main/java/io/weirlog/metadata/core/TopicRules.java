@@ -23,7 +23,9 @@ public final class TopicRules {
 
     /// Returns the highest replication factor up to `wanted` that a new topic with these configs can get; 0 if none.
     public static int placeableReplicas(MetadataState state, int wanted, Map<String, String> configs) {
-        return new NewPartitions(0, 1, wanted, List.of(), TopicConfigs.withoutMarks(configs)).placeableReplicas(state);
+        var checked = TopicConfigs.withoutMarks(configs);
+        checked.remove(TopicConfigs.REPLICAS_GROW);
+        return new NewPartitions(0, 1, wanted, List.of(), checked).placeableReplicas(state);
     }
 
     static Decision create(MetadataState state, CreateTopic command) {

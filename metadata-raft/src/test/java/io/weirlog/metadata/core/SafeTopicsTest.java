@@ -185,6 +185,19 @@ class SafeTopicsTest {
                 new MetadataCommand.AlterTopicConfigs(Commands.request(), new TopicRef.ByName("t"), grows, Set.of()));
     }
 
+    @Test
+    void aCancelledGrowthDoesNotBeginAgain() {
+        begin(7, 1, Map.of("replicas.grow", "true"));
+        var partition = new TopicPartition(cluster.topic().id(), 0);
+        var all = List.of(new BrokerId(1), new BrokerId(2), new BrokerId(3));
+        for (var target : List.of(Optional.of(all), Optional.<List<BrokerId>>empty())) {
+            assertEquals(Set.of("replicas.grow"), cluster.topic().configs().keySet());
+            cluster.accepted(new MetadataCommand.AlterReassignments(
+                    Commands.request(), List.of(new ReplicaMove(partition, target)), false));
+        }
+        assertEquals(Map.of(), cluster.topic().configs());
+    }
+
     private static MetadataCommand raise() {
         return new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 7);
     }

@@ -60,7 +60,6 @@ public record NodeConfig(
     /// @param replicationFactor absent: 3, or as many as there are brokers
     /// @param configs explicit topic configs by name
     public record NewTopics(int partitions, OptionalInt replicationFactor, Map<String, String> configs) {
-
         private static final int REPLICATION_FACTOR_MAX = 3;
 
         public NewTopics {

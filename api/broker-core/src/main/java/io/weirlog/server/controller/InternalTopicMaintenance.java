@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class InternalTopicMaintenance implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(InternalTopicMaintenance.class);
 
-    /// Bounds the proposals of one check, so that a broker which joins many topics does not crowd out other commands.
+    /// How many topics grow at once, so that a new broker does not copy thousands from one leader.
     private static final int GROWTHS_MAX = 100;
 
     private final Supplier<QuorumRole> role;
@@ -48,11 +48,7 @@ public final class InternalTopicMaintenance implements AutoCloseable {
                 InternalTopicRules.nextChange(image, topic, Uuids.newRequestId())
                         .ifPresent(command -> propose(topic.name(), command));
             }
-            InternalTopicRules.growing(image)
-                    .flatMap(topic -> InternalTopicRules.growth(image, topic, Uuids.newRequestId()).stream()
-                            .map(command -> Map.entry(topic.name(), command)))
-                    .limit(GROWTHS_MAX)
-                    .forEach(growth -> propose(growth.getKey(), growth.getValue()));
+            InternalTopicRules.growths(image, GROWTHS_MAX, Uuids::newRequestId).forEach(this::propose);
         }
     }
 

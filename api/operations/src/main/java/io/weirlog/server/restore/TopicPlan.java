@@ -1,5 +1,6 @@
 package io.weirlog.server.restore;
 
+import io.weirlog.server.InternalTopicRules;
 import com.google.common.collect.Sets;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.LeaderEpoch;
@@ -193,7 +194,7 @@ record TopicPlan(
     }
 
     private ArchiveRequest creation() {
-        var topic = new NewTopic(name, id, partitions(), replicationFactor(), configs());
+        var topic = new NewTopic(name, id, partitions(), replicationFactor(), InternalTopicRules.restored(cluster, configs(), replicationFactor(), source.replicationFactor()));
         if (from.undeletes() && !isCopied()) {
             return new ArchiveRequest.UndeleteTopic(topic, source.id());
         }

@@ -1,5 +1,6 @@
 package io.weirlog.server.restore;
 
+import io.weirlog.server.InternalTopicRules;
 import io.grpc.Deadline;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.access.ReservedTopics;
@@ -130,7 +131,7 @@ final class TrashPlan {
                     "topic %s gets %s replicas instead of %s, for want of brokers".formatted(name, factor, wanted));
         }
         var id = RestoredTopics.trashId(source.topic().id(), source.isDeleted());
-        return new NewTopic(name, id, source.partitions().size(), factor, configs);
+        return new NewTopic(name, id, source.partitions().size(), factor, InternalTopicRules.restored(source.image(), configs, factor, wanted));
     }
 
     String name() {

@@ -24,6 +24,34 @@ class RestoredReplicasTest {
             Map.of("tiered", RestoreScene.TIERED, "compacted", RestoreScene.COMPACTED);
 
     @Test
+    void aTopicRestoredOnOneNodeGrowsBack() throws Exception {
+        var store = new FaultyStore();
+        var scene = new StoreScene(() -> store);
+        String backup;
+        try (var old = new VirtualCluster(3, 1)
+                .withArchive(store)
+                .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "50")
+                .with(ArchiveKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "200")
+                .startAll()) {
+            backup = scene.backupName(old.node(1).client());
+            old.node(1).createTopic("t", 1, Map.of());
+            scene.archive(old.node(1), "t", 10);
+        }
+        try (var next = new VirtualCluster(3, 1).withArchive(store)) {
+            next.start(1);
+            var node = next.node(1);
+            scene.backupOf(node.client());
+            var report = restore(node.client(), RestoreOptions.cluster(backup));
+            assertEquals(1, report.topics().getFirst().getReplicationFactor());
+
+            next.start(2, 3);
+
+            node.awaitInSync("t", 3);
+            assertEquals(10, records(node.client(), "t").size());
+        }
+    }
+
+    @Test
     void aTopicRestoredDuringARestartGetsAllItsReplicas() throws Exception {
         var store = new FaultyStore();
         var scene = new StoreScene(() -> store);
