@@ -52,8 +52,9 @@ interface BehaviourNode {
     static BehaviourNode upgraded(boolean raised) {
         return (folder, settings) -> {
             Archives.unpack(Released.LATEST.kept().resolve("nodes-1.zip"), folder);
-            var node =
-                    today(List.of("archive.url=" + folder.resolve("archive"))).start(folder, settings);
+            // These data need their archive. The results were recorded without one, so it must not take new topics.
+            var archive = List.of("archive.url=" + folder.resolve("archive"), "topic.defaults.remote.storage.enable=false");
+            var node = today(archive).start(folder, settings);
             try (var session = new AdminSession(List.of(ADDRESS))) {
                 var disks = session.client().disks();
                 disks.cordonedBrokers().forEach(disks::uncordon);

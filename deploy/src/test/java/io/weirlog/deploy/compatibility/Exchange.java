@@ -105,6 +105,14 @@ record Exchange(String request, String answer) {
         return element;
     }
 
+    Exchange without(Set<String> parts) {
+        var rest = answer;
+        for (var part : parts) {
+            rest = rest.replace(part, "");
+        }
+        return new Exchange(request, rest);
+    }
+
     /// Whether a script finds in the other answer all that it finds in this one. There may be more.
     boolean isKeptBy(Exchange now) {
         if (!status().equals(now.status())) {

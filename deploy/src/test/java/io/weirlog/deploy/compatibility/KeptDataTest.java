@@ -153,8 +153,6 @@ class KeptDataTest {
             assertEquals(expected, read(client));
             if (release.isAtLeast(Released.V0_2_0)) {
                 KeptTransactions.goOn(session);
-            }
-            if (release.isAtLeast(Released.V0_2_0)) {
                 KeptAccess.goOn(client, addresses.getLast(), folder, release);
             }
             if (release.isAtLeast(Released.V0_5_0)) {
@@ -231,8 +229,6 @@ class KeptDataTest {
         var lines = new ArrayList<>(KeptData.read(client));
         if (release.isAtLeast(Released.V0_2_0)) {
             lines.addAll(KeptTransactions.read(client));
-        }
-        if (release.isAtLeast(Released.V0_2_0)) {
             lines.addAll(KeptAccess.read(client));
         }
         if (release.isAtLeast(Released.V0_4_0)) {

@@ -10,8 +10,8 @@ import io.weirlog.v1.SchemaType;
 import java.time.Duration;
 import java.util.List;
 
-/// A new queue, a transaction and a schema, all with their defaults. They must work on the data of every release, also
-/// of one that had none of these features.
+/// A new queue, a transaction, a schema and the trash, all with their defaults. They must work on the data of every
+/// release, also of one that had none of these features.
 final class NewWork {
     private static final String QUEUE = "new-work";
     private static final String JOB = "the first job";
@@ -34,5 +34,8 @@ final class NewWork {
         var schema = KeptSchemas.schema(SchemaType.SCHEMA_TYPE_AVRO, "{'type':'fixed','name':'NewWork','size':4}");
         int id = client.schemas().register(QUEUE + "-value", schema).getId();
         assertEquals(schema.getText(), client.schemas().get(id).getSchema().getText());
+
+        client.admin().deleteTopic(QUEUE);
+        await("the topic is in the trash", () -> client.trash().list(QUEUE).getEntriesCount() == 1);
     }
 }

@@ -1,5 +1,6 @@
 package io.weirlog.deploy.compatibility;
 
+import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -50,6 +51,10 @@ class ProgramsTest {
     static final Path PROGRAM =
             Repository.ROOT.resolve("deploy/src/test/released/" + RELEASE.version() + "/Program.java");
     private static final String REGISTRY_ROUTES = "/(subjects|schemas|compatibility|config|mode)\\b.*";
+
+    /// The parts of recorded answers that are gone on purpose, each with its reason.
+    private static final Map<String, String> GONE =
+            Map.of("\"only_warnings\":false,", "the stricter rules of schemas always refuse");
 
     private final List<ProgramNode> nodes = new ArrayList<>();
 
@@ -146,7 +151,7 @@ class ProgramsTest {
         for (var exchange : Exchange.read(file)) {
             var again = player.answered(exchange.request());
             now.add(again);
-            if (!node.isRecording() && !exchange.isKeptBy(again)) {
+            if (!node.isRecording() && !exchange.without(GONE.keySet()).isKeptBy(again)) {
                 broken.add(exchange + "\n is now " + again.answer());
             }
         }
