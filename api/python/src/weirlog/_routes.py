@@ -111,8 +111,9 @@ class Routes:
 
     def retry(self, cursor: Cursor) -> None:
         """Continues a partition that a problem has stopped on the main stream."""
-        # With an epoch, only a seek reports an offset beyond the log's end as truncated.
-        if cursor.received and cursor.received[1] is not None:
+        # A seek that has failed is repeated. With an epoch, only a seek reports an offset beyond the log's end as
+        # truncated.
+        if cursor.seek_id or (cursor.received and cursor.received[1] is not None):
             self.read_on(cursor)
         elif cursor.number is not None:
             self.main.request(pb.ConsumeRequest(resume=pb.Resume(assignments=[cursor.number])))
