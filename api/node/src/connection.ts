@@ -227,8 +227,11 @@ export class Connection {
     forget();
     if (end.code === grpc.status.OK && ['', identity].includes(cluster.clusterIdentity)) return;
     const error = fromStatus(end, this.address);
-    if (end.code !== grpc.status.OK && ['UNREACHABLE', 'TIMED_OUT', 'TLS_FAILED'].includes(error.reason)) throw error;
-    throw this.#owner.addresses.mismatch(this.address);
+    if (end.code === grpc.status.OK || ['CLUSTER_MISMATCH', 'UNSUPPORTED'].includes(error.reason)) {
+      throw this.#owner.addresses.mismatch(this.address);
+    }
+    if (['UNREACHABLE', 'TIMED_OUT', 'TLS_FAILED'].includes(error.reason)) throw error;
+    throw failure('UNREACHABLE', `${this.address} did not name its cluster: ${error.message}`);
   }
 
   #naming(cluster: ClusterName | undefined): grpc.Metadata {

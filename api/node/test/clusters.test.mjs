@@ -37,6 +37,14 @@ test('another cluster that takes over an advertised address gets no record and n
   assert.deepEqual([first.records, second.records, second.tokensSeen], [1, 1, 0]);
 });
 
+test('an advertised address that refuses the check gets no token, and is not called another cluster', async (t) => {
+  const leader = await FakeBroker.start(t, { refusesChecks: true });
+  const given = await FakeBroker.start(t, { identity: leader.identity, advertised: leader.address });
+  const { client, warnings } = watched(t, given, { token: 'secret' });
+  await client.producer().send('t', { value: 'v' });
+  assert.deepEqual([given.records, leader.tokensSeen, warnings], [1, 0, []]);
+});
+
 test('a client follows a new cluster at a given address, unless sameCluster forbids it', async (t) => {
   const broker = await FakeBroker.start(t);
   const [following, staying] = [watched(t, broker), watched(t, broker, { sameCluster: true })];

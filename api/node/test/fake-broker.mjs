@@ -50,6 +50,7 @@ export class FakeBroker {
   records = 0;
   connections = 0;
   tokensSeen = 0;
+  refusesChecks = false;
   /** @type {http2.SecureServerOptions | undefined} */
   tls;
   /** @type {Record<string, (request: any, stream: http2.ServerHttp2Stream) => object | void>} */
@@ -123,7 +124,7 @@ export class FakeBroker {
       return refuse(stream, { code: 9, reason: 'CLUSTER_MISMATCH' });
     }
     const [, service, name] = String(headers[':path']).split('/');
-    if (name === 'Check') return this.#answer(stream, Buffer.alloc(0));
+    if (name === 'Check') return this.refusesChecks ? refuse(stream, { code: 8 }) : this.#answer(stream, Buffer.alloc(0));
     if (!this.methods[name]) return refuse(stream, { code: 12 });
     const { resolvedRequestType, resolvedResponseType } = root.lookupService(service).methods[name];
     const response = this.methods[name](resolvedRequestType?.decode(body.subarray(PREFIX_BYTES)), stream);

@@ -1,5 +1,6 @@
 """Which cluster a client reaches, by which route, and with which credentials."""
 
+import asyncio
 import itertools
 import os
 import shutil
@@ -11,13 +12,15 @@ import unittest
 from collections import UserString
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from unittest.mock import Mock, patch
+from unittest.mock import AsyncMock, Mock, patch
 
 import grpc
 
 import weirlog
 from fake_broker import FakeBrokerTest
 from support import DEADLINE, until
+from weirlog._failure import Failure
+from weirlog._login import Login
 
 
 class ClusterTest(FakeBrokerTest):
@@ -53,6 +56,11 @@ class ClusterTest(FakeBrokerTest):
         with patch("weirlog._connection._IDLE_SECONDS_MAX", 0):
             producer.send("t", "b").result()
         self.assertEqual((["a"], ["b"], 0), (leader.values, self.broker.values, leader.tokens_seen))
+
+    def test_another_cluster_gets_no_login_by_password(self) -> None:
+        connection = Mock(token=None, check_cluster=AsyncMock(side_effect=Failure("CLUSTER_MISMATCH", "")))
+        self.assertRaises(Failure, asyncio.run, Login(None, "ann", "secret").apply(connection, DEADLINE))
+        connection.stream.assert_not_called()
 
     def test_a_cluster_made_anew_is_followed_unless_that_is_forbidden(self) -> None:
         self.broker.identity = "1"

@@ -173,6 +173,8 @@ class Connection:
         except Failure as failure:
             if failure.of_broker:
                 raise
+            if failure.reason not in ("CLUSTER_MISMATCH", "UNSUPPORTED"):
+                raise Failure("UNAVAILABLE", f"{self.address} did not name its cluster: {failure.message}") from None
             is_own = False
         if not is_own:
             raise Failure("CLUSTER_MISMATCH", f"{self.address} does not belong to the cluster {expected}")

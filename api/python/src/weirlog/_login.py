@@ -59,7 +59,9 @@ class Login:
     async def apply(self, connection: Connection, timeout: float) -> Token | None:
         """Returns the connection's token, unless a password has just earned it."""
         deadline = monotonic() + timeout
-        token = await self._provide(connection, timeout)
+        if self._user is not None:
+            await connection.check_cluster(timeout)  # A login reveals the user's name.
+        token = await self._provide(connection, deadline - monotonic())
         if connection.token:
             await connection.check_cluster(deadline - monotonic())
         return token
