@@ -80,7 +80,7 @@ public record Finding(
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
-    /// Returns `CRITICAL`, `WARNING` or `NOTICE`; `UNSPECIFIED` from brokers before 0.3.0.
+    /// Returns `CRITICAL`, `WARNING` or `NOTICE`.
     public String severity() {
         return about.getOrDefault(SEVERITY, "UNSPECIFIED");
     }

@@ -47,8 +47,7 @@ record SchemaFrame(GetSchemaRequest schema, ByteString payload) {
     }
 
     /// Returns whether the bytes are probably a small number of eight bytes, as many keys are. Such a number reads as
-    /// the
-    /// id 0, which only an import gives out.
+    /// the id 0, which only an import gives out.
     boolean isSmallNumber() {
         return schema.hasId() && schema.getId() == 0 && ID_END + payload.size() == Long.BYTES;
     }

@@ -105,8 +105,7 @@ final class ConnectionIdentity {
     }
 
     /// Returns whether time can change the login before it expires. A new session may count as a password login for
-    /// only
-    /// a minute, and an OpenID token is checked again because its issuer may withdraw the key.
+    /// only a minute, and an OpenID token is checked again because its issuer may withdraw the key.
     private static boolean agesEarly(Credentials shown, Login login) {
         var user = login.user();
         return user.method() == LoginMethod.OPENID
