@@ -1,14 +1,13 @@
 package io.weirlog.server;
 
-import io.weirlog.metadata.core.Feature;
-import io.weirlog.metadata.command.MetadataReply;
-import java.util.function.Supplier;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.ReservedTopics;
 import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.ReplicaMove;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.metadata.core.ReassignmentPlan;
 import io.weirlog.metadata.core.TopicConfigs;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Defines the replicas and configs that internal topics should have, and builds the commands that apply them.
@@ -72,7 +72,8 @@ public final class InternalTopicRules {
     /// @param topicsMax how many topics may be copied at once
     public static Map<String, MetadataCommand> growths(MetadataImage image, int topicsMax, Supplier<RequestId> ids) {
         long moving = growing(image)
-                .filter(topic -> topic.partitions().stream().anyMatch(one -> one.reassignment().isPresent()))
+                .filter(topic -> topic.partitions().stream()
+                        .anyMatch(one -> one.reassignment().isPresent()))
                 .count();
         var growths = new TreeMap<String, MetadataCommand>();
         for (var topic : growing(image).toList()) {

@@ -1,6 +1,5 @@
 package io.weirlog.server;
 
-import io.weirlog.metadata.core.MetadataMachine;
 import static io.weirlog.server.SomeBrokers.brokerImage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -12,6 +11,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
@@ -102,11 +102,15 @@ class InternalTopicRulesTest {
         var first = InternalTopicRules.growths(MetadataImage.of(state), 2, Uuids::newRequestId);
         assertEquals(Set.of("a", "b"), first.keySet());
 
-        first.values().forEach(command -> state = MetadataMachine.apply(state, state.index() + 1, command).state());
+        first.values()
+                .forEach(command -> state =
+                        MetadataMachine.apply(state, state.index() + 1, command).state());
 
         var image = MetadataImage.of(state);
         assertEquals(Map.of(), InternalTopicRules.growths(image, 2, Uuids::newRequestId));
-        assertEquals(Set.of("c"), InternalTopicRules.growths(image, 3, Uuids::newRequestId).keySet());
+        assertEquals(
+                Set.of("c"),
+                InternalTopicRules.growths(image, 3, Uuids::newRequestId).keySet());
     }
 
     @Test

@@ -171,7 +171,13 @@ final class BugSeeds {
                         && plan.has(Fault.SUCCESSION);
             case COMMON_RECORDS_KEPT_ASIDE -> commitsInAbsence(plan) && plan.compacted() && plan.has(Fault.KILL);
             case COMPACTED_JOBS_UNCOUNTED -> plan.has(Workload.QUEUES) && plan.compacted();
-            case HOLD_IGNORED -> plan.has(Workload.QUEUES) && !plan.compacted() && !plan.has(Operation.RISING_LEVEL) && !plan.rollsBack() && plan.mistake().isEmpty() && !plan.has(Operation.RECORD_DELETIONS);
+            case HOLD_IGNORED ->
+                plan.has(Workload.QUEUES)
+                        && !plan.compacted()
+                        && !plan.has(Operation.RISING_LEVEL)
+                        && !plan.rollsBack()
+                        && plan.mistake().isEmpty()
+                        && !plan.has(Operation.RECORD_DELETIONS);
             case SOUGHT_JOBS_UNCOUNTED, PAUSE_IGNORED -> plan.has(Workload.QUEUES);
             case SCHEMA_IDS_REPEAT -> restoresSchemas(plan) && plan.has(Fault.STORE_OUTAGE);
             case RECORDS_ARCHIVED_BEFORE_SCHEMAS -> restoresSchemas(plan);

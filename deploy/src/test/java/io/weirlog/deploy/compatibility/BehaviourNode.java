@@ -53,7 +53,8 @@ interface BehaviourNode {
         return (folder, settings) -> {
             Archives.unpack(Released.LATEST.kept().resolve("nodes-1.zip"), folder);
             // These data need their archive. The results were recorded without one, so it must not take new topics.
-            var archive = List.of("archive.url=" + folder.resolve("archive"), "topic.defaults.remote.storage.enable=false");
+            var archive =
+                    List.of("archive.url=" + folder.resolve("archive"), "topic.defaults.remote.storage.enable=false");
             var node = today(archive).start(folder, settings);
             try (var session = new AdminSession(List.of(ADDRESS))) {
                 var disks = session.client().disks();

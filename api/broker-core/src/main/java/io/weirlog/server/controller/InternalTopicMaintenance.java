@@ -11,7 +11,6 @@ import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.Uuids;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;

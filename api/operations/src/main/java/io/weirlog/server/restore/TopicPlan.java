@@ -1,6 +1,5 @@
 package io.weirlog.server.restore;
 
-import io.weirlog.server.InternalTopicRules;
 import com.google.common.collect.Sets;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.LeaderEpoch;
@@ -18,6 +17,7 @@ import io.weirlog.metadata.core.TopicRules;
 import io.weirlog.metadata.image.DeletedArchive;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TopicOrigin;
+import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.backup.ClusterCalls;
@@ -194,7 +194,12 @@ record TopicPlan(
     }
 
     private ArchiveRequest creation() {
-        var topic = new NewTopic(name, id, partitions(), replicationFactor(), InternalTopicRules.restored(cluster, configs(), replicationFactor(), source.replicationFactor()));
+        var topic = new NewTopic(
+                name,
+                id,
+                partitions(),
+                replicationFactor(),
+                InternalTopicRules.restored(cluster, configs(), replicationFactor(), source.replicationFactor()));
         if (from.undeletes() && !isCopied()) {
             return new ArchiveRequest.UndeleteTopic(topic, source.id());
         }

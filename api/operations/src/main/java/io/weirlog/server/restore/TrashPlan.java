@@ -1,6 +1,5 @@
 package io.weirlog.server.restore;
 
-import io.weirlog.server.InternalTopicRules;
 import io.grpc.Deadline;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.access.ReservedTopics;
@@ -11,6 +10,7 @@ import io.weirlog.metadata.command.TrashRequest;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.core.TopicRules;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.backup.BackupFolder;
@@ -131,7 +131,12 @@ final class TrashPlan {
                     "topic %s gets %s replicas instead of %s, for want of brokers".formatted(name, factor, wanted));
         }
         var id = RestoredTopics.trashId(source.topic().id(), source.isDeleted());
-        return new NewTopic(name, id, source.partitions().size(), factor, InternalTopicRules.restored(source.image(), configs, factor, wanted));
+        return new NewTopic(
+                name,
+                id,
+                source.partitions().size(),
+                factor,
+                InternalTopicRules.restored(source.image(), configs, factor, wanted));
     }
 
     String name() {

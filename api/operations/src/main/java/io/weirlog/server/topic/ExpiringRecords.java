@@ -83,7 +83,8 @@ public record ExpiringRecords(
             var local = log.times().expiredEnd(config, nowMillis, checkMillis, leader.highWatermark());
             expired = Math.max(expired, local.value());
         }
-        if (config.expiryMillis().isPresent() && Math.max(expired, overdue) >= log.logStartOffset().value()) {
+        if (config.expiryMillis().isPresent()
+                && Math.max(expired, overdue) >= log.logStartOffset().value()) {
             long limitMillis = Math.max(0, checkMillis - config.expiryMillis().getAsLong());
             overdue = log.times()
                     .findByTimestamp(limitMillis, leader.highWatermark())
