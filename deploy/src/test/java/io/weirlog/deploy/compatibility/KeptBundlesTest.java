@@ -148,6 +148,7 @@ class KeptBundlesTest {
     private List<String> settings(String node) throws IOException {
         return Files.readAllLines(folder.resolve(node).resolve("weirlog.yaml")).stream()
                 .filter(line -> !line.startsWith("#"))
+                .filter(line -> !line.startsWith("cluster.defaults:")) // New bundles lack this retired key.
                 .map(line -> line.replaceFirst(": .*/(secrets/[^\"]*)\"?$", ": $1"))
                 .toList();
     }
