@@ -43,7 +43,7 @@ class ErrorMetadataTest {
 
     private static Map<String, Set<String>> sent() throws IOException {
         var sent = new TreeMap<String, Set<String>>();
-        for (var module : List.of("broker", "services", "operations", "server")) {
+        for (var module : List.of("broker-core", "coordinator-runtime", "operations", "server")) {
             try (var sources = Files.walk(Path.of("..", module, "src/main/java"))) {
                 for (var source : sources.filter(file -> file.toString().endsWith(".java"))
                         .toList()) {

@@ -85,7 +85,7 @@ class ErrorsPageTest {
     }
 
     private void findCodesInSources() throws IOException {
-        for (var module : List.of("broker", "services", "operations", "server")) {
+        for (var module : List.of("broker-core", "coordinator-runtime", "operations", "server")) {
             try (var files = Files.walk(Path.of("..", module, "src/main/java"))) {
                 for (var source :
                         files.filter(file -> file.toString().endsWith(".java")).toList()) {
