@@ -272,6 +272,7 @@ class TarballTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             0.6.0 | node.id: 7                       | true
+            0.6.0 | roles: broker                    | true
             0.6.0 | tls:~  mode: off                 | true
             0.6.0 | auth:~  mode: observe~           | false
             0.6.0 | {node.id: 7}                     | false
