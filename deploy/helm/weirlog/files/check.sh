@@ -30,8 +30,8 @@ choose_tls() {
 (choose_tls "$NEXT_TLS" && sh "$files/start.sh" --print-config >/dev/null) ||
     refuse "nodes would not start with this configuration: correct the keys named above"
 
-# Helm has made this comparison itself, but Argo CD only renders the chart. A revision without the fact had them off by
-# default.
+# Helm has made this comparison itself, but Argo CD only renders the chart. A revision without the fact may have had
+# them on or off.
 unchosen=
 for default in ${DEFAULTED:-}; do
     case $(live "${default%=*}") in
@@ -40,7 +40,7 @@ for default in ${DEFAULTED:-}; do
     esac
 done
 [ -z "$unchosen" ] || [ -z "$(live weirlog.yaml)" ] ||
-    refuse "the defaults would switch on $unchosen, which can lock clients out: set each to false to go on as before, or to true"
+    refuse "the defaults could switch on $unchosen, which can lock clients out: set each to true, or to false if the release runs without it"
 
 if [ "$ACTION" = rollback ]; then
     [ "$(live volumes "$NEXT_VOLUMES")" = "$NEXT_VOLUMES" ] ||

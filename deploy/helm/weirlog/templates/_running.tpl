@@ -35,7 +35,7 @@ cluster, so the nodes refuse it too.
 {{- end -}}
 {{- end -}}
 {{- with $unchosen -}}
-{{- fail (printf "the defaults would switch on %s, which can lock clients out of this running release: set each to false to go on as before, or to true (docs/guides/kubernetes.md#users-and-rights)" (join " and " .)) -}}
+{{- fail (printf "the defaults could switch on %s, which can lock clients out of this running release: set each to true, or to false if the release runs without it (docs/guides/kubernetes.md#users-and-rights)" (join " and " .)) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
