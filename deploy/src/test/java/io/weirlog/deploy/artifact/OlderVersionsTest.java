@@ -13,11 +13,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The manual describes today's product. Feature levels and older versions belong in the changelog, on the page about
-/// upgrading, and in the internals.
+/// upgrading, and in the internals. A measured figure names the release that it was measured on.
 @Tag("side-by-side")
 class OlderVersionsTest {
     private static final int MOST_SENTENCES = 10;
-    private static final List<String> EXEMPT = List.of("docs/guides/upgrading.md", "docs/internals");
+    private static final List<String> EXEMPT =
+            List.of("docs/guides/upgrading.md", "docs/reference/performance.md", "docs/internals");
 
     /// A paragraph ends at an empty line, a heading, a table row or an item of a list.
     private static final Pattern PARAGRAPH_END = Pattern.compile("\\n\\s*\\n|\\n *(?=[|#]|[-*] |\\d+\\. )");
