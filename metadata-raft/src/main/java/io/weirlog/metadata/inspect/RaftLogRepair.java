@@ -1,6 +1,6 @@
 package io.weirlog.metadata.inspect;
 
-import io.weirlog.metadata.codec.AtomicFile;
+import io.weirlog.common.AtomicFile;
 import io.weirlog.metadata.ratis.RaftLogFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,12 +1,12 @@
 package io.weirlog.metadata.quorum;
 
+import io.weirlog.common.AtomicFile;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.DirectoryLock;
 import io.weirlog.metadata.PreviousVoterState;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.QuorumStartException;
 import io.weirlog.metadata.QuorumStartException.Reason;
-import io.weirlog.metadata.codec.AtomicFile;
 import io.weirlog.metadata.quorum.VoterIdentity.Membership;
 import io.weirlog.metadata.ratis.VotesFile;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.weirlog.metadata.quorum;
 
-import io.weirlog.metadata.codec.AtomicFile;
+import io.weirlog.common.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

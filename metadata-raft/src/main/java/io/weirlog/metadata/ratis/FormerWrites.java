@@ -1,6 +1,6 @@
 package io.weirlog.metadata.ratis;
 
-import io.weirlog.metadata.codec.AtomicFile;
+import io.weirlog.common.AtomicFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.weirlog.metadata.ratis;
 
+import io.weirlog.common.AtomicFile;
 import io.weirlog.common.Invariant;
-import io.weirlog.metadata.codec.AtomicFile;
 import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.metadata.codec.ReplyCodec;

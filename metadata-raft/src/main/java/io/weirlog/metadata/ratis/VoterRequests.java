@@ -1,7 +1,7 @@
 package io.weirlog.metadata.ratis;
 
+import io.weirlog.common.AtomicFile;
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.codec.AtomicFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,8 +1,9 @@
 package io.weirlog.server.config;
 
 import io.weirlog.server.config.ConfigOrigin.File;
-import io.weirlog.server.text.MalformedInput;
-import io.weirlog.server.text.TextFiles;
+import io.weirlog.server.input.Lookalikes;
+import io.weirlog.server.input.MalformedInput;
+import io.weirlog.server.input.TextFiles;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.weirlog.server.config;
 
 import io.weirlog.common.SafeText;
-import io.weirlog.server.text.MalformedInput;
-import io.weirlog.server.text.TextFiles;
+import io.weirlog.server.input.MalformedInput;
+import io.weirlog.server.input.TextFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.weirlog.server.text;
 import io.weirlog.record.RecordHeader;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.config.Units;
+import io.weirlog.server.input.MalformedInput;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.google.gson.JsonPrimitive;
 import io.weirlog.record.RecordHeader;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.input.MalformedInput;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.weirlog.common.BrokerId;
-import io.weirlog.server.grpc.IdentityInterceptor;
+import io.weirlog.server.request.IdentityInterceptor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,8 +1,8 @@
 package io.weirlog.cli.migrate;
 
 import io.weirlog.cli.support.CommandFailed;
-import io.weirlog.server.text.MalformedInput;
-import io.weirlog.server.text.TextFiles;
+import io.weirlog.server.input.MalformedInput;
+import io.weirlog.server.input.TextFiles;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.weirlog.cli.node;
 
-import io.weirlog.metadata.codec.AtomicFile;
+import io.weirlog.common.AtomicFile;
 import io.weirlog.server.NodeStartException;
 import java.io.IOException;
 import java.net.BindException;

@@ -6,7 +6,7 @@ import io.weirlog.schemas.Leniency;
 import io.weirlog.schemas.MessagePosition;
 import io.weirlog.schemas.ParsedSchema;
 import io.weirlog.schemas.SchemaException;
-import io.weirlog.server.text.MalformedInput;
+import io.weirlog.server.input.MalformedInput;
 import io.weirlog.v1.GetSchemaVersionResponse;
 import io.weirlog.v1.SchemaType;
 import java.nio.ByteBuffer;

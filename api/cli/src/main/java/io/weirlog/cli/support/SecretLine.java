@@ -1,6 +1,6 @@
 package io.weirlog.cli.support;
 
-import io.weirlog.server.text.TextFiles;
+import io.weirlog.server.input.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

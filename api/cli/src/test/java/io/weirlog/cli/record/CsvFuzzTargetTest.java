@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.fixture.FuzzTarget;
-import io.weirlog.server.text.MalformedInput;
+import io.weirlog.server.input.MalformedInput;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.weirlog.server.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.common.AtomicFile;
 import io.weirlog.metadata.PreviousVoterState;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.QuorumStartException;
-import io.weirlog.metadata.codec.AtomicFile;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.inspect.MetadataFilesException;
 import io.weirlog.metadata.inspect.RaftLogRepair;

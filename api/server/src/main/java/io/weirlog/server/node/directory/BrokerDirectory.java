@@ -1,7 +1,7 @@
 package io.weirlog.server.node.directory;
 
+import io.weirlog.common.AtomicFile;
 import io.weirlog.common.DirectoryLock;
-import io.weirlog.metadata.codec.AtomicFile;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.peer.NodeIdentity;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.weirlog.server.node.directory;
 
+import io.weirlog.common.AtomicFile;
 import io.weirlog.common.BrokerEpoch;
-import io.weirlog.metadata.codec.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

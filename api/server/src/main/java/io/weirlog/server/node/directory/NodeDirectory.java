@@ -1,8 +1,8 @@
 package io.weirlog.server.node.directory;
 
+import io.weirlog.common.AtomicFile;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.DirectoryLock;
-import io.weirlog.metadata.codec.AtomicFile;
 import io.weirlog.server.BuildInfo;
 import io.weirlog.server.NodeStartException;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.weirlog.server.node.directory;
 
-import io.weirlog.metadata.codec.AtomicFile;
+import io.weirlog.common.AtomicFile;
 import io.weirlog.metadata.quorum.MetadataQuorum;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.weirlog.server.grpc;
+package io.weirlog.server.request;
 
 import io.grpc.ForwardingServerCall;
 import io.grpc.Metadata;
@@ -7,7 +7,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.weirlog.common.BrokerId;
-import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Problems;
 import java.util.function.Supplier;

@@ -1,4 +1,4 @@
-package io.weirlog.server.text;
+package io.weirlog.server.input;
 
 import com.google.common.base.Utf8;
 import java.nio.ByteBuffer;
@@ -21,7 +21,7 @@ public final class MalformedInput extends Exception {
             return after(new String(text, 0, offset, StandardCharsets.UTF_8));
         }
 
-        static Place after(String before) {
+        public static Place after(String before) {
             long breaks = before.chars().filter(one -> one == '\n').count();
             return new Place((int) breaks + 1, before.length() - before.lastIndexOf('\n'));
         }

@@ -1,4 +1,4 @@
-package io.weirlog.metadata.codec;
+package io.weirlog.common;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

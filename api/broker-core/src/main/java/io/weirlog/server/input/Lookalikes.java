@@ -1,4 +1,4 @@
-package io.weirlog.server.config;
+package io.weirlog.server.input;
 
 import com.google.common.base.Ascii;
 import io.weirlog.common.SafeText;

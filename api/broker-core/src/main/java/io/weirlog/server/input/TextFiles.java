@@ -1,4 +1,4 @@
-package io.weirlog.server.text;
+package io.weirlog.server.input;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
