@@ -291,6 +291,27 @@ class InputFilesTest {
         assertEquals(List.of("null=" + value), read("\ufeff{\"value\":" + value + "}", "json"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "f", "ff"})
+    void aShortFirstLineOfAPipeDoesNotWaitForTheNext(String line) throws Exception {
+        var pipe = new ByteArrayInputStream((line + "\n").getBytes(UTF_8)) {
+            @Override
+            public synchronized int read() {
+                assertTrue(available() > 0, "the read would block");
+                return super.read();
+            }
+
+            @Override
+            public synchronized int read(byte[] into, int offset, int length) {
+                assertTrue(available() > 0, "the read would block");
+                return super.read(into, offset, length);
+            }
+        };
+        var flags = CommandLine.populateCommand(new RecordFlags(), "--format", "hex");
+        var lines = new RecordLines("t", Optional.empty(), flags, notes::add).lines(pipe);
+        assertEquals(line, text(lines.next().orElseThrow()));
+    }
+
     @Test
     void filesThatWereJoinedMayHaveSeveralMarks() throws Exception {
         assertEquals(List.of("null=1", "null=1"), read("\ufeff{\"value\":1}\n".repeat(2), "json"));
