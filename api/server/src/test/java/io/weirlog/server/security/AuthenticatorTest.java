@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -312,6 +313,33 @@ class AuthenticatorTest {
         assertEquals(LoginMethod.SESSION, authenticator.token(token).user().method());
         clock.pass(Duration.ofDays(-365));
         refused(() -> authenticator.token(token));
+    }
+
+    /// A broker of 0.6.0 may still be in the cluster, and reads the ninth byte as 128 plus the key's size.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLoginAtTheFloorGetsTheTokenOfThatLevel(boolean provesPassword) throws Exception {
+        addSessionKeys();
+        var answers = new ArrayList<LoginResponse>();
+        var login = new LoginCall(
+                authenticator,
+                new Callbacks<>(answers::add, Assertions::fail),
+                Authorizer.OPEN,
+                RequestOrigin.current(),
+                FeatureRange.FLOOR,
+                _ -> CompletableFuture.completedFuture(false));
+        var client = new ScramClient(ScramMechanism.SCRAM_SHA_256, ANN, "pencil", "abc");
+        var request = LoginRequest.newBuilder()
+                .setMechanism(PasswordMechanism.PASSWORD_MECHANISM_SCRAM_SHA_256)
+                .setProvesPassword(provesPassword);
+        login.onNext(request.setMessage(ByteString.copyFrom(client.first())).build());
+        var proof = client.last(answers.getFirst().getMessage().toByteArray());
+        login.onNext(request.setMessage(ByteString.copyFrom(proof)).build());
+
+        var token = answers.getLast().getToken();
+        var bytes = Base64.getUrlDecoder().decode(token.substring(SessionTokens.PREFIX.length()));
+        assertEquals(128 + 32, Byte.toUnsignedInt(bytes[Long.BYTES]));
+        assertEquals(LoginMethod.PASSWORD, authenticator.token(token).user().method());
     }
 
     /// The exchange is checked by what the broker knew when it began.
