@@ -32,7 +32,7 @@ record BehaviourDifference(Cause cause, String reason, List<Change> changes) {
             of(
                     Cause.CLIENT,
                     "baggage can hold personal data, so Node stores it only on request",
-                    new Change("node-sources: default of cluster traceBaggage", "true", "false")));
+                    new Change("node-sources: default of cluster traceBaggage", "true", "off")));
 
     private static BehaviourDifference of(Cause cause, String reason, Change... changes) {
         return new BehaviourDifference(cause, reason, List.of(changes));
