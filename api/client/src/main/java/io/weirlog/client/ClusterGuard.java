@@ -71,7 +71,9 @@ final class ClusterGuard implements ClientInterceptor {
 
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-        var teaches = isBootstrap && !Connection.isWatch(method);
+        // A watch follows no new cluster. But it may bring the first answer, without which no learned address is used.
+        var teaches =
+                isBootstrap && (!Connection.isWatch(method) || cluster.known().isUnknown());
         return new SimpleForwardingClientCall<>(next.newCall(method, isBootstrap ? options : probing(options, next))) {
             @Override
             public void start(Listener<R> listener, Metadata headers) {

@@ -202,6 +202,7 @@ class BrokerWatcherTest {
         assertEquals(List.of("a", "b"), balancer.values("t", 0));
     }
 
+    /// The only call has no answer, so only a watch can name the cluster against which other addresses are checked.
     @Test
     void aSpareAtAFencedBrokerIsReplaced() {
         var first = withTopic(cluster.start(1));
@@ -249,7 +250,7 @@ class BrokerWatcherTest {
     void anAvoidedBrokerIsWatchedAndItsAnswerEndsTheAvoidance() {
         var connections = connections(withTopic(cluster.start(1)));
         var second = Address.parse(withTopic(cluster.start(2)).address());
-        connections.learn(List.of(second));
+        describe(connections, List.of(second));
         var watches = new Watches(connections, () -> {});
         opened.push(watches::closeAll);
         Await.until("a new watch ends the avoidance", () -> {
@@ -267,7 +268,7 @@ class BrokerWatcherTest {
         for (var id = 2; id <= 8; id++) {
             others.add(Address.parse(withTopic(cluster.start(id)).address()));
         }
-        connections.learn(others);
+        describe(connections, others);
         for (var i = 0; i < 33; i++) {
             var silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
             opened.push(silent);
@@ -326,6 +327,12 @@ class BrokerWatcherTest {
         return connections;
     }
 
+    /// Has the effect of a description from the given address.
+    private static void describe(Connections connections, List<Address> brokers) {
+        connections.cluster().learn(connections.any(), new Cluster("", TestStandings.IDENTITY));
+        connections.learn(brokers);
+    }
+
     private static ClientCall<?, ?> slowCall(Connections connections) {
         var call = connections
                 .channel(connections.any())
@@ -352,7 +359,7 @@ class BrokerWatcherTest {
         var first = withTopic(cluster.start(1));
         withTopic(cluster.start(2));
         var connections = connections(first);
-        connections.cluster().learn(connections.any(), new Cluster("former", ""));
+        connections.cluster().learn(connections.any(), new Cluster("former", TestStandings.IDENTITY));
         slowCall(connections);
         awaitServing(WATCH, 1, 2);
 

@@ -26,6 +26,10 @@ import java.util.function.UnaryOperator;
 
 /// Makes test brokers a cluster that serves `WatchBrokers`. One server can play several brokers behind a balancer.
 final class TestStandings {
+    static final String IDENTITY = "own";
+
+    private static final Metadata.Key<String> IDENTITY_HEADER =
+            Metadata.Key.of("weirlog-cluster-identity", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> BROKER_ID =
             Metadata.Key.of("weirlog-broker-id", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -118,7 +122,7 @@ final class TestStandings {
 
     /// A test broker names only itself, and a client would then forget the brokers that a watch has named.
     private synchronized DescribeClusterResponse withAllBrokers(DescribeClusterResponse own) {
-        var all = own.toBuilder().clearBrokers();
+        var all = own.toBuilder().setClusterIdentity(IDENTITY).clearBrokers();
         brokers.forEach((id, broker) -> all.addBrokersBuilder().setBrokerId(id).setAddress(broker.getAddress()));
         return all.build();
     }
@@ -170,6 +174,7 @@ final class TestStandings {
         @Override
         public void sendHeaders(Metadata headers) {
             headers.put(BROKER_ID, Integer.toString(id));
+            headers.put(IDENTITY_HEADER, IDENTITY);
             super.sendHeaders(headers);
         }
 
