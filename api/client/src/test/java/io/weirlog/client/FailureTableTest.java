@@ -152,8 +152,12 @@ class FailureTableTest {
                                     .setName("x".repeat(InMemoryBroker.REQUEST_BYTES_MAX))
                                     .build());
                 }
-                case "foreign-learned-address", "foreign-given-address" ->
+                case "foreign-learned-address", "foreign-given-address" -> {
                     connections.cluster().learn(given, new ClusterIdentity.Cluster("first", ""));
+                    // A broker checks the cluster only for the methods that it has, and this one has no queues.
+                    var unused = AdminServiceGrpc.newBlockingStub(channel)
+                            .createTopic(CreateTopicRequest.getDefaultInstance());
+                }
                 case "unknown-method", "token-function-fails" -> {}
                 default -> throw new AssertionError("no case for " + name);
             }
