@@ -28,6 +28,11 @@ record FollowedConfigs(Map<String, String> given, boolean hasArchive, int featur
     SortedMap<String, String> ofNewCopy(TopicView source) {
         var configs = wanted(source);
         configs.keySet().removeIf(key -> !source.overridden().contains(key) && !given.containsKey(key));
+        // The target would archive a topic that has declined it, and then refuse to follow it into compaction.
+        var archived = TopicConfigs.REMOTE_STORAGE_ENABLE;
+        if (hasArchive && source.overridden().contains(archived)) {
+            configs.putIfAbsent(archived, source.config(archived));
+        }
         return configs;
     }
 
