@@ -182,7 +182,8 @@ public final class FeatureGate {
                 .map(key -> refusal(featureLevel, key.since(), key.name()));
     }
 
-    private static MetadataReply.Rejected refusal(int featureLevel, int since, String what) {
+    /// Returns the rejection of something that needs the level `since`.
+    public static MetadataReply.Rejected refusal(int featureLevel, int since, String what) {
         return new MetadataReply.Rejected(
                 RejectReason.UNSUPPORTED_FEATURE_LEVEL,
                 "%s needs feature level %s, and the cluster works at %s: once all nodes run a version that supports it, raise the level with: weirlog cluster upgrade"

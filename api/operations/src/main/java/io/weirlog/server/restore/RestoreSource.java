@@ -1,5 +1,7 @@
 package io.weirlog.server.restore;
 
+import io.weirlog.server.backup.ClusterCalls;
+import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.TopicConfigs;
@@ -66,6 +68,11 @@ record RestoreSource(
         }
         var chosen = choose(backup, candidates, at(request), begun, notes);
         var image = chosen.image();
+        // Its topics and queues may have marks that the cluster's level cannot store.
+        if (image.featureLevel() > cluster.featureLevel()) {
+            ClusterCalls.requireAccepted(
+                    FeatureGate.refusal(cluster.featureLevel(), image.featureLevel(), "this backup"));
+        }
         return new RestoreSource(
                 request,
                 backup,

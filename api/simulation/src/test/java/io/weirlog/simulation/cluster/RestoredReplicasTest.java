@@ -1,5 +1,9 @@
 package io.weirlog.simulation.cluster;
 
+import java.util.OptionalInt;
+import io.weirlog.client.WeirlogException;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static io.weirlog.server.restore.RestoreScene.records;
 import static io.weirlog.server.restore.RestoreScene.restore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -48,6 +52,34 @@ class RestoredReplicasTest {
 
             node.awaitInSync("t", 3);
             assertEquals(10, records(node.client(), "t").size());
+        }
+    }
+
+    @Test
+    void aBackupOfAHigherLevelWaitsForTheRaise() throws Exception {
+        var store = new FaultyStore();
+        var scene = new StoreScene(() -> store);
+        String backup;
+        try (var old = new VirtualCluster(1, 1)
+                .withArchive(store)
+                .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "50")
+                .with(ArchiveKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "200")
+                .startAll()) {
+            backup = scene.backupName(old.node(1).client());
+            old.node(1).createTopic("t", 1, Map.of());
+            scene.archive(old.node(1), "t", 10);
+        }
+        try (var next = new VirtualCluster(1, 1).withFeatureLevel(6).withArchive(store).startAll()) {
+            var client = next.node(1).client();
+            scene.backupOf(client);
+
+            var refusal = assertThrows(WeirlogException.class, () -> restore(client, RestoreOptions.cluster(backup)));
+            assertTrue(refusal.getMessage().contains("this backup needs feature level 7"), refusal::toString);
+            assertEquals(List.of(), client.admin().listTopics());
+
+            client.admin().upgradeCluster(OptionalInt.empty(), false);
+            restore(client, RestoreOptions.cluster(backup));
+            assertEquals(10, records(client, "t").size());
         }
     }
 
