@@ -118,9 +118,7 @@ class ArchivedReadsTest {
 
     private static void create(String topic, boolean tiered) throws Exception {
         var configs = new HashMap<>(Map.of("min.insync.replicas", "1"));
-        if (tiered) {
-            configs.putAll(Map.of("remote.storage.enable", "true", "local.retention.bytes", "0"));
-        }
+        configs.putAll(tiered ? Map.of("local.retention.bytes", "0") : Map.of("remote.storage.enable", "false"));
         Admins.create(admin, new NewTopic(topic, Map.of(0, List.of(2, 3))).configs(configs));
         cluster.awaitServing();
     }

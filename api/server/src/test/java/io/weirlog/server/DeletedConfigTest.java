@@ -1,5 +1,6 @@
 package io.weirlog.server;
 
+import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -53,23 +54,26 @@ class DeletedConfigTest {
         assertEquals("604800000", configs.get(BUILT_IN));
     }
 
-    /// The default asks for two replicas, and the topic has one.
+    /// The default asks for two replicas, and the topic has one. It applies in full once the topic has more.
     @Test
-    void asksForNoMoreReplicasThanThereAre() {
+    void aDefaultAboveTheReplicasRefusesNoWrite() {
         node.createTopic("one-replica", 1, Map.of(MIN_IN_SYNC, "1"));
         var configs = alter("one-replica", AlterTopicRequest.newBuilder().addDeleteConfigs(MIN_IN_SYNC));
-        assertEquals("1", configs.get(MIN_IN_SYNC));
+        assertEquals("2", configs.get(MIN_IN_SYNC));
+        node.write("one-replica", 0, 0, 1);
+        assertEquals(List.of("0"), node.values("one-replica", 0));
     }
 
     @Test
-    void newTopicsAskForNoMoreReplicasThanTheyHave() {
+    void onlyADefaultMayBeAboveTheReplicasOfANewTopic() {
         var created = node.admin()
                 .createTopic(CreateTopicRequest.newBuilder()
                         .setName("orders")
                         .setReplicationFactor(1)
                         .build());
-        assertEquals("1", values(created.getTopic()).get(MIN_IN_SYNC));
-        // Who asks for it by name means it.
+        assertEquals("2", values(created.getTopic()).get(MIN_IN_SYNC));
+        node.write("orders", 0, 0, 1);
+        assertEquals(List.of("0"), node.values("orders", 0));
         var tooMany = CreateTopicRequest.newBuilder()
                 .setName("payments")
                 .setReplicationFactor(1)

@@ -188,7 +188,8 @@ public final class TopicConfigs {
                     MIN_INSYNC_REPLICAS,
                     new Whole(1, MetadataLimits.REPLICAS_PER_PARTITION_MAX),
                     "1",
-                    "How many replicas must hold a record before acks=all is acknowledged."),
+                    "How many replicas must hold a record before acks=all is acknowledged. Unless it is set, a"
+                            + " partition with three or more replicas needs 2."),
             new TopicConfigKey(
                     PREALLOCATE, new Flag(), "false", "Whether a new segment's file gets its full size at once."),
             new TopicConfigKey(

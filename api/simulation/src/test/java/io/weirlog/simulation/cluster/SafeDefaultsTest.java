@@ -70,9 +70,7 @@ class SafeDefaultsTest {
             node.write("t", 0, 100, 200);
             cluster.stop(3);
             node.awaitInSync("t", 1);
-            await(() -> assertThrows(StatusRuntimeException.class, () -> node.append("t", 0, "alone"))
-                    .toString()
-                    .contains("min.insync.replicas is 2"));
+            assertNeedsTwoCopies(node, "t");
 
             cluster.kill(4);
             cluster.wipe(4);
@@ -80,6 +78,27 @@ class SafeDefaultsTest {
 
             node.awaitInSync("t", 3);
             assertEquals(numbers(200), node.values("t", 0));
+        }
+    }
+
+    private static void assertNeedsTwoCopies(VirtualNode node, String topic) {
+        await(() -> assertThrows(StatusRuntimeException.class, () -> node.append(topic, 0, "alone"))
+                .toString()
+                .contains("min.insync.replicas is 2"));
+    }
+
+    @Test
+    void anExistingTopicFollowsANewDefaultUnlessThatDeletesRecords() {
+        try (var cluster = new VirtualCluster(1, 1).startAll()) {
+            var node = cluster.node(1);
+            node.createTopic("t", 1, Map.of());
+
+            node.client()
+                    .settings()
+                    .set(Map.of("topic.defaults.max.message.bytes", "2000", "topic.defaults.retention.ms", "1h"));
+
+            assertEquals("2000", config(node, "t", "max.message.bytes"));
+            assertEquals("604800000", config(node, "t", "retention.ms"));
         }
     }
 
@@ -177,6 +196,11 @@ class SafeDefaultsTest {
             assertFalse(admin.health().notices().toString().contains("feature level"));
             cluster.runFor(Duration.ofSeconds(30));
             assertEquals(1, node.describe("early").getPartitions(0).getReplicasCount());
+
+            cluster.stop(2);
+            cluster.stop(3);
+            node.awaitInSync("t", 1);
+            assertNeedsTwoCopies(node, "t");
         }
     }
 
