@@ -4,7 +4,6 @@ import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.client.Admin;
 import io.weirlog.client.BrokerDescription;
 import io.weirlog.client.NewTopic;
-import io.weirlog.client.PartitionDescription;
 import io.weirlog.client.TopicConfig;
 import io.weirlog.client.TopicDescription;
 import io.weirlog.client.WeirlogException;
@@ -12,9 +11,7 @@ import io.weirlog.v1.ErrorReason;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -33,24 +30,12 @@ final class CanaryTopic {
     /// Growth ends here, in case an operator or the balancer keeps moving leaders off a broker.
     private static final int PARTITIONS_PER_BROKER_MAX = 3;
 
-    /// A raise that finds no quorum holds up its look-up, so this many pass before the next attempt.
-    private static final int LOOK_UPS_BETWEEN_RAISES = 150;
-
-    private static final String MIN_IN_SYNC = "min.insync.replicas";
-    private static final TopicConfig TIMESTAMPS = new TopicConfig("message.timestamp.type", "LogAppendTime", true);
-    private static final TopicConfig SEGMENT_AGE = new TopicConfig("segment.ms", "3600000", true);
-
-    /// The first two configs tell the canary's own topic from one that an operator created.
-    private static final List<TopicConfig> OWN_WITH_ONE_COPY =
-            List.of(TIMESTAMPS, SEGMENT_AGE, new TopicConfig(MIN_IN_SYNC, "1", false));
-
     private final Admin admin;
     private final String name;
     private final Optional<Integer> replicas;
     private final Consumer<String> log;
     private boolean warned;
     private boolean missing;
-    private int lookUpsUntilRaise;
 
     CanaryTopic(Admin admin, CanaryOptions options, Consumer<String> log) {
         this.admin = admin;
@@ -62,7 +47,7 @@ final class CanaryTopic {
     /// @throws CommandFailed if the topic's name is invalid
     TopicDescription open(List<BrokerDescription> brokers) throws CommandFailed {
         try {
-            return requireTwoCopies(describeOrCreate(brokers));
+            return describeOrCreate(brokers);
         } catch (WeirlogException e) {
             if (e.reason() == ErrorReason.ERROR_REASON_INVALID_TOPIC) {
                 throw new CommandFailed(e.getMessage(), e);
@@ -141,8 +126,8 @@ final class CanaryTopic {
                     .withConfig("retention.ms", Long.toString(RETENTION.toMillis()))
                     .withConfig("retention.bytes", "-1")
                     .withConfig("cleanup.policy", "delete")
-                    .withConfig(TIMESTAMPS.key(), TIMESTAMPS.value())
-                    .withConfig(SEGMENT_AGE.key(), SEGMENT_AGE.value());
+                    .withConfig("message.timestamp.type", "LogAppendTime")
+                    .withConfig("segment.ms", "3600000");
             var sized = replicas.map(wanted::withReplicationFactor).orElse(wanted);
             return admin.createTopic(sized);
         } catch (WeirlogException e) {
@@ -152,36 +137,6 @@ final class CanaryTopic {
             missing = false;
             return admin.describeTopic(name);
         }
-    }
-
-    /// Keeps the canary's own topic out of the cluster's warnings about single copies.
-    ///
-    /// The creation cannot set the config, because the canary's rights do not show the cluster's defaults: it
-    /// might lower a higher one. So each look-up checks it, and completes a creation that was cut off.
-    private TopicDescription requireTwoCopies(TopicDescription topic) {
-        if (!topic.configs().containsAll(OWN_WITH_ONE_COPY)
-                || !topic.partitions().stream().allMatch(CanaryTopic::affordsTwoCopies)) {
-            return topic;
-        }
-        if (lookUpsUntilRaise > 0) {
-            lookUpsUntilRaise--;
-            return topic;
-        }
-        try {
-            return admin.alterTopic(name, Map.of(MIN_IN_SYNC, "2"), Set.of());
-        } catch (WeirlogException e) {
-            // The checks work without the config, so this failure is no outage.
-            log.accept(MIN_IN_SYNC + " of topic " + name + " was not raised to 2: " + e.getMessage());
-            lookUpsUntilRaise = LOOK_UPS_BETWEEN_RAISES;
-            return topic;
-        }
-    }
-
-    /// A moving partition lists more replicas than it may keep. One with a single replica in sync would refuse writes.
-    private static boolean affordsTwoCopies(PartitionDescription partition) {
-        return partition.addingReplicas().isEmpty()
-                && partition.replicas().size() - partition.removingReplicas().size() > 2
-                && partition.inSyncReplicas().size() > 1;
     }
 
     /// Adds a partition for each broker that could be a preferred leader and is none. The cluster places new leaders on

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.Console;
 import io.weirlog.cli.Fencing;
-import io.weirlog.client.NewTopic;
 import io.weirlog.client.PartitionDescription;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.TopicConfig;
@@ -31,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(240)
 class CanaryClusterTest {
     private static final String TOPIC = "weirlog-canary";
-    private static final String MIN_IN_SYNC = "min.insync.replicas";
     private static final Duration PATIENT = Duration.ofSeconds(20);
     private static final Duration IMPATIENT = Duration.ofSeconds(5);
 
@@ -118,33 +116,6 @@ class CanaryClusterTest {
     }
 
     @Test
-    void completesItsOwnTopicAndKeepsTheChoicesOfAnOperator() {
-        try (var cluster = new TestCluster(folder, 3, 1).startAll()) {
-            var admin = cluster.node(1).client().admin();
-            assertEquals("2", minInSyncAfterARun(cluster, TOPIC));
-            // A creation that is cut off leaves the topic in this state.
-            admin.alterTopic(TOPIC, Map.of(), Set.of(MIN_IN_SYNC));
-            assertEquals("2", minInSyncAfterARun(cluster, TOPIC));
-
-            admin.alterTopic(TOPIC, Map.of(MIN_IN_SYNC, "1"), Set.of());
-            assertEquals("1", minInSyncAfterARun(cluster, TOPIC));
-            admin.createTopic(new NewTopic(TOPIC + "-by-hand", 3, 3, Map.of()));
-            assertEquals("1", minInSyncAfterARun(cluster, TOPIC + "-by-hand"));
-            succeed(cluster, "canary --for 1ms -r 2 --topic " + TOPIC + "-pair");
-            assertEquals("1", minInSyncAfterARun(cluster, TOPIC + "-pair"));
-        }
-    }
-
-    private static String minInSyncAfterARun(TestCluster cluster, String topic) {
-        succeed(cluster, "canary --for 1ms --topic " + topic);
-        return cluster.node(1).client().admin().describeTopic(topic).configs().stream()
-                .filter(config -> config.key().equals(MIN_IN_SYNC))
-                .findFirst()
-                .orElseThrow()
-                .value();
-    }
-
-    @Test
     void tellsAPartitionThatIsDownFromAClusterThatIsGone() throws Exception {
         try (var cluster = startAlone();
                 var watching = RunningCanary.watching(TOPIC, IMPATIENT, cluster.clientAddresses());
@@ -184,11 +155,11 @@ class CanaryClusterTest {
                     .admin()
                     .describeTopic(TOPIC)
                     .configs()
-                    .contains(new TopicConfig("min.insync.replicas", "2", true)));
+                    .contains(new TopicConfig("min.insync.replicas", "2", false)));
             var client = cluster.node(1).client();
             var replicas = List.of(new BrokerId(2), new BrokerId(3));
             client.admin()
-                    .alterTopic(TOPIC, Map.of("unclean.leader.election.enable", "true"), Set.of("min.insync.replicas"));
+                    .alterTopic(TOPIC, Map.of("unclean.leader.election.enable", "true"), Set.of());
             assertEquals(Map.of(), client.reassignments().start(Map.of(new PartitionRef(TOPIC, 0), replicas)));
             await(() -> partitions(cluster).getFirst().replicas().equals(replicas));
             cluster.stop(3);

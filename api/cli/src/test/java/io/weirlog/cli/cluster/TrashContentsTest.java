@@ -89,9 +89,9 @@ class TrashContentsTest extends CommandsBase {
 
     @Test
     @Order(1)
-    void aSecondQueueGetsTheJobsThatTheFirstHasFinished() {
+    void aSecondQueueWithoutAHoldGetsTheJobsThatTheFirstHasFinished() {
         createQueue("first");
-        done("queue create second --topic first");
+        done("queue create second --topic first --no-hold");
         finish("first", RECORDS);
         awaitStart("first", RECORDS);
         assertEquals(List.of(), waitingJobs("second"));
