@@ -32,8 +32,10 @@ class TopicSettingsTest {
     }
 
     @Test
-    void logsHaveTheSameDefaultsAsTopics() {
-        assertEquals(LogConfig.defaults(), logConfig(Map.of(), Duration.ofDays(1)));
+    void logsHaveTheSameDefaultsAsTopicsAndAGraceOfADay() {
+        assertEquals(
+                LogConfig.builder().graceMillis(Duration.ofDays(1).toMillis()).build(),
+                logConfig(Map.of(), Duration.ofDays(1)));
     }
 
     @Test
