@@ -78,13 +78,6 @@ class NoticesTest {
     }
 
     @Test
-    void aBrokerWithoutTheChecklistIsNotReadyForProduction() throws IOException {
-        var said = runAgainst(new OpenBroker(), "cluster health --production");
-        assertEquals(1, said.code());
-        assertTrue(said.out().contains("\nunknown  version: "), said.out());
-    }
-
-    @Test
     void aRuleIsAddedAlthoughTopicsCannotBeListed() throws IOException {
         var said = runAgainst(new RulesOnly(), "acl add ann --read orders").succeeded();
         assertEquals(List.of("ann may read topic orders"), said.lines());

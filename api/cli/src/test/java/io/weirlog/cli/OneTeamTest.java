@@ -82,15 +82,16 @@ class OneTeamTest {
     }
 
     @Test
-    void theTeamRunsAQueueAndLearnsThatItsFinishedJobsAreDeleted() {
+    void theTeamRunsAQueueAndLearnsIfItsFinishedJobsAreDeleted() {
         var created = done("queue create shop-mail");
         assertEquals(
                 List.of("created queue shop-mail for topic shop-mail; dead jobs go to shop-mail.dead"),
                 created.lines());
-        assertTrue(created.err().contains("finished jobs are deleted from topic shop-mail"), created.err());
+        assertFalse(created.err().contains("deleted"), created.err());
         done("queue put shop-mail hello");
         assertEquals("hello", done("queue work shop-mail -n 1 -- cat").out());
         done("queue alter shop-mail --max-attempts 3");
+        done("topic alter shop-mail -c retention.queue=shop-mail");
         var second = done("queue create shop-audit --topic shop-mail");
         assertTrue(second.err().contains("as soon as queue shop-mail has finished them"), second.err());
         done("queue delete shop-audit --yes");

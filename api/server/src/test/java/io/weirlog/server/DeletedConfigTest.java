@@ -1,6 +1,5 @@
 package io.weirlog.server;
 
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -14,6 +13,7 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Topic;
 import io.weirlog.wire.Problems;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;

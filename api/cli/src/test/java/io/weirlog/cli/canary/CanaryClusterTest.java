@@ -158,8 +158,7 @@ class CanaryClusterTest {
                     .contains(new TopicConfig("min.insync.replicas", "2", false)));
             var client = cluster.node(1).client();
             var replicas = List.of(new BrokerId(2), new BrokerId(3));
-            client.admin()
-                    .alterTopic(TOPIC, Map.of("unclean.leader.election.enable", "true"), Set.of());
+            client.admin().alterTopic(TOPIC, Map.of("unclean.leader.election.enable", "true"), Set.of());
             assertEquals(Map.of(), client.reassignments().start(Map.of(new PartitionRef(TOPIC, 0), replicas)));
             await(() -> partitions(cluster).getFirst().replicas().equals(replicas));
             cluster.stop(3);

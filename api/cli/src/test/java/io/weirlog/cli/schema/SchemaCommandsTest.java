@@ -76,12 +76,12 @@ class SchemaCommandsTest {
         assertSays(cli.run(1, "", check + " -o json").out(), "MESSAGE_MOVED");
         assertSays(cli.run(1, "", "schema register moves " + moved).err(), "MESSAGE_MOVED");
 
-        var cart = "syntax = 'proto3'; %s message Cart { %s }";
+        var cart = "syntax = 'proto3'; message Cart { %s }";
         for (var field : List.of("string item = 1;", "")) {
-            cli.register("history", "protobuf", cart.formatted("", field));
+            cli.register("history", "protobuf", cart.formatted(field));
         }
         cli.out("schema level backward_transitive --subject history");
-        var reused = file("reused.proto", cart.formatted("message Gift {}", "int32 item = 1;"));
+        var reused = file("reused.proto", cart.formatted("int32 item = 1;"));
         assertSays(cli.run(1, "", "schema register history " + reused).err(), "FIELD_TYPE_CHANGED", "version 1");
     }
 

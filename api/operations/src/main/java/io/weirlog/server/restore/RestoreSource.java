@@ -1,9 +1,8 @@
 package io.weirlog.server.restore;
 
-import io.weirlog.server.backup.ClusterCalls;
-import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.core.TopicNames;
 import io.weirlog.metadata.image.CheckpointId;
@@ -17,6 +16,7 @@ import io.weirlog.server.backup.BackupFolder;
 import io.weirlog.server.backup.BackupTopics;
 import io.weirlog.server.backup.Checkpoint;
 import io.weirlog.server.backup.CheckpointKey;
+import io.weirlog.server.backup.ClusterCalls;
 import io.weirlog.server.backup.PartitionEnds;
 import io.weirlog.server.backup.RestoreProblems;
 import io.weirlog.server.partition.RestoredTopics;

@@ -1,13 +1,12 @@
 package io.weirlog.simulation.cluster;
 
-import java.util.OptionalInt;
-import io.weirlog.client.WeirlogException;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static io.weirlog.server.restore.RestoreScene.records;
 import static io.weirlog.server.restore.RestoreScene.restore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.client.WeirlogException;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.NodeSetup;
@@ -18,6 +17,7 @@ import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualTime;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -69,7 +69,8 @@ class RestoredReplicasTest {
             old.node(1).createTopic("t", 1, Map.of());
             scene.archive(old.node(1), "t", 10);
         }
-        try (var next = new VirtualCluster(1, 1).withFeatureLevel(6).withArchive(store).startAll()) {
+        try (var next =
+                new VirtualCluster(1, 1).withFeatureLevel(6).withArchive(store).startAll()) {
             var client = next.node(1).client();
             scene.backupOf(client);
 
