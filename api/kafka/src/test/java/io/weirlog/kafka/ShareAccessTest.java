@@ -111,6 +111,11 @@ class ShareAccessTest {
             assertEquals(Errors.GROUP_AUTHORIZATION_FAILED, member.join());
             giveAllBut(new RequiredPermission.Some(Operation.WRITE, ResourceType.TOPIC));
             assertEquals(Errors.TOPIC_AUTHORIZATION_FAILED, member.join());
+            giveAllBut(
+                    new RequiredPermission.Some(Operation.ALTER_CONFIGS, ResourceType.TOPIC),
+                    new RequiredPermission.Some(Operation.CREATE, ResourceType.TOPIC),
+                    new RequiredPermission.Some(Operation.CREATE, ResourceType.CLUSTER));
+            assertEquals(Errors.TOPIC_AUTHORIZATION_FAILED, member.join(), "the queue would hold the topic");
             giveAllBut(READ_TOPIC);
             assertEquals(Errors.NONE, member.join());
             assertEquals(1, summary("managed").getTopicsCount());

@@ -90,6 +90,10 @@ final class Administration {
         if (problem.isPresent()) {
             return RequestChecks.invalid(problem.get());
         }
+        if (!after.heldSince(before).stream().allMatch(alter.mayHold())) {
+            return new QueueReply.Refused(
+                    QueueError.BUSY, "another request has just changed the queue's topics or its hold: try again");
+        }
         long open = queue.slots().records() + queue.pages().jobs();
         if (after.ordered() != before.ordered() && open > 0) {
             return RequestChecks.invalid(

@@ -2,6 +2,7 @@ package io.weirlog.server.queue;
 
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.QueueSettings;
 import io.weirlog.coordinator.queue.message.Settlement;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.v1.AlterQueueRequest;
@@ -19,6 +20,7 @@ import io.weirlog.v1.SeekQueueResponse;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 
 /// The cluster's queues, at any broker and for any protocol. Thread-safe; no method blocks or checks rights.
 ///
@@ -63,7 +65,15 @@ public interface Queues {
     CompletableFuture<CreateQueueResponse> create(CreateQueueRequest request, ClientIdentity client);
 
     /// Unlike the RPC, this accepts topics that do not exist yet.
-    CompletableFuture<AlterQueueResponse> alter(AlterQueueRequest request, ClientIdentity client);
+    ///
+    /// @param check gets the settings before and after the change, and may throw. The change fails with `OVERLOADED` if
+    ///     a concurrent one would make it hold a topic that this check has not seen.
+    CompletableFuture<AlterQueueResponse> alter(
+            AlterQueueRequest request, ClientIdentity client, BiConsumer<QueueSettings, QueueSettings> check);
+
+    default CompletableFuture<AlterQueueResponse> alter(AlterQueueRequest request, ClientIdentity client) {
+        return alter(request, client, (_, _) -> {});
+    }
 
     /// Returns the coordinator's view of the queue. The partitions' end offsets may be a few seconds old.
     CompletableFuture<DescribeQueueResponse> describe(String queue);

@@ -16,6 +16,9 @@ final class ShareErrors {
     /// Maps a refusal to Kafka's error. Other exceptions are bugs, and are rethrown.
     static ApiException of(Throwable failure) {
         var cause = Futures.cause(failure);
+        if (cause instanceof ApiException own) {
+            return own;
+        }
         if (!(cause instanceof ProblemException refusal)) {
             throw new CompletionException(cause);
         }

@@ -161,10 +161,6 @@ final class ShareQueues {
         if (view.kind() == QueueView.Kind.QUEUE) {
             // The queue's other workers would get the jobs of these topics.
             context.authorizer().require(Operation.ALTER_CONFIGS, ResourceType.GROUP, group);
-            if (view.settings().getHold()
-                    && Feature.QUEUE_HOLDS.isIn(topics.image().featureLevel())) {
-                added.forEach(topic -> context.authorizer().requireHold(topic.getTopic()));
-            }
         } else {
             change.getSettingsBuilder().putShareConfigs(QueueView.MARK, QueueView.MARK_GROUP);
         }
@@ -202,7 +198,12 @@ final class ShareQueues {
     }
 
     void alter(AlterQueueRequest request, RequestContext context) {
-        change(request.getQueue(), "AlterQueue", request, queues.alter(request, context.client()), context);
+        var call = queues.alter(request, context.client(), (before, after) -> {
+            if (Feature.QUEUE_HOLDS.isIn(topics.image().featureLevel())) {
+                after.heldSince(before).forEach(context.authorizer()::requireHold);
+            }
+        });
+        change(request.getQueue(), "AlterQueue", request, call, context);
     }
 
     /// An offset that was deleted stands for the start of its log, as in Kafka.

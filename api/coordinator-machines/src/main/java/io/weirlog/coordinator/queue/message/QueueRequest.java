@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /// The requests to a `QueueMachine`. Each gets exactly one reply: the one named here, or [QueueReply.Refused].
@@ -39,8 +40,19 @@ public sealed interface QueueRequest {
     ///
     /// @param change a pure function that does not throw
     /// @param offsets replace the settings' start for these partitions of added topics
-    record Alter(String queue, UUID request, UnaryOperator<QueueSettings> change, Map<TopicPartition, Offset> offsets)
-            implements ToQueue {}
+    /// @param mayHold tests each topic that the queue would begin to hold
+    record Alter(
+            String queue,
+            UUID request,
+            UnaryOperator<QueueSettings> change,
+            Map<TopicPartition, Offset> offsets,
+            Predicate<String> mayHold)
+            implements ToQueue {
+        public Alter(
+                String queue, UUID request, UnaryOperator<QueueSettings> change, Map<TopicPartition, Offset> offsets) {
+            this(queue, request, change, offsets, _ -> true);
+        }
+    }
 
     /// Replies [QueueReply.Described].
     record Describe(String queue, Optional<JobList.Query> jobs) implements ToQueue {

@@ -167,7 +167,12 @@ public final class QueueRpcs {
                         offsets);
             case ALTER ->
                 new QueueRequest.Alter(
-                        queue, request, settings -> configured(message, message.getAlter(), settings), offsets);
+                        queue,
+                        request,
+                        settings -> configured(message, message.getAlter(), settings),
+                        offsets,
+                        topic -> !message.hasCheckedHolds()
+                                || message.getCheckedHolds().getTopicsList().contains(topic));
             case SEEK -> {
                 var starts = new TreeMap<TopicPartition, Start>();
                 offsets.forEach((partition, offset) -> starts.put(partition, new Start.At(offset)));

@@ -191,11 +191,6 @@ public final class RoutedQueues implements Queues {
     }
 
     @Override
-    public CompletableFuture<AlterQueueResponse> alter(AlterQueueRequest request, ClientIdentity client) {
-        return alter(request, client, (_, _) -> {});
-    }
-
-    /// @param check gets the settings before and after the change, and may throw a [ProblemException]
     public CompletableFuture<AlterQueueResponse> alter(
             AlterQueueRequest request, ClientIdentity client, BiConsumer<QueueSettings, QueueSettings> check) {
         var message = signed(change(request.getQueue()), client);
@@ -206,6 +201,9 @@ public final class RoutedQueues implements Queues {
                     message.setAlter(held.storable(request));
                     var after = changed(message.getAlter(), before);
                     check.accept(before, after);
+                    if (held.areOn()) {
+                        message.getCheckedHoldsBuilder().addAllTopics(after.heldSince(before));
+                    }
                     return refuseGroup(queue, request)
                             .thenCompose(_ -> held.mark(after.heldSince(before)))
                             .thenCompose(_ -> positions.starts(request.getQueue(), before, after));

@@ -17,12 +17,10 @@ record HoldRights(HeldTopics held, CallRights rights) {
         ProblemException.throwIfPresent(refusal(topics));
     }
 
-    /// Skips missing topics, for which the request gets another answer.
+    /// A missing topic counts too, because the queue holds it once somebody creates it.
     Optional<Problem> refusal(Collection<String> topics) {
         return topics.stream()
-                .filter(topic ->
-                        held.areOn() && held.topics().image().topic(topic).isPresent())
-                .filter(topic -> !mayCreate(topic))
+                .filter(topic -> held.areOn() && !mayCreate(topic))
                 .flatMap(topic -> refusal(topic).stream())
                 .findFirst();
     }

@@ -121,7 +121,9 @@ public final class QueueApi {
         var holds = new HoldRights(queues.held(), CallRights.current());
         var held = SettingsMessages.heldTopics(whole);
         // The first check precedes the creation of topics, and the second one has the newest metadata.
-        var refusal = holds.refusal(held);
+        var refusal = holds.refusal(held.stream()
+                .filter(topic -> topics.image().topic(topic).isPresent())
+                .toList());
         if (refusal.isPresent()) {
             return refuseUnlessExists(request.getQueue(), refusal.get());
         }

@@ -7,9 +7,11 @@ import static io.weirlog.server.fixture.SomeRequests.quotaRequest;
 import static io.weirlog.server.grpc.auth.Callers.rule;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.util.concurrent.Futures;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.grpc.StatusRuntimeException;
@@ -23,6 +25,7 @@ import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.ControlQueueRequest;
 import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.DescribeQueueRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Job;
@@ -32,6 +35,7 @@ import io.weirlog.v1.JobState;
 import io.weirlog.v1.KickQueueRequest;
 import io.weirlog.v1.QueuePosition;
 import io.weirlog.v1.QueueSeek;
+import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.QueueSettings;
 import io.weirlog.v1.QueueTopic;
 import io.weirlog.v1.QuotaSubject;
@@ -93,6 +97,36 @@ class QueueRightsTest {
             node.allow(rule("eve", AclOperation.ACL_OPERATION_ALTER_CONFIGS, TOPIC, "other"));
             queue.alter(more);
             assertTrue(queue.describe().getSummary().getHolds());
+        }
+    }
+
+    @Test
+    void neitherConcurrentChangesNorAMissingTopicGiveAReaderAHold() throws Exception {
+        try (var node = new Callers(Callers.setup(folder, "on").start())) {
+            var admin = AdminServiceGrpc.newBlockingStub(node.admin());
+            admin.createTopic(CreateTopicRequest.newBuilder().setName("mail").build());
+            node.allow(
+                    rule("eve", AclOperation.ACL_OPERATION_READ, TOPIC, "mail"),
+                    rule("eve", AclOperation.ACL_OPERATION_ALL, AclResourceType.ACL_RESOURCE_TYPE_GROUP, "mail"));
+            var noHold = TestQueue.settings().setDeadTopic("").setHold(false);
+            var queue = new TestQueue(node.as("eve"), "mail").create(noHold);
+            var hold = AlterQueueRequest.newBuilder().setQueue("mail");
+            hold.getSettingsBuilder().setHold(true);
+            var add = AlterQueueRequest.newBuilder().setQueue("mail");
+            add.addSetTopicsBuilder().setTopic("mail");
+
+            var stub = QueueServiceGrpc.newFutureStub(queue.channel());
+            for (int round = 0; round < 20; round++) {
+                queue.alter(AlterQueueRequest.newBuilder().setSettings(noHold).addRemoveTopics("mail"));
+                Futures.successfulAsList(stub.alterQueue(add.build()), stub.alterQueue(hold.build()))
+                        .get();
+                var summary = queue.describe().getSummary();
+                assertNotEquals(summary.getHolds(), summary.getTopicsCount() > 0, summary::toString);
+            }
+
+            queue.alter(add.setSettings(noHold));
+            admin.deleteTopic(DeleteTopicRequest.newBuilder().setName("mail").build());
+            assertEquals(DENIED, refusal(() -> queue.alter(hold)));
         }
     }
 
