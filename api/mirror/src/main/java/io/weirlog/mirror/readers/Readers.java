@@ -110,7 +110,12 @@ public final class Readers {
             MirrorState state, String name, CheckpointReader queue, CheckpointReader earlier) {
         var topic = state.get(Kind.TOPIC, name).orElse(MirroredTopic.getDefaultInstance());
         // An entry may lack the id that a checkpoint has already stored.
-        var id = state.get(Kind.ENDS, name).map(MirrorEnds::getTopicId).orElse(topic.getTopicId());
+        var ends = state.get(Kind.ENDS, name);
+        var id = ends.map(MirrorEnds::getTopicId).orElse(topic.getTopicId());
+        var sourceId = ends.map(MirrorEnds::getSourceTopicId).orElse(topic.getSourceTopicId());
+        if (id.isEmpty()) {
+            return List.of();
+        }
         var kept = earlier.getPositionsList().stream()
                 .filter(one -> one.getTopicId().equals(id))
                 .toList();
@@ -118,9 +123,9 @@ public final class Readers {
             return kept;
         }
         return queue.getPositionsList().stream()
-                .filter(one -> one.getTopicId().equals(topic.getSourceTopicId()) && one.getFirstOffset() > 0)
+                .filter(one -> one.getTopicId().equals(sourceId) && one.getFirstOffset() > 0)
                 .map(one -> one.toBuilder()
-                        .setTopicId(topic.getTopicId())
+                        .setTopicId(id)
                         .setOffset(one.getFirstOffset())
                         .build())
                 .toList();
