@@ -171,6 +171,9 @@ class KeptDataTest {
             if (release.isAtLeast(Released.V0_6_0)) {
                 KeptQueueDefaults.check(client);
             }
+            if (release.isAtLeast(Released.V0_6_0) && count == 1) {
+                KeptQueueDefaults.checkRightsOfRaise(client, addresses);
+            }
             // One node does the remaining work at the newest level, and three nodes do it at the floor.
             if (count == 1) {
                 raiseLevel(session);

@@ -2,11 +2,17 @@ package io.weirlog.deploy.compatibility;
 
 import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.client.AccessOperation;
+import io.weirlog.client.AccessRule;
 import io.weirlog.client.JobResult;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.ResourceType;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.client.WeirlogException;
 import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.QueueSettings;
@@ -15,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /// Queues that got the defaults of `compatible`. Each reads the topic of its name, has finished the first job, and has
@@ -79,6 +86,25 @@ final class KeptQueueDefaults {
         }
         var none = io.weirlog.client.QueueSettings.builder().deadTopic("");
         client.queues().alter(COUNTING, Map.of(), Set.of(), none.build());
+    }
+
+    /// The raise changes dead topics with its caller's rights, so the right to alter the cluster is not enough.
+    static void checkRightsOfRaise(WeirlogClient admin, List<String> addresses) {
+        var access = admin.admin().access();
+        var rule = AccessRule.allow("operator", AccessOperation.ALTER, ResourceType.CLUSTER, AccessRule.CLUSTER);
+        access.alterRules(List.of(), List.of(rule), false);
+        var token = access.createToken("operator", TIMEOUT, "");
+        try (var operator =
+                WeirlogClient.builder().bootstrap(addresses).token(token.text()).build()) {
+            var refusal = assertThrows(
+                            WeirlogException.class,
+                            () -> operator.admin().upgradeCluster(OptionalInt.empty(), false, Map.of()))
+                    .toString();
+            assertTrue(refusal.contains("cannot get plain.dead: you may not write that topic"), refusal);
+            assertTrue(refusal.contains("forgetful.dead cannot keep its letters"), refusal);
+        }
+        checkSettings(admin, PLAIN, false);
+        access.alterRules(List.of(rule), List.of(), false);
     }
 
     /// After the raise, each queue hands out its waiting jobs, and keeps the letter of the last one unless it has

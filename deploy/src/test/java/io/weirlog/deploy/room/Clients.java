@@ -282,6 +282,8 @@ final class Clients implements AutoCloseable {
         var request = CreateQueueRequest.newBuilder()
                 .setQueue(queue)
                 .addTopics(QueueTopic.newBuilder().setTopic(WIDE));
+        // A dead topic would fill the heap with partitions too, and outlast its queue.
+        request.getSettingsBuilder().setDeadTopic("");
         var _ = orAnswer(() -> QueueServiceGrpc.newBlockingStub(channel).createQueue(request.build()));
         return queue;
     }

@@ -119,7 +119,7 @@ class LetterRightsTest {
                     rule("eve", AclOperation.ACL_OPERATION_ALL, TOPIC, "own"),
                     rule("eve", AclOperation.ACL_OPERATION_ALL, TOPIC, "dead"));
             var eve = new TestQueue(node.as("eve"), "own")
-                    .create(TestQueue.settings().setDeadTopic("dead"));
+                    .create(TestQueue.settings().setDeadTopic("dead").setHold(false));
             var put = PutRequest.newBuilder().setTopic("dead");
             var letter = put.addRecordsBuilder();
             Map.of("queue", "own", "topic", "pay")
@@ -166,7 +166,7 @@ class LetterRightsTest {
                     read,
                     rule("eve", AclOperation.ACL_OPERATION_ALL, AclResourceType.ACL_RESOURCE_TYPE_GROUP, "pay"),
                     rule("eve", AclOperation.ACL_OPERATION_ALL, TOPIC, "own"));
-            new TestQueue(node.as("eve"), "pay").create(TestQueue.settings().setDeadTopic("own"));
+            new TestQueue(node.as("eve"), "pay").create(TestQueue.settings().setDeadTopic("own").setHold(false));
             node.withdraw(read);
             scene.awaitBackup(old.client());
         }
