@@ -33,7 +33,18 @@ public final class ConfigQueues {
             .setJitter(true)
             .build();
 
+    private static final int KAFKA_DELIVERIES = 5;
+
     private ConfigQueues() {}
+
+    /// Returns whether the Kafka port of version 0.6.0 or older has created the queue, and nobody has changed its
+    /// retries.
+    public static boolean hasKafkasRetries(QueueSettings settings) {
+        return settings.containsShareConfigs(MARK)
+                && !settings.containsShareConfigs(DELIVERY_LIMIT)
+                && settings.getMaxAttempts() == KAFKA_DELIVERIES
+                && settings.getBackoff().equals(settings.getBackoff().getDefaultInstanceForType());
+    }
 
     public static boolean storesOnlyConfigs(QueueSettings settings, List<QueueTopic> topics) {
         return topics.isEmpty() && settings.getShareConfigsOrDefault(MARK, "").equals(MARK_CONFIGS);

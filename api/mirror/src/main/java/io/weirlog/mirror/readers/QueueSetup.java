@@ -128,6 +128,12 @@ final class QueueSetup {
                 .clearOrderByKey()
                 .clearStartAgo()
                 .setStart(Positions.EARLIEST);
+        // The empty name would decline a dead topic, which the queue is to get in the raise to level 7.
+        if (SettingsMessages.precedesHolds(wanted)
+                && wanted.getDeadTopic().equals(before.getSettings().getDeadTopic())
+                && wanted.getDeadTopic().isEmpty()) {
+            settings.clearDeadTopic();
+        }
         before.getSettings()
                 .getShareConfigsMap()
                 .keySet()

@@ -21,13 +21,16 @@ public record RetentionLimits(long millis, long bytes) {
     }
 
     /// Returns the end of the objects that have expired, if any has.
-    public Optional<Offset> expiredEnd(List<ArchivedObject> objects, long nowMillis) {
+    ///
+    /// @param holdOffset objects that end beyond it do not expire by age, because a queue needs them
+    public Optional<Offset> expiredEnd(List<ArchivedObject> objects, long holdOffset, long nowMillis) {
         long laterBytes = objects.stream().mapToLong(ArchivedObject::sizeBytes).sum();
         var end = Optional.<Offset>empty();
         for (var object : objects) {
             laterBytes -= object.sizeBytes();
             long latest = object.latestTimestampMillis();
-            if ((latest >= 0 && nowMillis - latest > millis) || (laterBytes > 0 && laterBytes >= bytes)) {
+            boolean isTooOld = latest >= 0 && nowMillis - latest > millis && object.end().value() <= holdOffset;
+            if (isTooOld || (laterBytes > 0 && laterBytes >= bytes)) {
                 end = Optional.of(object.end());
             } else if (!object.isGap()) {
                 break;

@@ -69,6 +69,9 @@ public final class ReaderRestore {
         /// Moves a reader's offset into the restored range. Elsewhere its reset policy might skip records.
         long clamp(int partition, long offset);
 
+        /// Says that a queue needs the records from this offset on, so that they will not expire by age.
+        default void hold(int partition, long offset) {}
+
         void fail(String why);
 
         /// Returns the value that the topic's config `mirror` must have at a commit.
@@ -188,6 +191,23 @@ public final class ReaderRestore {
         }
     }
 
+    /// Tells the topics which records a queue will hold, before they work out what expires.
+    ///
+    /// @param createsQueue whether the restore creates a missing queue
+    void holdTopics(boolean createsQueue) {
+        if (!isQueue()) {
+            return;
+        }
+        boolean holds = describeQueue()
+                .map(queue -> queue.getSummary().getHolds())
+                .orElseGet(() -> createsQueue && SettingsMessages.holds(reader.getQueueSettings()));
+        positions(packed.unpack()).forEach((place, position) -> {
+            if (holds && !place.topic.name().equals(reader.getQueueSettings().getDeadTopic())) {
+                place.topic.hold(place.partition, position.getOffset());
+            }
+        });
+    }
+
     public void commit() {
         for (var chunk : chunks(_ -> true)) {
             var request = CommitOffsetsRequest.newBuilder()
@@ -231,17 +251,7 @@ public final class ReaderRestore {
                             .build());
             return;
         }
-        var settings = SettingsMessages.explicit(reader.getQueueSettings());
-        if (!settings.getDeadTopic().isEmpty()
-                && image.topic(settings.getDeadTopic()).isEmpty()) {
-            // A repeated restore would bring the dead topic, but the queue would go on dropping its dead jobs.
-            if (failed.contains(settings.getDeadTopic())) {
-                throw RestoreProblems.refused("its dead topic " + settings.getDeadTopic()
-                        + " has failed. Repeat the restore, or restore the queue's topics by name");
-            }
-            notes.accept(title() + " has no dead topic, because " + settings.getDeadTopic() + " does not exist");
-            settings.setDeadTopic("");
-        }
+        var settings = new DeadTopicRestore(calls, reader, image, notes).prepare(failed);
         calls.call(
                 QueueServiceGrpc.getCreateQueueMethod(),
                 CreateQueueRequest.newBuilder()

@@ -3,6 +3,7 @@ package io.weirlog.server.restore;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.ClusterRestore;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TopicOrigin;
 import io.weirlog.server.ProtoTimes;
@@ -132,6 +133,9 @@ record RestorePlan(
         topics.forEach(topic -> topic.attempt(
                 () -> topic.plan().preparation().map(image::dryRun).ifPresent(ClusterCalls::requireAccepted)));
         ClusterCalls.concurrently(readers, reader -> reader.attempt(reader::requireNoMembers));
+        if (Feature.QUEUE_HOLDS.isIn(image.featureLevel())) {
+            ClusterCalls.concurrently(readers, reader -> reader.attempt(() -> reader.holdTopics(!source.isOwn())));
+        }
         var pending = pending();
         note(notes, pending, topic -> topic.plan().heads().isEmpty(), "not archived, so restored without records: ");
         note(
@@ -173,6 +177,11 @@ record RestorePlan(
                                 .isEmpty()
                         && !source.request().containsConfigs(TopicConfigs.RETENTION_QUEUE),
                 "without retention.queue, and so without limits of retention unless --config sets them: ");
+        note(
+                notes,
+                pending,
+                topic -> topic.plan().losesHolds(),
+                "no queue holds the new name, so retention.ms is -1 for: ");
         note(
                 notes,
                 pending,

@@ -162,6 +162,13 @@ record TopicPlan(
                 : existing.orElse(source).archive().heads();
     }
 
+    /// Returns whether the source's `retention.ms` would delete jobs that only a hold on the old name has kept.
+    boolean losesHolds() {
+        return !name.equals(source.name())
+                && TopicConfigs.effective(source.configs()).mayBeHeld()
+                && !from.request().containsConfigs(TopicConfigs.RETENTION_MS);
+    }
+
     Map<String, String> configs() {
         var configs = SafeDefaults.unmarked(SwitchOffRules.cancelled(existing.orElse(source)));
         if (!name.equals(source.name())) {
@@ -174,6 +181,9 @@ record TopicPlan(
             }
             configs.remove(queue);
             configs.remove(TopicConfigs.MIGRATION);
+        }
+        if (losesHolds()) {
+            configs.put(TopicConfigs.RETENTION_MS, "-1");
         }
         configs.putAll(from.request().getConfigsMap());
         if (from.request().containsConfigs(TopicConfigs.COMPRESSION_TYPE)) {

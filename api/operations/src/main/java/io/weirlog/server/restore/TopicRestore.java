@@ -51,6 +51,9 @@ final class TopicRestore implements ReaderRestore.Target {
     /// The objects to copy, by partition.
     private final Map<Integer, PartitionCheck> copies = new ConcurrentSkipListMap<>();
 
+    /// By partition, the oldest offset that a queue holds.
+    private final Map<Integer, Long> holds = new ConcurrentSkipListMap<>();
+
     private volatile RestoreState state = RestoreState.RESTORE_STATE_PLANNED;
     private volatile String failure = "";
     private volatile boolean rebuilt;
@@ -151,6 +154,11 @@ final class TopicRestore implements ReaderRestore.Target {
         return partitions.clamp(partition, offset, !plan.isCopied());
     }
 
+    @Override
+    public void hold(int partition, long offset) {
+        holds.merge(partition, offset, Math::min);
+    }
+
     /// Compares a partition's manifest with the store's listing, to report losses in the plan.
     void inspect(int partition) {
         describe(partition, check(partition, head(plan.heads(), partition)));
@@ -249,6 +257,7 @@ final class TopicRestore implements ReaderRestore.Target {
         partitions.put(check.describe(
                 partition,
                 RetentionLimits.of(plan.configs()),
+                holds.getOrDefault(partition, Long.MAX_VALUE),
                 writtenEnd,
                 context.clock().millis()));
         if (check.wasRebuilt()) {

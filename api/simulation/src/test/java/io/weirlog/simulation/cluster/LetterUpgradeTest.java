@@ -46,7 +46,7 @@ class LetterUpgradeTest {
     }
 
     /// Sends the coordinator what a broker of version 0.6.0 sends.
-    private static TestQueue oldQueue(VirtualNode node, String name, QueueSettings.Builder settings) {
+    static TestQueue oldQueue(VirtualNode node, String name, QueueSettings.Builder settings) {
         node.create(name, 1);
         var request = ChangeQueueRequest.newBuilder().setQueue(name).setRequestId(Uuids.bytes(UUID.randomUUID()));
         request.getCreateBuilder().setSettings(settings).addSetTopicsBuilder().setTopic(name);
@@ -60,7 +60,7 @@ class LetterUpgradeTest {
         return new TestQueue(node.channel, name);
     }
 
-    private static TestQueue oldQueue(VirtualNode node, String name) {
+    static TestQueue oldQueue(VirtualNode node, String name) {
         return oldQueue(node, name, QueueSettings.newBuilder());
     }
 

@@ -316,6 +316,24 @@ class MirroredQueuesTest {
                 () -> sites.promote(sites.b, true), "weirlog queue alter q --topic mail=0", "the cluster is promoted");
     }
 
+    @Test
+    void aPromotionBelowLevelSevenDoesNotDeclineTheDeadTopicThatTheRaiseGives() throws Exception {
+        try (var older = new TwoSites(
+                new VirtualCluster(1, 1).withFeatureLevel(6), new VirtualCluster(1, 1).withFeatureLevel(6))) {
+            older.a.node(1).create("mail", 1);
+            queues(older.a.node(1))
+                    .createQueue(creation("q", QueueSettings.newBuilder().setDeadTopic(""))
+                            .build());
+            older.awaitCheckpoint(older.follow());
+            older.demote(older.a);
+            older.promote(older.b, false);
+
+            var node = older.b.node(1);
+            node.client().admin().upgradeCluster(OptionalInt.empty(), false, Map.of());
+            assertEquals("q.dead", describe(node, "q").getSettings().getDeadTopic());
+        }
+    }
+
     /// Mirrors a queue with one job, and spoils the settings that the standby has stored for it.
     private void followWithInvalid(Consumer<QueueSettings.Builder> change) throws Exception {
         queues(a).createQueue(creation("q", QueueSettings.newBuilder()).build());
@@ -359,6 +377,11 @@ class MirroredQueuesTest {
                 log.state().all(Kind.QUEUE).values().stream()
                         .map(queue -> queue.getPositions(0).getOffset())
                         .toList());
+        var copy = b.describe("mail").getTopicId();
+        log.state()
+                .all(Kind.QUEUE)
+                .values()
+                .forEach(queue -> assertEquals(copy, queue.getPositions(0).getTopicId()));
         long end = log.state().end();
         Readers.store(site, log, readers, List.of());
         assertEquals(end, log.state().end(), "an unchanged entry is not written");

@@ -123,6 +123,18 @@ public final class SettingsMessages {
         return described.toBuilder().setMaxCrashes(described.getMaxCrashes()).setJitter(described.getJitter());
     }
 
+    /// Returns whether a cluster below feature level 7 has described the settings. Such a description cannot say whether
+    /// the queue has declined a dead topic.
+    public static boolean precedesHolds(io.weirlog.v1.QueueSettings described) {
+        return !described.hasHold();
+    }
+
+    /// Returns whether a queue with these settings holds its topics at feature level 7.
+    public static boolean holds(io.weirlog.v1.QueueSettings described) {
+        return apply(AlterQueueRequest.newBuilder().setSettings(described).build(), QueueSettings.DEFAULT)
+                .holds();
+    }
+
     private static Optional<Start> start(io.weirlog.v1.QueueSettings given) {
         if (given.hasStartAgo()) {
             return Optional.of(new Start.Ago(ProtoTimes.millis(given.getStartAgo())));

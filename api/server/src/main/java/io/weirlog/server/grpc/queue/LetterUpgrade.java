@@ -1,21 +1,19 @@
 package io.weirlog.server.grpc.queue;
 
-import static io.weirlog.coordinator.queue.message.QueueSettings.KAFKA_GROUP;
 import static io.weirlog.server.grpc.queue.QueueUpgrade.inTurns;
 import static io.weirlog.server.grpc.queue.QueueUpgrade.names;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.Operation;
-import io.weirlog.metadata.access.TopicAudience;
 import io.weirlog.server.queue.ConfigQueues;
+import io.weirlog.server.queue.DeadTopics;
 import io.weirlog.server.queue.routing.QueueNotices;
 import io.weirlog.server.queue.routing.RoutedQueues;
 import io.weirlog.server.security.CallRights;
 import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.DescribeQueueResponse;
 import io.weirlog.v1.QueueSettings;
-import io.weirlog.v1.QueueTopic;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,8 +26,6 @@ import java.util.stream.Stream;
 /// finds what is still to do. A queue gets the name of its dead topic before that topic is created: in the other order,
 /// a repetition could not tell the new topic from somebody else's. Meanwhile dead jobs wait as dying.
 final class LetterUpgrade {
-    private static final int KAFKA_DELIVERIES = 5;
-
     private final MetadataImage image;
     private final List<DescribeQueueResponse> lacking;
     private final List<String> missingTopics;
@@ -52,10 +48,10 @@ final class LetterUpgrade {
                 .map(queue -> queue.getSettings().getDeadTopic())
                 .distinct()
                 .filter(topic ->
-                        image.topic(topic).filter(QueueTopics::expiresByDefault).isPresent())
+                        image.topic(topic).filter(QueueTopics::mustKeepLetters).isPresent())
                 .toList();
         hasty = own.stream()
-                .filter(queue -> hasKafkasRetries(queue.getSettings()))
+                .filter(queue -> ConfigQueues.hasKafkasRetries(queue.getSettings()))
                 .toList();
     }
 
@@ -64,24 +60,12 @@ final class LetterUpgrade {
     }
 
     private static String deadTopic(DescribeQueueResponse queue) {
-        return QueueTopics.defaultDeadTopic(name(queue));
+        return DeadTopics.defaultName(name(queue));
     }
 
-    /// A share group gets none, because its members would need the right to write that topic.
     private static boolean lacksDeadTopic(DescribeQueueResponse queue) {
-        var settings = queue.getSettings();
-        return settings.getDeadTopic().isEmpty()
-                && !queue.getSummary().getDeclinesDeadTopic()
-                && !settings.getShareConfigsOrDefault(ConfigQueues.MARK, "").equals(KAFKA_GROUP)
-                && !ConfigQueues.storesOnlyConfigs(settings, queue.getSummary().getTopicsList());
-    }
-
-    /// Whether the Kafka port of an earlier version has created the queue, and nobody has changed its retries.
-    private static boolean hasKafkasRetries(QueueSettings settings) {
-        return settings.containsShareConfigs(ConfigQueues.MARK)
-                && !settings.containsShareConfigs(ConfigQueues.DELIVERY_LIMIT)
-                && settings.getMaxAttempts() == KAFKA_DELIVERIES
-                && settings.getBackoff().equals(settings.getBackoff().getDefaultInstanceForType());
+        return !queue.getSummary().getDeclinesDeadTopic()
+                && DeadTopics.isLacking(queue.getSettings(), queue.getSummary().getTopicsList());
     }
 
     boolean changesSomething() {
@@ -108,13 +92,13 @@ final class LetterUpgrade {
                         lacking,
                         queue -> danger(queue, rights)
                                 .map(why -> completedFuture(Optional.of(why)))
-                                .orElseGet(() -> failure(admin.create(QueueTopics.newDeadTopic(deadTopic(queue))
+                                .orElseGet(() -> failure(admin.create(DeadTopics.creation(deadTopic(queue))
                                         .setValidateOnly(true))))
                                 .thenApply(why -> why.map(text -> choiceNeeded(queue, text))))
                 .thenCombine(
                         inTurns(
                                 expiringTopics,
-                                topic -> failure(admin.alter(QueueTopics.keepingLetters(topic)
+                                topic -> failure(admin.alter(DeadTopics.keepingLetters(topic)
                                                 .setValidateOnly(true)))
                                         .thenApply(why -> why.map(text ->
                                                 "dead topic %s cannot keep its letters: %s".formatted(topic, text)))),
@@ -134,7 +118,6 @@ final class LetterUpgrade {
                 .formatted(name(queue), deadTopic(queue), why);
     }
 
-    /// Readers of the dead topic see the jobs, and its writers can forge the jobs of a kick.
     private Optional<String> danger(DescribeQueueResponse queue, CallRights rights) {
         var dead = deadTopic(queue);
         if (image.topic(dead).isPresent()) {
@@ -143,15 +126,7 @@ final class LetterUpgrade {
         if (!rights.may(Operation.WRITE, dead)) {
             return Optional.of("you may not write that topic");
         }
-        return Stream.of(Operation.READ, Operation.WRITE)
-                .flatMap(operation -> queue.getSummary().getTopicsList().stream()
-                        .map(QueueTopic::getTopic)
-                        .filter(topic -> new TopicAudience(image.access(), operation, dead)
-                                .beyond(new TopicAudience(image.access(), operation, topic))
-                                .findAny()
-                                .isPresent())
-                        .map(topic -> "some users may %s that topic, but not topic %s".formatted(operation, topic)))
-                .findFirst();
+        return DeadTopics.exposure(image.access(), dead, queue.getSummary().getTopicsList());
     }
 
     CompletableFuture<?> apply(RoutedQueues queues, QueueTopics admin) {
@@ -167,8 +142,8 @@ final class LetterUpgrade {
         var created = Stream.concat(missingTopics.stream(), lacking.stream().map(LetterUpgrade::deadTopic))
                 .toList();
         return inTurns(changes, change -> queues.alter(change, admin.client()))
-                .thenCompose(_ -> inTurns(created, topic -> admin.create(QueueTopics.newDeadTopic(topic))))
-                .thenCompose(_ -> inTurns(expiringTopics, topic -> admin.alter(QueueTopics.keepingLetters(topic))));
+                .thenCompose(_ -> inTurns(created, topic -> admin.create(DeadTopics.creation(topic))))
+                .thenCompose(_ -> inTurns(expiringTopics, topic -> admin.alter(DeadTopics.keepingLetters(topic))));
     }
 
     private static AlterQueueRequest change(DescribeQueueResponse queue, QueueSettings settings) {

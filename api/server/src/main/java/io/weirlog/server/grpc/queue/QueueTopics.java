@@ -6,9 +6,9 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.Futures;
-import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.partition.RestoredTopics;
+import io.weirlog.server.queue.DeadTopics;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestOrigin;
@@ -21,7 +21,6 @@ import io.weirlog.v1.CreateTopicResponse;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -30,30 +29,10 @@ import java.util.function.BiConsumer;
 /// audit trail has the changes. Results fail with a [ProblemException].
 record QueueTopics(CompletableFuture<Channel> services, ClientIdentity client) {
     private static final long CALL_SECONDS_MAX = 30;
-    private static final Map<String, String> FOREVER =
-            Map.of(TopicConfigs.RETENTION_MS, "-1", TopicConfigs.RETENTION_BYTES, "-1");
 
-    static String defaultDeadTopic(String queue) {
-        return queue + ".dead";
-    }
-
-    /// A default of the cluster must neither delete nor compact the letters.
-    static CreateTopicRequest.Builder newDeadTopic(String name) {
-        return CreateTopicRequest.newBuilder()
-                .setName(name)
-                .putAllConfigs(FOREVER)
-                .putConfigs(TopicConfigs.CLEANUP_POLICY, "delete");
-    }
-
-    /// Returns whether only a default makes the letters expire. A topic that is being copied keeps its source's
-    /// configs.
-    static boolean expiresByDefault(TopicImage deadTopic) {
-        return FOREVER.keySet().stream().noneMatch(deadTopic.configs()::containsKey)
-                && !RestoredTopics.isClosed(deadTopic);
-    }
-
-    static AlterTopicRequest.Builder keepingLetters(String deadTopic) {
-        return AlterTopicRequest.newBuilder().setName(deadTopic).putAllSetConfigs(FOREVER);
+    /// Returns whether the letters expire only by a default. A topic that is being copied keeps its source's configs.
+    static boolean mustKeepLetters(TopicImage deadTopic) {
+        return DeadTopics.expiresByDefault(deadTopic) && !RestoredTopics.isClosed(deadTopic);
     }
 
     /// Also succeeds if another client has just created the topic.

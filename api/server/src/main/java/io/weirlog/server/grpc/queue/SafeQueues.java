@@ -12,6 +12,7 @@ import io.weirlog.metadata.core.TopicNames;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.ConfigQueues;
+import io.weirlog.server.queue.DeadTopics;
 import io.weirlog.server.queue.routing.RoutedQueues;
 import io.weirlog.server.queue.routing.SettingsMessages;
 import io.weirlog.server.request.ProblemException;
@@ -79,7 +80,7 @@ final class SafeQueues {
             if (!is(failure, ErrorReason.ERROR_REASON_UNKNOWN_QUEUE)) {
                 return failedFuture(failure);
             }
-            var name = QueueTopics.defaultDeadTopic(request.getQueue());
+            var name = DeadTopics.defaultName(request.getQueue());
             ProblemException.throwIfPresent(TopicNames.problem(name)
                     .map(ServerProblems::invalidRequest)
                     .or(() -> rights.writeRefusal(name, ""))
@@ -126,7 +127,7 @@ final class SafeQueues {
     }
 
     private CompletableFuture<?> createDeadTopic(String name) {
-        return admin.create(QueueTopics.newDeadTopic(name)).exceptionallyCompose(failure -> {
+        return admin.create(DeadTopics.creation(name)).exceptionallyCompose(failure -> {
             var problem = QueueTopics.problem(failure);
             boolean isDenied = problem.getCode() == Status.Code.PERMISSION_DENIED.value();
             return ProblemException.failed(isDenied ? ofDeadTopic(problem) : problem);
@@ -137,11 +138,11 @@ final class SafeQueues {
     private CompletableFuture<List<String>> keepLetters(String deadTopic) {
         if (topics.image()
                 .topic(deadTopic)
-                .filter(QueueTopics::expiresByDefault)
+                .filter(QueueTopics::mustKeepLetters)
                 .isEmpty()) {
             return completedFuture(List.of());
         }
-        return admin.alter(QueueTopics.keepingLetters(deadTopic))
+        return admin.alter(DeadTopics.keepingLetters(deadTopic))
                 .thenApply(_ -> List.<String>of())
                 .exceptionally(failure -> List.of(
                         "The letters in topic '%1$s' expire: %2$s. To keep them: weirlog topic alter %1$s -c retention.ms=-1"
