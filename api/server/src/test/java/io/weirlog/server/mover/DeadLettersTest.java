@@ -221,7 +221,7 @@ class DeadLettersTest {
     @Test
     @Tag("slow")
     void otherLettersWaitAtTwiceTheQuota() {
-        var queue = queue("overfull");
+        var queue = SomeQueue.create(SHARED.get(), SHARED.name("overfull"), TestQueue.settings().setHold(false));
         fillQuota(queue);
         queue.settle(queue.take(1), JobOutcome.JOB_OUTCOME_BURY, "");
         awaitCause(queue, "quota");

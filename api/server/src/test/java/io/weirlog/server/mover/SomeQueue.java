@@ -18,6 +18,7 @@ import io.weirlog.v1.KickQueueRequest;
 import io.weirlog.v1.PutRequest;
 import io.weirlog.v1.PutResponse;
 import io.weirlog.v1.QueueFigures;
+import io.weirlog.v1.QueueSettings;
 import io.weirlog.v1.Record;
 import io.weirlog.v1.SettleRequest;
 import io.weirlog.v1.Settlement;
@@ -37,10 +38,14 @@ public record SomeQueue(NodeCalls node, String name) {
     public static final int PARTITIONS = 3;
 
     public static SomeQueue create(NodeCalls node, String name) {
+        return create(node, name, TestQueue.settings());
+    }
+
+    static SomeQueue create(NodeCalls node, String name, QueueSettings.Builder settings) {
         var queue = new SomeQueue(node, name);
         List.of(name, queue.deadTopic(), queue.results())
                 .forEach(topic -> node.createTopic(topic, PARTITIONS, Map.of()));
-        queue.calls().create(TestQueue.settings().setMaxAttempts(2).setDeadTopic(queue.deadTopic()));
+        queue.calls().create(settings.setMaxAttempts(2).setDeadTopic(queue.deadTopic()));
         return queue;
     }
 

@@ -312,7 +312,10 @@ class RestoreTest {
         return List.of(
                 records(client, "orders"),
                 records(client, "prices"),
-                client.admin().describeTopic("prices").configs(),
+                // The default of this config follows the replicas, of which the new cluster has fewer.
+                client.admin().describeTopic("prices").configs().stream()
+                        .filter(config -> !config.key().equals("min.insync.replicas"))
+                        .toList(),
                 client.queues().describe("mail").settings(),
                 access.listUsers(),
                 access.listTokens(),

@@ -161,7 +161,7 @@ class CrashingWorkersTest {
                 assertThrows(ExecutionException.class, worker.ended()::get);
             }
         }
-        assertEquals(1, queue.figures().getDead());
+        await(() -> queue.figures().getDead() == 1);
     }
 
     @Test

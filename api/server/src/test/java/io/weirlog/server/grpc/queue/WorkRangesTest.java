@@ -15,9 +15,11 @@ import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.server.fixture.TestWorker;
+import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Job;
 import io.weirlog.v1.JobOutcome;
+import io.weirlog.v1.QueueSettings;
 import io.weirlog.v1.ReceiptRange;
 import io.weirlog.v1.RefusedReceipt;
 import io.weirlog.v1.WorkRange;
@@ -190,6 +192,8 @@ class WorkRangesTest {
     @Test
     void theJavaWorkerSettlesSingleJobsOfARange() {
         var queue = queue("java", Compression.NONE);
+        // The copy of a dead job leases it again, which would make the worker's own result stale.
+        queue.alter(AlterQueueRequest.newBuilder().setSettings(QueueSettings.newBuilder().setDeadTopic("")));
         var runs = new ConcurrentLinkedQueue<String>();
         try (var worker = node.client()
                 .worker(WorkerOptions.builder(queue.name()).prefetch(49).build(), job -> {
