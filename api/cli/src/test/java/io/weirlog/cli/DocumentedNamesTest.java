@@ -121,8 +121,10 @@ class DocumentedNamesTest {
                     if (inner != null) {
                         command = inner;
                     } else if (word.matches("--[a-z-]+")) {
-                        var option = command.getCommandSpec().findOption(word);
-                        if (option == null && !word.equals("--help")) {
+                        var spec = command.getCommandSpec();
+                        if (spec.findOption(word) == null
+                                && !spec.negatedOptionsMap().containsKey(word)
+                                && !word.equals("--help")) {
                             wrong.put(match.group(1), page);
                         }
                         seen.add(word);

@@ -29,7 +29,8 @@ public record RetentionLimits(long millis, long bytes) {
         for (var object : objects) {
             laterBytes -= object.sizeBytes();
             long latest = object.latestTimestampMillis();
-            boolean isTooOld = latest >= 0 && nowMillis - latest > millis && object.end().value() <= holdOffset;
+            boolean isTooOld =
+                    latest >= 0 && nowMillis - latest > millis && object.end().value() <= holdOffset;
             if (isTooOld || (laterBytes > 0 && laterBytes >= bytes)) {
                 end = Optional.of(object.end());
             } else if (!object.isGap()) {

@@ -203,7 +203,8 @@ final class PartitionCheck {
     }
 
     /// @param writtenEnd the original partition's end offset, if known
-    RestoredPartition describe(int partition, RetentionLimits retention, long holdOffset, Optional<Offset> writtenEnd, long nowMillis) {
+    RestoredPartition describe(
+            int partition, RetentionLimits retention, long holdOffset, Optional<Offset> writtenEnd, long nowMillis) {
         var result = RestoredPartition.newBuilder()
                 .setPartition(partition)
                 .setStartOffset(head.start().value())
@@ -218,7 +219,10 @@ final class PartitionCheck {
         add(
                 result,
                 MissingCause.MISSING_CAUSE_EXPIRED,
-                retention.expiredEnd(objects, holdOffset, nowMillis).map(end -> new OffsetRange(head.start(), end)).stream());
+                retention
+                        .expiredEnd(objects, holdOffset, nowMillis)
+                        .map(end -> new OffsetRange(head.start(), end))
+                        .stream());
         add(
                 result,
                 MissingCause.MISSING_CAUSE_GIVEN_UP,

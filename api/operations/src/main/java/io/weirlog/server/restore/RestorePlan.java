@@ -1,9 +1,9 @@
 package io.weirlog.server.restore;
 
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.ClusterRestore;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TopicOrigin;
 import io.weirlog.server.ProtoTimes;

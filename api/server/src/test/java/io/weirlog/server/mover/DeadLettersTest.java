@@ -221,7 +221,8 @@ class DeadLettersTest {
     @Test
     @Tag("slow")
     void otherLettersWaitAtTwiceTheQuota() {
-        var queue = SomeQueue.create(SHARED.get(), SHARED.name("overfull"), TestQueue.settings().setHold(false));
+        var queue = SomeQueue.create(
+                SHARED.get(), SHARED.name("overfull"), TestQueue.settings().setHold(false));
         fillQuota(queue);
         queue.settle(queue.take(1), JobOutcome.JOB_OUTCOME_BURY, "");
         awaitCause(queue, "quota");

@@ -123,7 +123,8 @@ public final class SettingsMessages {
         return described.toBuilder().setMaxCrashes(described.getMaxCrashes()).setJitter(described.getJitter());
     }
 
-    /// Returns whether a cluster below feature level 7 has described the settings. Such a description cannot say whether
+    /// Returns whether a cluster below feature level 7 has described the settings. Such a description cannot say
+    /// whether
     /// the queue has declined a dead topic.
     public static boolean precedesHolds(io.weirlog.v1.QueueSettings described) {
         return !described.hasHold();

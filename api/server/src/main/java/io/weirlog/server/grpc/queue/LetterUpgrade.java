@@ -92,14 +92,14 @@ final class LetterUpgrade {
                         lacking,
                         queue -> danger(queue, rights)
                                 .map(why -> completedFuture(Optional.of(why)))
-                                .orElseGet(() -> failure(admin.create(DeadTopics.creation(deadTopic(queue))
-                                        .setValidateOnly(true))))
+                                .orElseGet(() -> failure(admin.create(
+                                        DeadTopics.creation(deadTopic(queue)).setValidateOnly(true))))
                                 .thenApply(why -> why.map(text -> choiceNeeded(queue, text))))
                 .thenCombine(
                         inTurns(
                                 expiringTopics,
-                                topic -> failure(admin.alter(DeadTopics.keepingLetters(topic)
-                                                .setValidateOnly(true)))
+                                topic -> failure(admin.alter(
+                                                DeadTopics.keepingLetters(topic).setValidateOnly(true)))
                                         .thenApply(why -> why.map(text ->
                                                 "dead topic %s cannot keep its letters: %s".formatted(topic, text)))),
                         (some, more) -> Stream.concat(some.stream(), more.stream())

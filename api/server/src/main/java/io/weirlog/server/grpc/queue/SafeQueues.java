@@ -136,10 +136,7 @@ final class SafeQueues {
 
     /// Returns a warning if the letters still expire. The topic may be another team's, which the client may only write.
     private CompletableFuture<List<String>> keepLetters(String deadTopic) {
-        if (topics.image()
-                .topic(deadTopic)
-                .filter(QueueTopics::mustKeepLetters)
-                .isEmpty()) {
+        if (topics.image().topic(deadTopic).filter(QueueTopics::mustKeepLetters).isEmpty()) {
             return completedFuture(List.of());
         }
         return admin.alter(DeadTopics.keepingLetters(deadTopic))

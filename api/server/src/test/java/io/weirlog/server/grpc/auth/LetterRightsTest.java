@@ -166,7 +166,8 @@ class LetterRightsTest {
                     read,
                     rule("eve", AclOperation.ACL_OPERATION_ALL, AclResourceType.ACL_RESOURCE_TYPE_GROUP, "pay"),
                     rule("eve", AclOperation.ACL_OPERATION_ALL, TOPIC, "own"));
-            new TestQueue(node.as("eve"), "pay").create(TestQueue.settings().setDeadTopic("own").setHold(false));
+            new TestQueue(node.as("eve"), "pay")
+                    .create(TestQueue.settings().setDeadTopic("own").setHold(false));
             node.withdraw(read);
             scene.awaitBackup(old.client());
         }

@@ -193,7 +193,8 @@ class WorkRangesTest {
     void theJavaWorkerSettlesSingleJobsOfARange() {
         var queue = queue("java", Compression.NONE);
         // The copy of a dead job leases it again, which would make the worker's own result stale.
-        queue.alter(AlterQueueRequest.newBuilder().setSettings(QueueSettings.newBuilder().setDeadTopic("")));
+        queue.alter(AlterQueueRequest.newBuilder()
+                .setSettings(QueueSettings.newBuilder().setDeadTopic("")));
         var runs = new ConcurrentLinkedQueue<String>();
         try (var worker = node.client()
                 .worker(WorkerOptions.builder(queue.name()).prefetch(49).build(), job -> {
