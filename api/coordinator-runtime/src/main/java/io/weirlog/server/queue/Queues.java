@@ -67,8 +67,7 @@ public interface Queues {
     /// Unlike the RPC, this accepts topics that do not exist yet.
     ///
     /// @param check gets the settings before and after the change, and may throw. The change fails with
-    `OVERLOADED` if
-    ///     a concurrent one would make it hold a topic that this check has not seen.
+    ///     `OVERLOADED` if a concurrent one would make it hold a topic that this check has not seen.
     CompletableFuture<AlterQueueResponse> alter(
             AlterQueueRequest request, ClientIdentity client, BiConsumer<QueueSettings, QueueSettings> check);
 
