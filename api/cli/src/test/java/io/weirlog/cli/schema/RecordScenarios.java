@@ -154,7 +154,9 @@ abstract class RecordScenarios {
         var terminal = Streams.of(InputStream.nullInputStream(), screen, screen, false, true, false);
         assertEquals(0, Main.run(terminal, cli.words("consume mixed -n 5 --decode value")));
         assertSays(screen.toString(UTF_8).toLowerCase(Locale.ROOT), "\"\\u001b[2j\\u009b\\u202e\"");
-        assertFalse(screen.toString(UTF_8).chars().anyMatch(one -> one != '\n' && Character.isISOControl(one)));
+        // A raw record shows its schema's id, which may be the code of a tab. A terminal gets tabs unchanged.
+        var shown = screen.toString(UTF_8).replaceAll("[\n\t]", "");
+        assertFalse(shown.chars().anyMatch(Character::isISOControl), shown);
     }
 
     @Test
