@@ -32,6 +32,10 @@ record MistakePlan(Route route, Set<Trait> traits) {
         boolean needsRetentionLimit() {
             return this == LOWERED_TIME || this == LOWERED_SIZE || this == SHORT_FROM_START || this == TIMES_IN_SECONDS;
         }
+
+        boolean deletesByAge() {
+            return this == LIFTED_PROTECTION || (needsRetentionLimit() && this != LOWERED_SIZE);
+        }
     }
 
     enum Trait {

@@ -36,13 +36,14 @@ final class SimLedgerQueue {
         this.caller = caller;
     }
 
-    void create() {
+    void create(boolean holds) {
         var request = CreateQueueRequest.newBuilder().setQueue(NAME).setRequestId(caller.newRequestId());
         request.addTopicsBuilder().setTopic(ledger.topic.name());
         request.getSettingsBuilder()
                 .setLease(Durations.fromMillis(SimQueues.LEASE_MILLIS))
                 .setMaxAttempts(100)
                 .setMaxCrashes(0)
+                .setHold(holds)
                 .setBackoff(Durations.fromMillis(20))
                 .setMaxBackoff(Durations.fromMillis(20))
                 .setMaxOpenJobs(1)

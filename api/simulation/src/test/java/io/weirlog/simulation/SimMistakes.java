@@ -108,7 +108,8 @@ final class SimMistakes implements Activity {
     private void operate() {
         var mistakeMicros = caller.random().nextLong(cluster.plan.calmMicros() / 2);
         if (plan.hasQueue()) {
-            scene.queue().create();
+            // A hold would keep these routes from the unfinished jobs, which the restore has to bring back.
+            scene.queue().create(!plan.route().deletesByAge());
             cluster.clients.spawn(this::work);
         }
         prepare();
