@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// The file may lag: an outdated checksum only costs a rebuild. It is stored whenever a segment stops changing.
-/// A start after a crash scans the active segment anyway. Version 0.1.0 deletes the file under its legacy name.
+/// A start after a crash scans the active segment anyway.
 final class TransactionChecksums {
     private static final String VERSION = "0";
     private static final Pattern LINE = Pattern.compile("(\\d{1,18}) (\\d{1,18})");

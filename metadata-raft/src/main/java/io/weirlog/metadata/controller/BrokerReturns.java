@@ -18,8 +18,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
-/// Remembers how the previous run of each broker ended. Below feature level 4 the metadata show only that a replica is
-/// no longer complete, not whether it lost its page cache or its disk.
+/// Remembers how the previous run of each broker ended. Brokers register before the raise to the floor, and below
+/// feature level 4 the metadata show only that a replica is no longer complete, not whether it lost its page cache or
+/// its disk.
 ///
 /// A controller that missed a registration assumes a crash, unless it has seen that incarnation in service.
 final class BrokerReturns {

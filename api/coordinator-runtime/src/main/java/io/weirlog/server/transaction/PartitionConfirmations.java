@@ -64,7 +64,7 @@ public final class PartitionConfirmations implements OpenTransactions {
         }
         var question = new Question(transactionalId, new Producer(producerId, epoch), join);
         // Without the transactions topic no id was ever initialised. Refresh the metadata first, in case this broker
-        // lacks the topic . A confirmation never creates the topic.
+        // lacks the topic. A confirmation never creates the topic.
         return TransactionsTopic.in(topics.image()).isPresent()
                 ? gather(question, id)
                 : topics.newest()

@@ -120,10 +120,6 @@ enum GroupConfigKey {
         return key;
     }
 
-    boolean isOfConsumers() {
-        return key.startsWith("consumer.");
-    }
-
     /// A key that Kafka lacks is listed only while it is set.
     boolean isListed(QueueSettings settings) {
         return this != PAUSED || isSet(settings);

@@ -60,7 +60,7 @@ public record BackupContext(
                 store,
                 image().archivePrefix()
                         .orElseThrow(() -> RestoreProblems.refused(
-                                "the cluster has no archive yet: it needs  a store that answers")));
+                                "the cluster has no archive yet: it needs a store that answers")));
     }
 
     public BackupFolder find(String backup) throws IOException {
