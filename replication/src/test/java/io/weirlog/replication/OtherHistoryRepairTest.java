@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.common.BrokerId;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.RepairAnswer;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,7 +32,7 @@ class OtherHistoryRepairTest extends DamagedReplicas {
     private void startWithClosedLog(Set<BrokerId> foreign) throws Exception {
         write();
         stop(THREE);
-        Files.delete(file(THREE, ACTIVE).resolveSibling("clean-shutdown"));
+        forceScan(THREE);
         flip(THREE, ACTIVE, 0, batchBytes - 5);
         controller().review(foreign, Set.of());
         start(THREE);

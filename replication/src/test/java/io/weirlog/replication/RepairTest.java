@@ -99,8 +99,7 @@ class RepairTest extends DamagedReplicas {
         var active = Files.readAllBytes(file(ONE, ACTIVE));
         ALL.forEach(this::stop);
         for (var broker : ALL) {
-            // As after a crash: the start scans the last segment.
-            Files.delete(file(broker, OLD).resolveSibling("clean-shutdown"));
+            forceScan(broker);
             flip(broker, ACTIVE, broker.equals(ONE) ? 0 : 1, batchBytes - 5);
             start(broker);
         }
@@ -120,7 +119,7 @@ class RepairTest extends DamagedReplicas {
         stop(TWO);
         stop(THREE);
         broker(ONE).deleteRecords(ID, Optional.of(new Offset(ACTIVE + 2))).get();
-        Files.delete(file(TWO, ACTIVE).resolveSibling("clean-shutdown"));
+        forceScan(TWO);
         flip(TWO, ACTIVE, 0, batchBytes - 5);
         var active = Files.readAllBytes(file(ONE, ACTIVE));
         flip(ONE, ACTIVE, 1, batchBytes - 5);
@@ -141,7 +140,7 @@ class RepairTest extends DamagedReplicas {
     void theLastCompleteReplicaDeletesWhatOthersHaveDeletedIfNoElectionWasUnclean() throws Exception {
         write();
         ALL.forEach(this::stop);
-        Files.delete(file(ONE, ACTIVE).resolveSibling("clean-shutdown"));
+        forceScan(ONE);
         flip(ONE, ACTIVE, 0, batchBytes - 5);
         withoutController.addAll(List.of(TWO, THREE));
         start(ONE);
@@ -181,7 +180,7 @@ class RepairTest extends DamagedReplicas {
     void aWrongBitBelowTheSavedWatermarkIsCutIfTheLeaderLacksItsOffsets() throws Exception {
         write();
         stop(THREE);
-        Files.delete(file(THREE, ACTIVE).resolveSibling("clean-shutdown"));
+        forceScan(THREE);
         Files.delete(file(THREE, ACTIVE).resolveSibling("synced-offset"));
         flip(THREE, ACTIVE, 1, batchBytes - 5);
         start(THREE);

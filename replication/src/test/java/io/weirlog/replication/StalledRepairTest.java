@@ -42,7 +42,7 @@ class StalledRepairTest extends DamagedReplicas {
     /// Broker 3 cannot open its log. A stalled repair cannot store the batches that it fetches.
     private void restartBeyondRepair(String cause) throws IOException {
         stop(THREE);
-        Files.delete(file(THREE, ACTIVE).resolveSibling("clean-shutdown"));
+        forceScan(THREE);
         flip(THREE, ACTIVE, 0, batchBytes - 5);
         start(THREE);
         var answering = transport(THREE).repairs;
@@ -100,7 +100,7 @@ class StalledRepairTest extends DamagedReplicas {
     void theDamageBeforeACutIsRepairedWithoutAPause() throws Exception {
         write();
         stop(THREE);
-        Files.delete(file(THREE, ACTIVE).resolveSibling("clean-shutdown"));
+        forceScan(THREE);
         flip(THREE, ACTIVE, 0, batchBytes - 5);
         flip(THREE, ACTIVE, 1, batchBytes - 5);
         start(THREE);

@@ -213,6 +213,14 @@ abstract class ThreeBrokers {
         return Files.readAllBytes(folder.resolve(broker.toString()).resolve("orders-0/00000000000000000000.log"));
     }
 
+    /// Makes the next start of a stopped broker scan its whole last segment, as after a crash that left no recovery
+    /// point. Segments this small get a point with each batch.
+    void forceScan(BrokerId broker) throws IOException {
+        var log = folder.resolve(broker.toString()).resolve("orders-0");
+        Files.delete(log.resolve("clean-shutdown"));
+        Files.deleteIfExists(log.resolve("recovery-points"));
+    }
+
     void stop(BrokerId broker) {
         reachable.remove(broker);
         broker(broker).close();

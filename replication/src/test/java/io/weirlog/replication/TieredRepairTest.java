@@ -91,7 +91,7 @@ class TieredRepairTest extends TieredBrokers {
         write(ALL_BYTES);
         controller().archive(0, 14, 0);
         ALL.forEach(this::stop);
-        Files.delete(file(ONE, 12).resolveSibling("clean-shutdown"));
+        forceScan(ONE);
         damageFirstBatch(ONE, 12);
         start(ONE);
 
@@ -108,7 +108,7 @@ class TieredRepairTest extends TieredBrokers {
         controller().archive(0, 14, 0);
         ALL.forEach(this::stop);
         var store = storeWithSegment(ONE, 12, 14);
-        Files.delete(file(ONE, 12).resolveSibling("clean-shutdown"));
+        forceScan(ONE);
         damageFirstBatch(ONE, 12);
         start(ONE);
         var threads = Executors.newSingleThreadScheduledExecutor();
@@ -191,7 +191,7 @@ class TieredRepairTest extends TieredBrokers {
         write(ALL_BYTES);
         controller().archive(0, 14, 0);
         stop(THREE);
-        Files.delete(file(THREE, 12).resolveSibling("clean-shutdown"));
+        forceScan(THREE);
         damageFirstBatch(THREE, 12);
         controller().review(Set.of(THREE), Set.of());
         start(THREE);
@@ -219,7 +219,7 @@ class TieredRepairTest extends TieredBrokers {
         controller().archive(0, 14, 0);
         ALL.forEach(this::stop);
         var store = storeWithSegment(ONE, 12, 14);
-        Files.delete(file(ONE, 12).resolveSibling("clean-shutdown"));
+        forceScan(ONE);
         damageFirstBatch(ONE, 12);
         controller().review(Set.of(TWO, THREE), Set.of());
         start(ONE);
@@ -262,7 +262,7 @@ class TieredRepairTest extends TieredBrokers {
         }
         full.clear();
         ALL.forEach(this::stop);
-        Files.delete(file(ONE, 12).resolveSibling("clean-shutdown"));
+        forceScan(ONE);
         start(ONE);
         controller().restartWith(List.of(ONE));
         assertEquals(Offset.ZERO, leading(ONE).start());
@@ -311,7 +311,7 @@ class TieredRepairTest extends TieredBrokers {
         RecordBatch.stampCrc(bytes, 0);
         controller().archive(0, END, 0);
         ALL.forEach(this::stop);
-        Files.delete(file(ONE, 12).resolveSibling("clean-shutdown"));
+        forceScan(ONE);
         damageFirstBatch(ONE, 12);
         start(ONE);
         var threads = Executors.newSingleThreadScheduledExecutor();

@@ -26,7 +26,7 @@ class TornEndTest extends DamagedReplicas {
         write(LogConfig.builder().durability(Durability.PAGE_CACHE).build());
         batchBytes = segment(ONE).length / (END / 2);
         ALL.forEach(this::stop);
-        Files.delete(file(ONE, OLD).resolveSibling("clean-shutdown"));
+        forceScan(ONE);
         if (!wasSynced) {
             Files.delete(file(ONE, OLD).resolveSibling("synced-offset"));
         }
