@@ -73,8 +73,7 @@ class UndoTest extends CommandsBase {
     private enum Mistake {
         TOPIC,
         RETENTION,
-        RECORDS,
-        SECONDS
+        RECORDS
     }
 
     /// @param lost the records that the mistake has deleted, as `consume` prints them
@@ -87,6 +86,8 @@ class UndoTest extends CommandsBase {
                 .with(NodeKeys.GROUP_INITIAL_REBALANCE_DELAY_MS, "0")
                 .withFixedClientPorts()
                 .startAll();
+        create("seconds");
+        write("seconds", System.currentTimeMillis() / 1000);
         var scenes = together(
                 List.of("plain", "restart", "away"),
                 scene -> together(List.of(Mistake.values()), one -> make(one, scene + "-" + one)));
@@ -129,6 +130,14 @@ class UndoTest extends CommandsBase {
         } finally {
             cluster.start(3);
         }
+    }
+
+    @Test
+    @Order(5)
+    void timestampsInSecondsNeedNoUndo() {
+        var _ = damages("plain"); // Retention has run since the write.
+        await(() -> lines("consume seconds --timeout 0s").size() == PARTITIONS * RECORDS);
+        assertEquals(List.of(), entries("seconds"));
     }
 
     @Test
@@ -192,8 +201,7 @@ class UndoTest extends CommandsBase {
 
     private Damage make(Mistake mistake, String topic) {
         create(topic);
-        long nowMillis = System.currentTimeMillis();
-        var written = write(topic, mistake == Mistake.SECONDS ? nowMillis / 1000 : nowMillis);
+        var written = write(topic, System.currentTimeMillis());
         for (int partition = 0; partition < PARTITIONS; partition++) {
             var position = Map.of(new PartitionRef(topic, partition), GroupPosition.of(READ));
             await(() -> client().groups().commit(topic, position).isEmpty());
@@ -202,7 +210,6 @@ class UndoTest extends CommandsBase {
             case TOPIC -> done("topic delete " + topic);
             case RETENTION -> done("topic alter " + topic + " -c retention.ms=30");
             case RECORDS -> done("topic delete-records " + topic + " --before high-watermark --yes");
-            case SECONDS -> {}
         }
         return new Damage(mistake, topic, written);
     }
@@ -341,7 +348,7 @@ class UndoTest extends CommandsBase {
         return lines.stream().sorted().toList();
     }
 
-    /// The commands mostly wait, so the four mistakes share that time.
+    /// The commands mostly wait, so the three mistakes share that time.
     private static <T, R> List<R> together(List<T> items, Function<T, R> action) {
         var running = items.stream()
                 .map(item -> CompletableFuture.supplyAsync(
