@@ -3,7 +3,6 @@ package io.weirlog.server;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.ReservedTopics;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.ReplicaMove;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.command.TopicRef;
@@ -66,8 +65,7 @@ public final class InternalTopicRules {
         return image.topics().stream().filter(topic -> topic.configs().containsKey(TopicConfigs.REPLICAS_GROW));
     }
 
-    /// Returns the moves to begin for growing topics, by their names. A topic whose moves would be refused takes no
-    /// turn from the others.
+    /// Returns the moves to begin for growing topics, by their names.
     ///
     /// @param topicsMax how many topics may be copied at once
     public static Map<String, MetadataCommand> growths(MetadataImage image, int topicsMax, Supplier<RequestId> ids) {
@@ -78,9 +76,7 @@ public final class InternalTopicRules {
         var growths = new TreeMap<String, MetadataCommand>();
         for (var topic : growing(image).toList()) {
             if (moving + growths.size() < topicsMax) {
-                growth(image, topic, ids.get())
-                        .filter(command -> !(image.dryRun(command) instanceof MetadataReply.Rejected))
-                        .ifPresent(command -> growths.put(topic.name(), command));
+                growth(image, topic, ids.get()).ifPresent(command -> growths.put(topic.name(), command));
             }
         }
         return growths;

@@ -14,6 +14,7 @@ import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.metadata.image.NodeRoom;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.List;
@@ -111,6 +112,23 @@ class InternalTopicRulesTest {
         assertEquals(
                 Set.of("c"),
                 InternalTopicRules.growths(image, 3, Uuids::newRequestId).keySet());
+    }
+
+    @Test
+    void aGrowthLeavesOutAFullBroker() {
+        IntStream.rangeClosed(1, 3).forEach(id -> register(id, "a", false));
+        var partitions = topic(1, 1, Map.of()).partitions();
+        state = state.evolve(new MetadataEvent.TopicCreated(
+                new TopicImage("t", new TopicId(new UUID(2, 2)), partitions, Map.of("replicas.grow", "true"))));
+        state = state.evolve(new MetadataEvent.RoomRegistered(new BrokerId(3), new NodeRoom(1 << 30, 1, 0)));
+
+        var growth = InternalTopicRules.growths(MetadataImage.of(state), 1, Uuids::newRequestId)
+                .get("t");
+
+        for (var move : assertInstanceOf(MetadataCommand.AlterReassignments.class, growth)
+                .moves()) {
+            assertEquals(Set.copyOf(brokers(2)), Set.copyOf(move.target().orElseThrow()));
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.access.ReservedTopics;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
@@ -116,9 +117,14 @@ public sealed interface ReassignmentPlan {
     }
 
     /// More replicas, on brokers in service, for the topic's partitions that have fewer than `replicas`. Partitions
-    /// that are moving, or have no leader to copy from, are left out.
+    /// that are moving, or have no leader to copy from, are left out. So are full brokers, which would have the
+    /// whole move refused. Only internal topics need no room.
     static List<Move> growth(MetadataState state, TopicImage topic, int replicas) {
-        var candidates = candidates(state, broker -> state.acceptsReplicas(broker.id()));
+        var candidates = candidates(
+                state,
+                broker -> state.acceptsReplicas(broker.id())
+                        && (ReservedTopics.contains(topic.name())
+                                || state.room().slots(broker.id()) > 0));
         var growing = topic.partitions().stream()
                 .filter(partition -> partition.replicas().size() < replicas)
                 .filter(partition ->
@@ -150,7 +156,9 @@ public sealed interface ReassignmentPlan {
         checkFactor(state, topic, replicas, problems);
         for (int i = 0; i < partitions.size() && problems.isEmpty(); i++) {
             var partition = partitions.get(i);
-            checkSettled(topic, partition, problems);
+            if (!ReassignmentRules.extendsGrowth(topic, partition, replicas)) {
+                checkSettled(topic, partition, problems);
+            }
             long possible = partition.replicas().size()
                     + candidates.stream()
                             .filter(one -> !partition.replicas().contains(one.id()))

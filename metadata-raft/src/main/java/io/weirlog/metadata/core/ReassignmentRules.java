@@ -77,7 +77,10 @@ final class ReassignmentRules {
         if (partition.reassignment().equals(Optional.of(reassignment))) {
             return new Decision(List.of(), reply);
         }
-        if (onlySettled && move.target().isPresent() && partition.reassignment().isPresent()) {
+        if (onlySettled
+                && move.target().isPresent()
+                && partition.reassignment().isPresent()
+                && !extendsGrowth(topic.get(), partition, move.target().get().size())) {
             return Decision.reject(
                     RejectReason.REASSIGNMENT_IN_PROGRESS,
                     "%s is on its way to %s already: wait for that, or call it off"
@@ -95,6 +98,13 @@ final class ReassignmentRules {
             endOfGrowth(topic.get()).ifPresent(events::add);
         }
         return CapacityRules.withinRoom(state, new Decision(events, reply));
+    }
+
+    /// A growth begins as soon as one broker has joined. It must not block an operator who asks for more replicas.
+    static boolean extendsGrowth(TopicImage topic, PartitionImage partition, int replicas) {
+        return topic.configs().containsKey(TopicConfigs.REPLICAS_GROW)
+                && partition.removingReplicas().isEmpty()
+                && replicas > partition.replicas().size();
     }
 
     /// An operator who takes a replica away, or cancels its addition, has chosen the replication factor.

@@ -2,6 +2,7 @@ package io.weirlog.metadata.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SafeTopicsTest {
     private static final Map<String, String> ON = Map.of("cluster.defaults", "safe");
@@ -196,6 +198,33 @@ class SafeTopicsTest {
                     Commands.request(), List.of(new ReplicaMove(partition, target)), false));
         }
         assertEquals(Map.of(), cluster.topic().configs());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anOperatorMayAskForMoreReplicasOnlyDuringAGrowth(boolean grows) {
+        begin(7, 1, grows ? Map.of("replicas.grow", "true") : Map.of());
+        var toTwo = ReassignmentPlan.growth(cluster.state(), cluster.topic(), 2).getFirst();
+        cluster.accepted(settledMove(toTwo.target()));
+        var all = List.of(new BrokerId(1), new BrokerId(2), new BrokerId(3));
+
+        var plan = ReassignmentPlan.resize(cluster.state(), cluster.topic(), 3);
+
+        if (grows) {
+            var moves = assertInstanceOf(ReassignmentPlan.Planned.class, plan).moves();
+            cluster.apply(settledMove(moves.getFirst().target()));
+            cluster.apply(settledMove(toTwo.target()));
+            assertEquals(Set.copyOf(all), Set.copyOf(cluster.partition().replicas()));
+        } else {
+            assertInstanceOf(ReassignmentPlan.Refused.class, plan);
+            cluster.apply(settledMove(all));
+            assertEquals(toTwo.target(), cluster.partition().replicas());
+        }
+    }
+
+    private MetadataCommand settledMove(List<BrokerId> target) {
+        var move = new ReplicaMove(new TopicPartition(cluster.topic().id(), 0), Optional.of(target));
+        return new MetadataCommand.AlterReassignments(Commands.request(), List.of(move), true);
     }
 
     private static MetadataCommand raise() {
