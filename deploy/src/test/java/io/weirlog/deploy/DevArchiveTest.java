@@ -48,7 +48,8 @@ class DevArchiveTest {
                     .getLast()
                     .matches(" *0 +0 +1000 .*"));
             assertTrue(Files.isDirectory(folder.resolve("weirlog-archive")));
-            Command.run("topic", "create", "local", "-b", address).success();
+            Command.run("topic", "create", "local", "-c", "remote.storage.enable=false", "-b", address)
+                    .success();
             assertEquals("the archive is shown", ConsoleTest.browse("archive.js", node, folder));
         }
     }

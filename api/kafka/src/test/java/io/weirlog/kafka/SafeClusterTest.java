@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
@@ -49,6 +51,23 @@ class SafeClusterTest {
             await(() -> assertThrows(StatusRuntimeException.class, () -> node.appendToLeader("t", 0, "alone"))
                     .toString()
                     .contains("min.insync.replicas is 2"));
+        }
+    }
+
+    @Test
+    void aTopicGrowsUnlessKafkasClientHasChosenItsReplicas(@TempDir Path folder) throws Exception {
+        try (var cluster = KafkaSetup.cluster(folder, 2)) {
+            cluster.start(1);
+            var node = cluster.node(1);
+            try (var admin = Admins.of(node)) {
+                Admins.create(admin, new NewTopic("chosen", 1, (short) 1));
+                Admins.create(admin, new NewTopic("grown", Optional.of(1), Optional.empty()));
+            }
+
+            cluster.start(2);
+
+            node.awaitInSync("grown", 2);
+            assertEquals(1, node.describe("chosen").getPartitions(0).getReplicasCount());
         }
     }
 

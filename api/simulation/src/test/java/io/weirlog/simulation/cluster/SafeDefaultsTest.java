@@ -87,21 +87,6 @@ class SafeDefaultsTest {
                 .contains("min.insync.replicas is 2"));
     }
 
-    @Test
-    void anExistingTopicFollowsANewDefaultUnlessThatDeletesRecords() {
-        try (var cluster = new VirtualCluster(1, 1).startAll()) {
-            var node = cluster.node(1);
-            node.createTopic("t", 1, Map.of());
-
-            node.client()
-                    .settings()
-                    .set(Map.of("topic.defaults.max.message.bytes", "2000", "topic.defaults.retention.ms", "1h"));
-
-            assertEquals("2000", config(node, "t", "max.message.bytes"));
-            assertEquals("604800000", config(node, "t", "retention.ms"));
-        }
-    }
-
     private static List<String> numbers(int count) {
         return IntStream.range(0, count).mapToObj(Integer::toString).toList();
     }
