@@ -1,11 +1,14 @@
 package io.weirlog.simulation;
 
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.image.FeatureRange;
 import java.util.Optional;
 import java.util.Random;
 
 /// Raises the feature level from the floor to the highest level, at which every broker must end.
+///
+/// A partition that has lost all complete replicas waits for an operator, and rightly prevents the raise.
 final class SimRisingLevel implements Activity {
     private final ClusterSim cluster;
     private final SimWorld world;
@@ -33,6 +36,10 @@ final class SimRisingLevel implements Activity {
             }
             return;
         }
+        if (cluster.isCalm() && isPrevented()) {
+            start();
+            return;
+        }
         var level = FeatureRange.SUPPORTED.max();
         cluster.metadata.propose(new MetadataCommand.FinalizeFeatureLevel(cluster.metadata.newRequest(), level), _ -> {
             if (cluster.metadata.latest().featureLevel() > before && !cluster.isCalm()) {
@@ -42,8 +49,17 @@ final class SimRisingLevel implements Activity {
         start();
     }
 
+    private boolean isPrevented() {
+        var image = MetadataImage.of(cluster.metadata.latest());
+        return image.featureLevel() < FeatureRange.SUPPORTED.max()
+                && !image.partitions(cluster::isLeftWithoutReplicas).isEmpty();
+    }
+
     @Override
     public Optional<String> unrest() {
+        if (isPrevented()) {
+            return Optional.empty();
+        }
         return cluster.nodes().stream()
                 .flatMap(node -> node.life().stream())
                 .filter(life -> life.feed().image().featureLevel() < FeatureRange.SUPPORTED.max())
