@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { BuryJob, RetryJob } from 'weirlog';
-import { brokerTest, connect, numbers, proxy } from './support.mjs';
+import { brokerTest, connect, eventually, numbers, proxy } from './support.mjs';
 
 brokerTest('a handler finishes, retries and buries jobs', {}, async ({ client, topic, fill, warnings }) => {
   await client.queues.create(topic, { backoffMs: 10 });
@@ -16,6 +16,8 @@ brokerTest('a handler finishes, retries and buries jobs', {}, async ({ client, t
   }, { signal: stop.signal });
   assert.deepEqual(seen.sort(), ['bad 1', 'good 1', 'later 1', 'later 2', 'throws 1', 'throws 2']);
   assert.deepEqual(warnings.map(({ reason, cause }) => [reason, cause]), [['HANDLER_FAILED', bug]]);
+  // A buried job is dying until its letter is stored.
+  await eventually(async () => (await client.queues.describe(topic)).dying === 0);
   const { done, dead, leased } = await client.queues.describe(topic);
   assert.deepEqual({ done, dead, leased }, { done: 3, dead: 1, leased: 0 });
 });
