@@ -17,7 +17,7 @@ brokerTest('a handler finishes, retries and buries jobs', {}, async ({ client, t
   assert.deepEqual(seen.sort(), ['bad 1', 'good 1', 'later 1', 'later 2', 'throws 1', 'throws 2']);
   assert.deepEqual(warnings.map(({ reason, cause }) => [reason, cause]), [['HANDLER_FAILED', bug]]);
   // A buried job is dying until its letter is stored.
-  await eventually(async () => (await client.queues.describe(topic)).dying === 0);
+  await eventually(async () => (await client.queues.describe(topic)).dead > 0);
   const { done, dead, leased } = await client.queues.describe(topic);
   assert.deepEqual({ done, dead, leased }, { done: 3, dead: 1, leased: 0 });
 });
