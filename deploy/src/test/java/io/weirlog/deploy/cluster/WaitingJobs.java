@@ -30,8 +30,12 @@ final class WaitingJobs implements Holdover {
     WaitingJobs(FullCluster cluster) {
         operator = cluster.operator();
         cluster.createTopic(QUEUE, 1, Map.of("segment.bytes", "4096"));
+        // The release stores this as it stores the plain call: as a queue without a dead topic.
         operator.queues()
-                .create(QUEUE, Map.of(QUEUE, 0), QueueSettings.builder().build());
+                .create(
+                        QUEUE,
+                        Map.of(QUEUE, 0),
+                        QueueSettings.builder().deadTopic("").build());
         use();
         workOff(JobResult.done());
         use();
