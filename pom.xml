@@ -42,14 +42,15 @@
     <netty.version>4.2.22.Final</netty.version>
     <!-- The one that Netty asks for. -->
     <tcnative.version>2.0.86.Final</tcnative.version>
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
+    <!-- The code that 4.37 generates fails javac's check for cases that fall through. -->
     <protobuf.version>4.36.2</protobuf.version>
     <common-protos.version>2.64.1</common-protos.version>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
-    <progressbar.version>0.10.1</progressbar.version>
+    <progressbar.version>0.10.2</progressbar.version>
     <gson.version>2.15.0</gson.version>
     <!-- gRPC alone would bring the flavour for Android. -->
     <guava.version>33.8.0-jre</guava.version>
@@ -61,57 +62,57 @@
     <snakeyaml.version>2.7</snakeyaml.version>
     <!-- Later builds make critical foreign calls: a collection then stops all threads until a batch is compressed. -->
     <zstd-jni.version>1.5.7-17</zstd-jni.version>
-    <lz4-java.version>1.14.1</lz4-java.version>
+    <lz4-java.version>1.17.1</lz4-java.version>
     <snappy-java.version>1.1.10.13</snappy-java.version>
     <jctools.version>4.0.7</jctools.version>
     <pcollections.version>5.0.0</pcollections.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <micrometer.version>1.17.4</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- The one that Micrometer asks for. -->
-    <prometheus.version>1.7.0</prometheus.version>
-    <opentelemetry.version>1.66.0</opentelemetry.version>
-    <re2j.version>1.8</re2j.version>
+    <prometheus.version>1.10.0</prometheus.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <re2j.version>1.9</re2j.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <jose4j.version>0.9.7</jose4j.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
-    <jackson.version>2.22.4</jackson.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
+    <jackson.version>2.23.1</jackson.version>
     <avro.version>1.12.2</avro.version>
     <wire.version>7.2.2</wire.version>
     <!-- Wire alone would bring an older one than its own library Okio asks for. -->
     <kotlin.version>2.1.21</kotlin.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <errorprone-annotations.version>2.52.0</errorprone-annotations.version>
+    <errorprone-annotations.version>2.54.0</errorprone-annotations.version>
 
     <!-- Tests and oracles. -->
     <junit.version>6.1.3</junit.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <kafka.version>4.4.0</kafka.version>
     <older-kafka.version>3.9.2</older-kafka.version>
     <!-- For programs that bring it along. -->
-    <log4j.version>2.25.5</log4j.version>
+    <log4j.version>2.26.1</log4j.version>
     <helm-java.version>0.0.21</helm-java.version>
-    <kubernetes-model.version>7.8.0</kubernetes-model.version>
+    <kubernetes-model.version>8.0.0</kubernetes-model.version>
     <kerby.version>2.1.2</kerby.version>
-    <japicmp.version>0.27.0</japicmp.version>
+    <japicmp.version>1.1.0</japicmp.version>
     <!-- The program of docs/guides/client.md#spring-boot. -->
     <spring-boot.version>4.2.0</spring-boot.version>
 
-    <!-- The build. The codegen plugin lags the runtime: its newest complete release is pinned by itself. -->
-    <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
+    <!-- The build. -->
     <protobuf-maven-plugin.version>0.6.1</protobuf-maven-plugin.version>
     <os-maven-plugin.version>1.7.1</os-maven-plugin.version>
+    <!-- With Error Prone 2.54, NullAway takes the groups of a regular expression for nullable. -->
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <spotless.version>3.11.0</spotless.version>
+    <spotless.version>3.12.0</spotless.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
-    <surefire.version>3.6.1</surefire.version>
-    <compiler-plugin.version>3.14.1</compiler-plugin.version>
-    <enforcer-plugin.version>3.6.2</enforcer-plugin.version>
+    <surefire.version>3.7.0</surefire.version>
+    <compiler-plugin.version>3.16.0</compiler-plugin.version>
+    <enforcer-plugin.version>3.8.0</enforcer-plugin.version>
     <clean-plugin.version>3.5.0</clean-plugin.version>
-    <dependency-plugin.version>3.9.0</dependency-plugin.version>
-    <jar-plugin.version>3.4.2</jar-plugin.version>
-    <resources-plugin.version>3.3.1</resources-plugin.version>
+    <dependency-plugin.version>3.11.0</dependency-plugin.version>
+    <jar-plugin.version>3.5.1</jar-plugin.version>
+    <resources-plugin.version>3.5.0</resources-plugin.version>
 
     <!-- These settings serve `mvn test` and IDEs. ./check starts the tests without Maven. -->
     <excludedGroups>long,slow</excludedGroups>
@@ -205,7 +206,7 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-file</artifactId><version>${kafka.version}</version></dependency>
-      <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>${log4j.version}</version></dependency>
+      <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-bom</artifactId><version>${log4j.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><version>${log4j.version}</version></dependency>
       <dependency><groupId>org.apache.kerby</groupId><artifactId>kerb-simplekdc</artifactId><version>${kerby.version}</version>
         <!-- Its remote shell and its tokens. -->
@@ -261,7 +262,7 @@
           <configuration>
             <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:${os.detected.classifier}</protocArtifact>
             <pluginId>grpc-java</pluginId>
-            <pluginArtifact>io.grpc:protoc-gen-grpc-java:${protoc-gen-grpc-java.version}:exe:${os.detected.classifier}</pluginArtifact>
+            <pluginArtifact>io.grpc:protoc-gen-grpc-java:${grpc.version}:exe:${os.detected.classifier}</pluginArtifact>
             <pluginParameter>@generated=omit</pluginParameter>
             <!-- Unchanged contracts are not generated anew, which would compile every module again. -->
             <checkStaleness>true</checkStaleness>
@@ -302,7 +303,7 @@
                   <version>[25,)</version>
                   <message>Weirlog builds with Java 25 or newer, but Maven runs on ${java.version}. Set JAVA_HOME to such a JDK, or run ./mvnw instead of mvn: it looks for one on this machine.</message>
                 </requireJavaVersion>
-                <requireMavenVersion><version>[3.8.7,)</version></requireMavenVersion>
+                <requireMavenVersion><version>[3.10.0,)</version></requireMavenVersion>
                 <!-- Maven takes the nearest version of a library, even if another library was built against a newer one. -->
                 <requireUpperBoundDeps/>
               </rules>

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
 # Sourced by ./mvnw and by every other script that runs Maven.
 
-weirlog_maven_version=3.9.16
-weirlog_maven_sha512=831a8591fe20c8243b1dbe7d71e3244f31d1665b0804b2e825e38cbbe5ce0cafb8338851f90780735568773e0a6cd07bbec107cda0b896b008b861075358b6f6
+weirlog_maven_version=3.10.3
+weirlog_maven_sha512=7d3df2acfb4fd2a6e0e2bd19509e336484cc7c205e6c26bdba4cf5656a6513ee64d97e8de0350eb484b8e905c9b4b0058b9a14086293fed788599b593a3c16ff
 
 # Downloads the pinned Maven into the folder $1/apache-maven-VERSION, which appears only when it is complete.
 weirlog_fetch_maven() (
@@ -11,7 +11,7 @@ weirlog_fetch_maven() (
     [ -z "${MVNW_REPOURL:-}" ] || url=${MVNW_REPOURL%/}/org/apache/maven/apache-maven/$weirlog_maven_version
     url=$url/$name-bin.tar.gz
     fail() {
-        echo "mvnw: $*. Install Maven 3.8.7 or newer, or set MVNW_REPOURL to a Maven repository." >&2
+        echo "mvnw: $*. Install Maven 3.10 or newer, or set MVNW_REPOURL to a Maven repository." >&2
         exit 1
     }
 
@@ -29,11 +29,11 @@ weirlog_fetch_maven() (
     mv "$part/$name" "$1" 2>/dev/null || [ -d "$1/$name" ]
 )
 
-# Sets weirlog_mvn to the installed Maven, or to the pinned one if that is missing or older than 3.8.7.
+# Sets weirlog_mvn to the installed Maven, or to the pinned one if that is missing or older than 3.10.
 weirlog_find_maven() {
     if weirlog_mvn=$(command -v mvn); then
         case $(mvn --version 2>/dev/null) in
-        *'Maven 3.'[0-7].* | *'Maven 3.8.'[0-6][!0-9]*) ;;
+        *'Maven 3.'[0-9].*) ;;
         *) return 0 ;;
         esac
     fi

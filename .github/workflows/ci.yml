@@ -28,7 +28,7 @@ jobs:
       - name: Install the tools that .ci/install expects
         run: |
           apt-get -q update
-          apt-get -q -y install --no-install-recommends bzip2 ca-certificates git maven procps systemd xz-utils
+          apt-get -q -y install --no-install-recommends bzip2 ca-certificates curl git procps systemd xz-utils
           git config --global --add safe.directory '*'
       - uses: actions/checkout@v4
         with:
@@ -41,7 +41,7 @@ jobs:
           java-version: 25
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>weirlog-broker-core</artifactId>
-  <name>Weirlog :: api :: broker</name>
+  <name>Weirlog :: api :: broker core</name>
 
   <dependencies>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-proto</artifactId></dependency>

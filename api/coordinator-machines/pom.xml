@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>weirlog-coordinator-machines</artifactId>
-  <name>Weirlog :: api :: coordinator</name>
+  <name>Weirlog :: api :: coordinator machines</name>
 
   <properties>
     <!-- The simulators compute, so they need the second compiler. -->

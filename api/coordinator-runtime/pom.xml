@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>weirlog-coordinator-runtime</artifactId>
-  <name>Weirlog :: api :: services</name>
+  <name>Weirlog :: api :: coordinator runtime</name>
 
   <dependencies>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-broker-core</artifactId></dependency>

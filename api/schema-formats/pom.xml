@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>weirlog-schema-formats</artifactId>
-  <name>Weirlog :: api :: schemas</name>
+  <name>Weirlog :: api :: schema formats</name>
 
   <dependencies>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>

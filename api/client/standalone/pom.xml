@@ -18,25 +18,24 @@
     <checkout>${project.basedir}/../../..</checkout>
     <sources>${project.build.directory}/sources</sources>
     <generated>${project.build.directory}/generated-sources/protobuf</generated>
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <netty.version>4.2.22.Final</netty.version>
     <tcnative.version>2.0.86.Final</tcnative.version>
     <protobuf.version>4.36.2</protobuf.version>
     <common-protos.version>2.64.1</common-protos.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <micrometer.version>1.17.4</micrometer.version>
-    <opentelemetry.version>1.66.0</opentelemetry.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <zstd-jni.version>1.5.7-17</zstd-jni.version>
-    <lz4-java.version>1.14.1</lz4-java.version>
+    <lz4-java.version>1.17.1</lz4-java.version>
     <snappy-java.version>1.1.10.13</snappy-java.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <errorprone-annotations.version>2.52.0</errorprone-annotations.version>
-    <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
+    <errorprone-annotations.version>2.54.0</errorprone-annotations.version>
     <protobuf-maven-plugin.version>0.6.1</protobuf-maven-plugin.version>
     <os-maven-plugin.version>1.7.1</os-maven-plugin.version>
-    <compiler-plugin.version>3.14.1</compiler-plugin.version>
-    <resources-plugin.version>3.3.1</resources-plugin.version>
-    <jar-plugin.version>3.4.2</jar-plugin.version>
+    <compiler-plugin.version>3.16.0</compiler-plugin.version>
+    <resources-plugin.version>3.5.0</resources-plugin.version>
+    <jar-plugin.version>3.5.1</jar-plugin.version>
   </properties>
 
   <dependencies>
@@ -112,7 +111,7 @@
           <includes><include>weirlog/v1/*.proto</include></includes>
           <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:${os.detected.classifier}</protocArtifact>
           <pluginId>grpc-java</pluginId>
-          <pluginArtifact>io.grpc:protoc-gen-grpc-java:${protoc-gen-grpc-java.version}:exe:${os.detected.classifier}</pluginArtifact>
+          <pluginArtifact>io.grpc:protoc-gen-grpc-java:${grpc.version}:exe:${os.detected.classifier}</pluginArtifact>
           <pluginParameter>@generated=omit</pluginParameter>
         </configuration>
         <executions>
@@ -133,7 +132,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
         <executions>
           <execution><goals><goal>jar-no-fork</goal></goals></execution>
         </executions>

@@ -38,7 +38,7 @@ class WrapperTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3.8.6, pinned", "3.8.7, installed", "3.10.0, installed", "4.0.0, installed"})
+    @CsvSource({"3.9.16, pinned", "3.10.0, installed", "4.0.0, installed"})
     void itPrefersAnInstalledMavenThatIsNewEnough(String version, String chosen) throws Exception {
         install(version);
         assertEquals(chosen + " two words", checkout.run(MVNW).success().getLast());
