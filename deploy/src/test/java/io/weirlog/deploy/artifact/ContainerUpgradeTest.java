@@ -10,6 +10,7 @@ import io.weirlog.metadata.image.FeatureRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,10 +33,15 @@ class ContainerUpgradeTest {
         podman = Podman.in(folder);
     }
 
-    @Test
-    void noWriteFailsAndNoRecordIsLost() throws Exception {
+    /// The builds have their own deadlines. On a busy machine they would use up most of the test's.
+    @BeforeEach
+    void loadImages() throws InterruptedException {
         podman.run("load", "--input", BuiltImage.archiveOf(Released.LATEST).toString());
         podman.run("load", "--input", BuiltImage.get().archive.toString());
+    }
+
+    @Test
+    void noWriteFailsAndNoRecordIsLost() throws Exception {
         podman.needsToRun(RELEASED);
         podman.run("network", "create", podman.network);
         for (int id = 1; id <= NODES; id++) {
