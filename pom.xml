@@ -101,9 +101,9 @@
     <!-- The build. -->
     <protobuf-maven-plugin.version>0.6.1</protobuf-maven-plugin.version>
     <os-maven-plugin.version>1.7.1</os-maven-plugin.version>
-    <!-- With Error Prone 2.54, NullAway takes the groups of a regular expression for nullable. -->
+    <!-- Version 2.54 widens MixedMutabilityReturnType and MustBeClosedChecker, which 30 files then fail. -->
     <errorprone.version>2.50.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <spotless.version>3.12.0</spotless.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <surefire.version>3.7.0</surefire.version>

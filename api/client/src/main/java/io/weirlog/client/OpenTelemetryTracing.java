@@ -138,6 +138,7 @@ public final class OpenTelemetryTracing extends Tracing {
 
     private static final class Headers implements TextMapGetter<List<RecordHeader>> {
         @Override
+        @SuppressWarnings("deprecation") // Programs may bring an older API, in which this is abstract.
         public Iterable<String> keys(List<RecordHeader> headers) {
             return headers.stream().map(RecordHeader::key).toList();
         }

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -143,7 +144,8 @@ final class Patterns {
         for (var token : tokens) {
             var count = REPETITION.matcher(token);
             if (count.matches()) {
-                long times = count.group(1).length() > 6 ? SIZE_MAX : Long.parseLong(count.group(1));
+                var digits = Objects.requireNonNull(count.group(1));
+                long times = digits.length() > 6 ? SIZE_MAX : Long.parseLong(digits);
                 size += (size - operandStart) * Math.max(0, times - 1);
             } else if (token.equals("(")) {
                 groupStarts.push(size);
