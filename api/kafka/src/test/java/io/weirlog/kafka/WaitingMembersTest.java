@@ -8,6 +8,8 @@ import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
@@ -40,7 +42,15 @@ class WaitingMembersTest {
         node.create(Samples.TOPIC, 1);
         GroupSamples.make(node);
         first = Wire.to(node);
-        leader = ((JoinGroupResponse) first.ask(ApiKeys.JOIN_GROUP, JOIN, GroupSamples.join(GROUP, ""))).data();
+        // This group's coordinator may load later than those of the samples.
+        var answer = new AtomicReference<>(new JoinGroupResponseData());
+        await(() -> {
+            var joined = (JoinGroupResponse) first.ask(ApiKeys.JOIN_GROUP, JOIN, GroupSamples.join(GROUP, ""));
+            answer.set(joined.data());
+            return !(joined.error().exception() instanceof RetriableException);
+        });
+        leader = answer.get();
+        assertEquals(Errors.NONE, Errors.forCode(leader.errorCode()));
         first.ask(
                 ApiKeys.SYNC_GROUP,
                 0,
