@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
 class KeptDataTest {
     private static final String EXPECTED = "expected.txt";
+    private static final String OFFSETS = "__offsets";
 
     private Released release = Released.LATEST;
     private int count;
@@ -150,6 +152,7 @@ class KeptDataTest {
                     () -> client.admin().health().notices().toString().contains(unraised));
             groupGoesOn(client);
             await("all replicas are in sync", () -> allInSync(client));
+            settleCoordinators(client);
             assertEquals(expected, read(client));
             if (release.isAtLeast(Released.V0_2_0)) {
                 KeptTransactions.goOn(session);
@@ -244,6 +247,23 @@ class KeptDataTest {
     /// election, unless the controller has already run one.
     private static void electWhereNothingWasSynced(WeirlogClient client) {
         client.admin().electLeaders(LeaderElection.UNCLEAN, List.of(new PartitionRef(KeptData.UNSYNCED, 0)));
+    }
+
+    /// Each coordinator waits 45 s for the classic members that 0.4.0 has not stored. If a leadership returned to its
+    /// preferred replica meanwhile, that wait would begin again.
+    private static void settleCoordinators(WeirlogClient client) {
+        await("the preferred replicas coordinate the groups", () -> {
+            var displaced = client.admin().describeTopic(OFFSETS).partitions().stream()
+                    .filter(one -> !one.leader()
+                            .map(leader -> leader.broker())
+                            .equals(Optional.of(one.replicas().getFirst())))
+                    .map(one -> new PartitionRef(OFFSETS, one.partition()))
+                    .toList();
+            if (!displaced.isEmpty()) {
+                client.admin().electLeaders(LeaderElection.PREFERRED, displaced);
+            }
+            return displaced.isEmpty();
+        });
     }
 
     /// Where it had committed, and no earlier.
