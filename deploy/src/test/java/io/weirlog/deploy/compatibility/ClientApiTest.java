@@ -10,6 +10,7 @@ import io.weirlog.deploy.Tool;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.model.AccessModifier;
 import japicmp.model.JApiBehavior;
 import japicmp.model.JApiChangeStatus;
 import japicmp.model.JApiClass;
@@ -32,8 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Programs that were written for the latest release's Java client or `weirlog-testing` compile against today's, and
-/// run with it
-/// as they are.
+/// run with it as they are.
 @Needs(Tool.RELEASED_VERSION)
 @Tag("long")
 @Tag("side-by-side")
@@ -164,6 +164,9 @@ class ClientApiTest {
                 .forEach(one -> found.addAll(broken(name + " implements " + one.getFullyQualifiedName(), one)));
         type.getFields().forEach(field -> found.addAll(broken(name + "." + field.getName(), field)));
         Stream.concat(type.getConstructors().stream(), type.getMethods().stream())
+                // No program can call these.
+                .filter(one ->
+                        one.getAccessModifier().getOldModifier().orElse(null) != AccessModifier.PACKAGE_PROTECTED)
                 .forEach(one -> found.addAll(broken(name + "." + signature(one), one)));
         return found;
     }

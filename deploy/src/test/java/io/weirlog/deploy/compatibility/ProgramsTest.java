@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
@@ -55,6 +56,9 @@ class ProgramsTest {
     /// The parts of recorded answers that are gone on purpose, each with its reason.
     private static final Map<String, String> GONE =
             Map.of("\"only_warnings\":false,", "the stricter rules of schemas always refuse");
+
+    /// A new topic's configs are shown only with the right to describe them, which the release did not demand.
+    private static final Pattern CREATED_CONFIGS = Pattern.compile("\"configs\":\\[[^]]*],");
 
     private final List<ProgramNode> nodes = new ArrayList<>();
 
@@ -144,6 +148,14 @@ class ProgramsTest {
         Exchange answered(String request) throws IOException, InterruptedException;
     }
 
+    private static Exchange expected(ProgramNode node, Exchange recorded) {
+        var kept = recorded.without(GONE.keySet());
+        return node.isEnforcing() && kept.request().startsWith("POST /v1/AdminService/CreateTopic ")
+                ? new Exchange(
+                        kept.request(), CREATED_CONFIGS.matcher(kept.answer()).replaceFirst(""))
+                : kept;
+    }
+
     private void play(ProgramNode node, String name, Player player) throws IOException, InterruptedException {
         var file = RELEASE.kept().resolve(name);
         var now = new ArrayList<Exchange>();
@@ -151,7 +163,7 @@ class ProgramsTest {
         for (var exchange : Exchange.read(file)) {
             var again = player.answered(exchange.request());
             now.add(again);
-            if (!node.isRecording() && !exchange.without(GONE.keySet()).isKeptBy(again)) {
+            if (!node.isRecording() && !expected(node, exchange).isKeptBy(again)) {
                 broken.add(exchange + "\n is now " + again.answer());
             }
         }
