@@ -37,7 +37,7 @@ export interface QueueStatus
   extends QueueFigures, Pick<contract.QueueFigures, 'put' | 'repeated' | 'kicked' | 'dying' | 'deadLetters' | 'gone'> {
   paused: boolean;
   /** Whether retention keeps the unfinished jobs. */
-  holds: boolean;
+  holds?: boolean;
   /** The gone jobs whose reason is known, such as `{ retention: 3 }`. */
   goneBy: Record<string, number>;
   /** Dead letters that expired or were deleted before a kick. Absent if there are none. */

@@ -183,7 +183,7 @@ class PublicShapesTest {
         var sources = home.resolve("src/weirlog");
         insert(sources.resolve("_records.py"), "    timestamp_ms: int\n", "    epoch: int = 0\n");
         insert(sources.resolve("_records.py"), "    repeated: bool = False\n", "    epoch: int = 0\n");
-        insert(sources.resolve("_queues.py"), "def take(cluster: Cluster, queue: str, *, ", "required: int, ");
+        insert(sources.resolve("_queues.py"), "def take(\n    cluster: Cluster, queue: str, *, ", "required: int, ");
         insert(sources.resolve("_queues.py"), "*records: NewRecord | Data, ", "compatible: int = 0, ");
         assertEquals(
                 List.of("Client.take", "Record", "Written", "aio.Client.take"),
