@@ -18,8 +18,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /// Keeps the failing jobs of a queue that a restore creates. The queue gets a dead topic if its own is not restored,
-/// and
-/// a queue from below feature level 7 gets what the raise would have given it.
+/// and a queue from below feature level 7 gets what the raise would have given it.
 record DeadTopicRestore(ServiceCalls calls, CheckpointReader queue, MetadataImage image, Consumer<String> notes) {
     /// Prepares the dead topic, and returns the settings for the queue. It may be repeated.
     ///

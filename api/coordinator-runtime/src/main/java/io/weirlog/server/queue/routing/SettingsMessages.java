@@ -124,8 +124,7 @@ public final class SettingsMessages {
     }
 
     /// Returns whether a cluster below feature level 7 has described the settings. Such a description cannot say
-    /// whether
-    /// the queue has declined a dead topic.
+    /// whether the queue has declined a dead topic.
     public static boolean precedesHolds(io.weirlog.v1.QueueSettings described) {
         return !described.hasHold();
     }
