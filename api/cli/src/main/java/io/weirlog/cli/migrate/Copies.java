@@ -249,11 +249,14 @@ final class Copies {
     /// Opens the topic to writers, with the configs of the original.
     void open(SourceTopic original, List<Long> ends, Set<String> readers, Consumer<String> notes)
             throws MigrationFailed {
+        if (readers.size() > MovedGroups.COUNT_MAX) {
+            notes.accept("its groups are too many to record, so do not repeat --finish for it");
+        }
         alter(
                 original,
                 proof -> proof.upTo(ends)
                         .finishedAt(Instant.now(), options.compares())
-                        .withReaders(readers),
+                        .withReaders(MovedGroups.of(readers)),
                 Set.of(IMPORTING),
                 notes);
     }

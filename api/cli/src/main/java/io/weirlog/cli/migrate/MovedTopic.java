@@ -15,7 +15,6 @@ import io.weirlog.kafka.migrate.SourceRange;
 import io.weirlog.mirror.copy.RemotePartition;
 import io.weirlog.record.Record;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -220,7 +219,9 @@ final class MovedTopic {
         return group.offsets().containsKey(copy.name())
                 && options.groups().test(group.name())
                 && !options.skippedGroups().test(group.name())
-                && !proof.flatMap(Proof::readers).orElse(Set.of()).contains(group.name());
+                && proof.flatMap(Proof::readers)
+                        .filter(readers -> readers.contains(group.name()))
+                        .isEmpty();
     }
 
     /// Returns the positions that the group lacks in Weirlog.
@@ -248,15 +249,16 @@ final class MovedTopic {
         return missing;
     }
 
+    /// A full list stays as it is, because without it no group would be known to have moved.
     private void remember(SourceGroup group) {
-        proof.flatMap(Proof::readers).map(HashSet::new).ifPresent(readers -> {
-            readers.add(group.name());
-            proof = proof.map(known -> known.withReaders(readers));
+        var readers = proof.flatMap(Proof::readers).map(known -> known.with(group.name()));
+        if (readers.flatMap(MovedGroups::text).isPresent()) {
+            proof = proof.map(known -> known.withReaders(readers.orElseThrow()));
             target.admin()
                     .alterTopic(
                             copy.name(),
                             Map.of(ConfigNames.MIGRATION, proof.orElseThrow().text()),
                             Set.of());
-        });
+        }
     }
 }

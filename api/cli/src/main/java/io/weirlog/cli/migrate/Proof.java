@@ -36,10 +36,7 @@ record Proof(
         Set<String> chosen,
         Optional<Instant> finished,
         boolean compared,
-        Optional<Set<String>> readers) {
-    /// All configs of a topic with one partition may have about 8,000 characters.
-    private static final int READERS_CHARS_MAX = 6_000;
-
+        Optional<MovedGroups> readers) {
     static Proof begun(String source) {
         return new Proof(source, false, List.of(), Map.of(), Set.of(), Optional.empty(), true, Optional.empty());
     }
@@ -74,7 +71,7 @@ record Proof(
                     names(json.get("chosen")),
                     Optional.ofNullable(json.get("finished")).map(time -> Instant.parse(time.getAsString())),
                     json.get("compared").getAsBoolean(),
-                    Optional.ofNullable(json.get("readers")).map(Proof::names)));
+                    readers(json)));
         } catch (JsonParseException
                 | IllegalStateException
                 | UnsupportedOperationException
@@ -82,6 +79,13 @@ record Proof(
                 | DateTimeParseException e) {
             return Optional.empty();
         }
+    }
+
+    /// Releases up to 0.6.0 stored the whole names, as `readers`.
+    private static Optional<MovedGroups> readers(JsonObject json) {
+        return json.has("readers")
+                ? Optional.of(MovedGroups.of(names(json.get("readers"))))
+                : Optional.ofNullable(json.get("groups")).map(text -> MovedGroups.parse(text.getAsString()));
     }
 
     private static Set<String> names(JsonElement array) {
@@ -100,17 +104,11 @@ record Proof(
         var configs = new JsonObject();
         new TreeMap<>(carried).forEach(configs::addProperty);
         json.add("carried", configs);
-        json.add("chosen", sorted(chosen));
+        json.add("chosen", Json.strings(chosen.stream().sorted().toList()));
         finished.ifPresent(time -> json.addProperty("finished", time.toString()));
         json.addProperty("compared", compared);
-        readers.map(Proof::sorted)
-                .filter(names -> ascii(names).length() <= READERS_CHARS_MAX)
-                .ifPresent(names -> json.add("readers", names));
+        readers.flatMap(MovedGroups::text).ifPresent(text -> json.addProperty("groups", text));
         return ascii(json);
-    }
-
-    private static JsonArray sorted(Set<String> names) {
-        return Json.strings(names.stream().sorted().toList());
     }
 
     private static String ascii(JsonElement json) {
@@ -150,7 +148,7 @@ record Proof(
         return new Proof(source, compacted, ends, carried, chosen, Optional.of(time), wasCompared, readers);
     }
 
-    Proof withReaders(Set<String> groups) {
+    Proof withReaders(MovedGroups groups) {
         return new Proof(source, compacted, ends, carried, chosen, finished, compared, Optional.of(groups));
     }
 }

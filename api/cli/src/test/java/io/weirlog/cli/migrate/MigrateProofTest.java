@@ -5,6 +5,7 @@ import static io.weirlog.cli.migrate.TwoClusters.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.Console;
 import io.weirlog.client.ConsumerOptions;
@@ -157,9 +158,12 @@ class MigrateProofTest {
 
     @Test
     void theLargestProofIsHiddenFromKafkasClients() throws Exception {
-        var proof =
-                Proof.begun("id").upTo(Collections.nCopies(380, Long.MAX_VALUE)).text();
-        clusters.fill("onward", Map.of());
+        var proof = Proof.begun("id")
+                .upTo(Collections.nCopies(1_650, Long.MAX_VALUE))
+                .text();
+        assertTrue(proof.length() > Short.MAX_VALUE, "Kafka's older messages cannot hold such a text");
+        clusters.source.create("onward", 100, Map.of());
+        clusters.source.write("onward", 0, 0, 100);
         original.admin().alterTopic("onward", Map.of("migration", proof), Set.of());
         assertEquals(proof, config(clusters.source, "onward", "migration"));
         var resource = new ConfigResource(ConfigResource.Type.TOPIC, "onward");
@@ -170,7 +174,7 @@ class MigrateProofTest {
                 .values()
                 .forEach(configs -> assertNull(configs.get("migration")));
         assertEquals("", clusters.migrate(0, "onward", "--finish"));
-        assertSays("[100]", config(clusters.target, "onward", "migration"));
+        assertSays("[100,0,", config(clusters.target, "onward", "migration"));
     }
 
     @Test

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -45,13 +46,26 @@ class MigrationRulesTest {
                 .withConfigs(Map.of("retention.ms", "-1"), Set.of("durability"))
                 .upTo(Collections.nCopies(MetadataLimits.PARTITIONS_PER_TOPIC_MAX, Long.MAX_VALUE))
                 .finishedAt(Instant.EPOCH, false)
-                .withReaders(Set.of("", "M\u00fcller \"\n", "g".repeat(5_900)));
+                .withReaders(MovedGroups.of(Set.of("", "M\u00fcller \"\n", "g".repeat(40_000))));
         assertEquals(Optional.of(proof), Proof.parse(proof.text()));
         var configs = Map.of(TopicConfigs.MIGRATION, proof.text());
         assertEquals(List.of(), ConfigRules.strictProblems(configs, 1, 4));
         assertEquals(List.of("unknown config \"migration\""), ConfigRules.strictProblems(configs, 1, 3));
 
-        var crowded = proof.withReaders(Set.of("g".repeat(6_100)));
+        var names = IntStream.range(0, MovedGroups.COUNT_MAX)
+                .mapToObj(number -> "g".repeat(200) + number)
+                .toList();
+        var full = proof.upTo(List.of(Long.MAX_VALUE)).withReaders(MovedGroups.of(names));
+        assertTrue(full.text().length() < MetadataLimits.CONFIG_CHARS_MAX * 4 / 5, full::text);
+        var stored = Proof.parse(full.text()).flatMap(Proof::readers).orElseThrow();
+        assertTrue(names.stream().allMatch(stored::contains));
+        assertFalse(stored.contains("another"));
+        var released = "{'source':'id','ends':[1],'carried':{},'chosen':[],'compared':true,'readers':['a','b']}";
+        assertEquals(
+                Optional.of(MovedGroups.of(Set.of("a", "b"))),
+                Proof.parse(released.replace('\'', '"')).flatMap(Proof::readers));
+
+        var crowded = proof.withReaders(stored.with("another"));
         assertEquals(Optional.empty(), Proof.parse(crowded.text()).orElseThrow().readers());
         for (var text : List.of("", "[", "{}", proof.text().replace("\"id\"", "null"))) {
             assertEquals(Optional.empty(), Proof.parse(text));
