@@ -10,7 +10,8 @@ import java.util.TreeMap;
 /// @param metadataIndex positions that were stored under older metadata are in doubt
 /// @param trustedEnds written by version 0.6.0, and kept only so that controllers of both versions have equal states
 /// @param nextEpoch a log with this leader epoch or a later one has followed the fork; 0 below feature level 7
-public record Fork(long offset, long metadataIndex, Map<Integer, Long> trustedEnds, int nextEpoch) {
+/// @param isCut whether the records from the offset on were dropped on purpose, so that each replica must drop them
+public record Fork(long offset, long metadataIndex, Map<Integer, Long> trustedEnds, int nextEpoch, boolean isCut) {
     public Fork {
         Invariant.check(offset >= 0, "a fork at the negative offset %d", offset);
         trustedEnds = Collections.unmodifiableMap(new TreeMap<>(trustedEnds));
@@ -18,7 +19,7 @@ public record Fork(long offset, long metadataIndex, Map<Integer, Long> trustedEn
 
     /// A fork from below feature level 7.
     public Fork(long offset, long metadataIndex, Map<Integer, Long> trustedEnds) {
-        this(offset, metadataIndex, trustedEnds, 0);
+        this(offset, metadataIndex, trustedEnds, 0, false);
     }
 
     /// Returns a fork that is not recorded yet.
@@ -27,11 +28,11 @@ public record Fork(long offset, long metadataIndex, Map<Integer, Long> trustedEn
     }
 
     public Fork recordedAt(long index) {
-        return new Fork(offset, index, trustedEnds, nextEpoch);
+        return new Fork(offset, index, trustedEnds, nextEpoch, isCut);
     }
 
     public Fork before(LeaderEpoch next) {
-        return new Fork(offset, metadataIndex, trustedEnds, next.value());
+        return new Fork(offset, metadataIndex, trustedEnds, next.value(), isCut);
     }
 
     /// Whether a log that ends in this leader epoch may still have records that the fork has given up.

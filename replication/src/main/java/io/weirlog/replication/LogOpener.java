@@ -150,7 +150,10 @@ final class LogOpener {
             doubted.opened(log.directory());
             reports.recheck();
             var watermark = watermarks.opened(assignment.id(), log);
-            if (log.config().wasCompacted() && !log.compaction().deletes().isNoted()) {
+            // The note would make the cut of a held log empty it, so it waits for a later opening.
+            if (log.config().wasCompacted()
+                    && !log.config().held()
+                    && !log.compaction().deletes().isNoted()) {
                 // An older version may have dropped any committed delete. Sync first, so that the note never refers to
                 // records that a crash could lose.
                 log.sync();

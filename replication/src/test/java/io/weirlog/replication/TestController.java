@@ -115,14 +115,15 @@ final class TestController implements IsrController {
     }
 
     synchronized void limitTo(CutDetails details) {
-        elections = new PartitionAssignment.Elections(Set.of(), false, Optional.empty(), Set.of(), Set.of(), details);
+        elections = new PartitionAssignment.Elections(
+                Set.of(), false, Optional.empty(), Set.of(), Set.of(), details, List.of());
         republish();
     }
 
     /// Records how a recovery regards the replicas' logs.
     synchronized void review(Set<BrokerId> foreign, Set<BrokerId> discarded) {
         elections = new PartitionAssignment.Elections(
-                Set.of(), false, Optional.empty(), foreign, discarded, CutDetails.ALL);
+                Set.of(), false, Optional.empty(), foreign, discarded, CutDetails.ALL, List.of());
         republish();
     }
 

@@ -128,7 +128,8 @@ public final class HistoryCodec {
         var record = ForkRecord.newBuilder()
                 .setOffset(fork.offset())
                 .setMetadataIndex(fork.metadataIndex())
-                .setNextEpoch(fork.nextEpoch());
+                .setNextEpoch(fork.nextEpoch())
+                .setCut(fork.isCut());
         fork.trustedEnds()
                 .forEach((epoch, end) ->
                         record.addTrustedBuilder().setLeaderEpoch(epoch).setEndOffset(end));
@@ -141,7 +142,7 @@ public final class HistoryCodec {
         }
         var ends = new TreeMap<Integer, Long>();
         record.getTrustedList().forEach(each -> ends.put(each.getLeaderEpoch(), each.getEndOffset()));
-        return new Fork(record.getOffset(), record.getMetadataIndex(), ends, record.getNextEpoch());
+        return new Fork(record.getOffset(), record.getMetadataIndex(), ends, record.getNextEpoch(), record.getCut());
     }
 
     static PartitionReviewRecord encoded(PartitionReview review) {
@@ -200,6 +201,8 @@ public final class HistoryCodec {
             case HistoryRequest.Choose(var id, var broker) ->
                 record.getChooseBuilder().setId(encoded(id)).setBrokerId(broker.value());
             case HistoryRequest.End() -> record.setEnd(true);
+            case HistoryRequest.Cut(var topic, var ifMirror, var ends) ->
+                record.getCutBuilder().setTopic(topic).setIfMirror(ifMirror).addAllEnds(ends);
         }
         return record.build();
     }
@@ -216,6 +219,11 @@ public final class HistoryCodec {
                         decoded(record.getChoose().getId()),
                         Fields.brokerId(record.getChoose().getBrokerId()));
             case END -> new HistoryRequest.End();
+            case CUT ->
+                new HistoryRequest.Cut(
+                        record.getCut().getTopic(),
+                        record.getCut().getIfMirror(),
+                        record.getCut().getEndsList());
             case REQUEST_NOT_SET -> throw new MalformedRecordException("no known change of the history");
         };
     }

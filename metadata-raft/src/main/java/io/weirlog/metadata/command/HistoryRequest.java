@@ -109,4 +109,14 @@ public sealed interface HistoryRequest {
 
     /// An operator ends the recovery, which allows deletions again.
     record End() implements HistoryRequest {}
+
+    /// Drops the last records of a topic that a mirror has closed (R14).
+    ///
+    /// @param ifMirror the value that the topic's config `mirror` must have
+    /// @param ends for each partition, the first offset that is dropped
+    record Cut(String topic, String ifMirror, List<Long> ends) implements HistoryRequest {
+        public Cut {
+            ends = List.copyOf(ends);
+        }
+    }
 }

@@ -134,6 +134,8 @@ public enum Feature {
     QUEUE_HOLDS(7, "Retention and compaction stop at a queue's oldest unfinished job."),
     /// A recovery gives every partition a fork, and so does an unclean election (M7).
     FORKS_FOR_ALL(7, "No group or queue skips a record after a cluster recovery or an unclean election."),
+    /// The metadata keep the cuts of partitions, and the savepoint of a rehearsal (ADR 180).
+    REHEARSALS(7, "A standby can rehearse a failover, and then discards all that the rehearsal wrote."),
     /// Every table of the metadata follows the nodes' rooms, cached rejections have no text, and a full trash drops the
     /// topics of its largest user (ADR 171).
     BOUNDED_METADATA(7, "The metadata stay within the smallest heap, and users share the trash fairly.");

@@ -4,6 +4,7 @@ import io.weirlog.metadata.access.AccessRule;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.command.ArchiveRequest;
+import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataCommand.AllocateProducerIds;
 import io.weirlog.metadata.command.MetadataCommand.AlterAccess;
@@ -131,6 +132,7 @@ public final class FeatureGate {
                 Feature.ARCHIVE_OWNERS.since();
             case MetadataCommand.AlterTrash(var _, TrashRequest.KeepMarkers _) -> Feature.TRASHED_MARKERS.since();
             case MetadataCommand.AlterTrash _ -> Feature.TRASH.since();
+            case MetadataCommand.AlterHistory(var _, HistoryRequest.Cut _) -> Feature.REHEARSALS.since();
             case MetadataCommand.AlterHistory _ -> Feature.HISTORY.since();
             case MetadataCommand.ReserveSchemaIds _ -> Feature.SCHEMAS.since();
             case AlterArchive(var _, ArchiveRequest.RecordRestore _) -> Feature.RECORDED_RESTORES.since();

@@ -20,8 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/// Makes one change of a partition in a recovery. [PartitionReview] has the transition table.
+/// Makes one change of a partition in a recovery, or for a cut. [PartitionReview] has the transition table.
 final class ReviewChange {
     private final MetadataState state;
     private final TopicImage topic;
@@ -30,6 +31,7 @@ final class ReviewChange {
     private List<BrokerId> eligible;
     private Optional<Reassignment> reassignment;
     private LeaderEpoch epoch;
+    private Optional<LeaderEpoch> cleanSince;
     private PartitionReview review;
     private PartitionLineage lineage;
 
@@ -41,6 +43,7 @@ final class ReviewChange {
         eligible = before.eligibleLeaderReplicas();
         reassignment = before.reassignment();
         epoch = before.leaderEpoch();
+        cleanSince = before.cleanSince();
         review = before.review();
         lineage = before.lineage();
     }
@@ -56,6 +59,21 @@ final class ReviewChange {
     PartitionChanged renewed() {
         epoch = epoch.next();
         return event(before.partitionEpoch() + 1);
+    }
+
+    /// Begins a leader epoch in which no replica has the earlier records from this offset on (R14).
+    PartitionChanged cut(long offset) {
+        var former = lineage.cuts();
+        lineage = lineage.with(
+                new Fork(offset, state.index(), Map.of(), epoch.next().value(), true), true);
+        // A replica that has missed a forgotten cut must be allowed to truncate, as after an unclean election.
+        cleanSince = Stream.concat(
+                        cleanSince.stream(),
+                        former.stream()
+                                .filter(cut -> !lineage.forks().contains(cut))
+                                .map(cut -> new LeaderEpoch(cut.nextEpoch())))
+                .max(Comparator.comparingInt(LeaderEpoch::value));
+        return renewed();
     }
 
     /// Begins a leader epoch after one that another history has used.
@@ -289,7 +307,7 @@ final class ReviewChange {
                 partitionEpoch,
                 BrokerLists.those(eligible, isTrusted),
                 reassignment,
-                before.cleanSince(),
+                cleanSince,
                 BrokerLists.those(before.lostPower(), isTrusted),
                 review,
                 lineage,

@@ -93,6 +93,11 @@ public record PartitionLineage(
         return new PartitionLineage(leap, leaps, skipped, choices, forks, true);
     }
 
+    /// Returns the forks that each replica must obey before it takes a role (R14).
+    public List<Fork> cuts() {
+        return forks.isEmpty() ? forks : forks.stream().filter(Fork::isCut).toList();
+    }
+
     /// @param foldsOldest whether the second fork stands in for a first one that no longer fits
     public PartitionLineage with(Fork fork, boolean foldsOldest) {
         var kept = new ArrayList<>(forks);
@@ -101,7 +106,7 @@ public record PartitionLineage(
             long dropped = kept.removeFirst().offset();
             var second = kept.getFirst();
             if (foldsOldest && dropped < second.offset()) {
-                kept.set(0, new Fork(dropped, second.metadataIndex(), Map.of(), second.nextEpoch()));
+                kept.set(0, new Fork(dropped, second.metadataIndex(), Map.of(), second.nextEpoch(), false));
             }
         }
         return new PartitionLineage(leap, leaps, skipped, choices, kept, false);

@@ -3,6 +3,7 @@ package io.weirlog.replication.partition;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Fork;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
@@ -35,23 +36,26 @@ public record PartitionAssignment(
     /// @param foreign replicas whose logs come from a lost metadata history, until a recovery has judged them
     /// @param discarded replicas whose logs a recovery has rejected, until their brokers have set them aside
     /// @param cutDetails what a leader may tell a follower whose log it does not continue
+    /// @param cuts the forks at which the partition's records were dropped on purpose
     public record Elections(
             Set<BrokerId> eligible,
             boolean unclean,
             Optional<LeaderEpoch> cleanSince,
             Set<BrokerId> foreign,
             Set<BrokerId> discarded,
-            CutDetails cutDetails) {
+            CutDetails cutDetails,
+            List<Fork> cuts) {
         public static final Elections IN_SYNC_ONLY = new Elections(Set.of(), false, Optional.empty());
 
         public Elections {
             eligible = Set.copyOf(eligible);
             foreign = Set.copyOf(foreign);
             discarded = Set.copyOf(discarded);
+            cuts = List.copyOf(cuts);
         }
 
         public Elections(Set<BrokerId> eligible, boolean unclean, Optional<LeaderEpoch> cleanSince) {
-            this(eligible, unclean, cleanSince, Set.of(), Set.of(), CutDetails.ALL);
+            this(eligible, unclean, cleanSince, Set.of(), Set.of(), CutDetails.ALL, List.of());
         }
     }
 
@@ -84,6 +88,15 @@ public record PartitionAssignment(
     /// Returns the end of the archived records. No replica needs to have the records before it.
     public Offset archivedEnd() {
         return archive.map(ArchiveHead::end).orElse(Offset.ZERO);
+    }
+
+    /// Returns the offset from which a log may have records that a cut has dropped (R14). A log that has begun or
+    /// copied a later epoch has obeyed the cut, and one without an epoch has no records.
+    Optional<Offset> missedCut(Optional<LeaderEpoch> latestEpoch) {
+        return latestEpoch.flatMap(latest -> elections.cuts().stream()
+                .filter(cut -> cut.mayBeMissedBy(latest.value()))
+                .map(cut -> new Offset(cut.offset()))
+                .min(Offset::compareTo));
     }
 
     public boolean isLedBy(BrokerId broker) {

@@ -352,10 +352,14 @@ public final class RepairManager {
         if (!isClean || assignment.logConfig().wasCompacted() || assignment.allowsLossAt(services.self())) {
             return Offset.ZERO;
         }
-        return services.watermarks()
+        var committed = services.watermarks()
                 .ofFormerLife(assignment.id(), files.repair().directory())
                 .filter(published.highWatermark()::isBefore)
                 .orElse(published.highWatermark());
+        return assignment
+                .missedCut(files.latestEpoch())
+                .filter(committed::isAfter)
+                .orElse(committed);
     }
 
     private void keepAside(Closed damaged, Offset from) {

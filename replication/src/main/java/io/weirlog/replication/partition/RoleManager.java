@@ -11,6 +11,8 @@ import io.weirlog.replication.core.LeaderEvent;
 import io.weirlog.replication.core.StreamSession;
 import io.weirlog.replication.directory.KeptTails;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -24,6 +26,7 @@ import org.slf4j.LoggerFactory;
 /// ```
 /// log       assignment                  role
 /// opening   any                         none; the newest assignment counts once the log is open
+/// open      with a cut that it missed   none until the log is truncated (R14), then as below
 /// open      this broker leads           none until the epoch is begun durably (R4), then LeaderRole
 /// open      another broker leads        FollowerRole
 /// open      nobody leads                none
@@ -106,6 +109,9 @@ final class RoleManager implements RoleContext {
         roleIsMissing = false;
         // Clamp the watermark: a truncation during which the disk filled up has not published the lower value.
         published.know(within(openLog, published.highWatermark()));
+        if (beginsCut(openLog)) {
+            return;
+        }
         var assignment = host.assignment();
         if (assignment.isLedBy(services.self())) {
             promote(assignment, openLog);
@@ -125,6 +131,36 @@ final class RoleManager implements RoleContext {
         }
     }
 
+    /// Begins to truncate a log that still has records which a cut has dropped, and then takes the role. The log of
+    /// another metadata history stays as it is until a recovery has compared it (M6).
+    private boolean beginsCut(PartitionLog openLog) {
+        var assignment = host.assignment();
+        var end = assignment
+                .missedCut(openLog.latestEpoch())
+                .filter(openLog.logEndOffset()::isAfter)
+                .orElse(null);
+        if (end == null || assignment.elections().foreign().contains(services.self())) {
+            return false;
+        }
+        published.know(Collections.min(List.of(end, published.highWatermark())));
+        if (!published.isFailed()) {
+            published.publish(new PartitionView.Opening());
+        }
+        LogWork.Step cut = () -> {
+            LOG.info("{}: cutting its log from {} to {} (R14)", host.name(), openLog.logEndOffset(), end);
+            services.watermarks().beforeCut(assignment.id(), openLog, end);
+            openLog.cuts().truncateTo(end);
+            services.watermarks().cut(assignment.id(), openLog);
+            return () -> {
+                if (log.isOpen() && !published.isFailed()) {
+                    take(openLog);
+                }
+            };
+        };
+        work.begin(openLog, "cut its log", cut, () -> {});
+        return true;
+    }
+
     /// An unclean election may choose a short log as soon as it is open. If the broker then died with the former
     /// watermark on disk, its next start would keep the only complete replica offline ([ShortLog]).
     private void saveLoweredWatermark(PartitionAssignment assignment, PartitionLog openLog) {
@@ -139,7 +175,7 @@ final class RoleManager implements RoleContext {
     /// Begins to follow, if another broker leads. The view stays as it is.
     void follow(PartitionLog openLog) {
         var assignment = host.assignment();
-        if (assignment.leader().isPresent() && !assignment.isLedBy(services.self())) {
+        if (assignment.leader().isPresent() && !assignment.isLedBy(services.self()) && !beginsCut(openLog)) {
             var follower = new FollowerRole(this, services, published, assignment, openLog, former.lastSession());
             role = follower;
             follower.start();

@@ -285,7 +285,8 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                         partition.cleanSince(),
                         Set.copyOf(partition.review().foreign()),
                         Set.copyOf(partition.review().discarded()),
-                        cutDetails(topic)),
+                        cutDetails(topic),
+                        partition.lineage().cuts()),
                 image.isRecovering() || partition.review().isPending()
                         ? settings.held(topic, image)
                         : topicSettings.logConfig(),

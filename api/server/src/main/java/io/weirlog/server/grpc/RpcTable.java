@@ -131,6 +131,10 @@ public final class RpcTable {
                         "DELETE topic",
                         request -> topics(DELETE, Stream.of(request.getTopic()))),
                 Rpc.changing(
+                        AdminServiceGrpc.getCutRecordsMethod(),
+                        "DELETE topic",
+                        request -> topics(DELETE, Stream.of(request.getTopic()))),
+                Rpc.changing(
                         AdminServiceGrpc.getDeleteRecordsMethod(),
                         "DELETE topic for each",
                         request -> topics(

@@ -6,6 +6,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataClient;
+import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.NewTopic;
@@ -39,6 +40,8 @@ import io.weirlog.v1.CreatePartitionsRequest;
 import io.weirlog.v1.CreatePartitionsResponse;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.CreateTopicResponse;
+import io.weirlog.v1.CutRecordsRequest;
+import io.weirlog.v1.CutRecordsResponse;
 import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.DeleteTopicResponse;
 import io.weirlog.v1.DescribeTopicRequest;
@@ -134,9 +137,21 @@ public final class AdminApi {
                 .async(AdminServiceGrpc.getPlanReassignmentMethod(), reassignments::plan)
                 .unary(AdminServiceGrpc.getDescribeReplicasMethod(), reassignments::describeReplicas)
                 .async(AdminServiceGrpc.getDeleteRecordsMethod(), erasures::deleteRecords)
+                .async(AdminServiceGrpc.getCutRecordsMethod(), this::cutRecords)
                 .async(AdminServiceGrpc.getSkipLostRecordsMethod(), skips::skip)
                 .build();
         return ServerInterceptors.intercept(service, new ArchiveWaitLimit());
+    }
+
+    private CompletableFuture<CutRecordsResponse> cutRecords(CutRecordsRequest request) {
+        var cut = new HistoryRequest.Cut(request.getTopic(), request.getIfMirror(), request.getEndOffsetsList());
+        return requests.propose(
+                new MetadataCommand.AlterHistory(MetadataRequests.id(request.getRequestId()), cut),
+                MetadataReply.Done.class,
+                request.getTopic(),
+                done -> CutRecordsResponse.newBuilder()
+                        .setMetadataIndex(done.index())
+                        .build());
     }
 
     private CompletableFuture<AlterTopicResponse> alterTopic(AlterTopicRequest request) {
