@@ -1,7 +1,6 @@
 package io.weirlog.cli.setup;
 
 import io.weirlog.cli.support.CommandFailed;
-import io.weirlog.server.tls.DevelopmentCa;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,7 +14,7 @@ import java.util.List;
 ///
 /// ```
 /// step                    ca.crt       ca.former   signer of the nodes
-/// --new-authority         new, old     old         old
+/// --new-authority         new, old     old         old        (or --authority-of)
 /// --renew                 new, old     old         new
 /// --drop-old-authority    new                      new
 /// ```
@@ -54,7 +53,28 @@ final class AuthorityChange {
         completePending();
     }
 
-    /// Completes a [#begin] that was interrupted.
+    /// Takes another cluster's authority as the new one, and also trusts the authorities of that cluster's clients.
+    void share(CertificateFolder other) throws IOException, CommandFailed {
+        var key = other.authority("").keyPem();
+        var all = other.read(CertificateFolder.AUTHORITY);
+        var theirs = all.signing()
+                .with(all.without(Authorities.read(new AuthorityChange(other).former)
+                                .certificates())
+                        .certificates());
+        var own = Authorities.read(trusted);
+        if (own.certificates().isEmpty() || own.first().equals(theirs.first())) {
+            folder.output().secret(folder.key(CertificateFolder.AUTHORITY), key);
+        } else {
+            folder.output().secret(pending, key + theirs.signing().pem());
+            completePending();
+        }
+        folder.output()
+                .plain(
+                        trusted,
+                        Authorities.read(trusted).with(theirs.certificates()).pem());
+    }
+
+    /// Completes a [#begin] or a [#share] that was interrupted.
     void completePending() throws IOException, CommandFailed {
         if (!Files.exists(pending)) {
             return;
@@ -63,7 +83,7 @@ final class AuthorityChange {
         var old = Authorities.read(trusted).without(made.certificates());
         addFormer(old.signing().certificates());
         folder.output().plain(trusted, made.with(old.certificates()).pem());
-        var key = Files.readString(pending, StandardCharsets.US_ASCII).replace(DevelopmentCa.pem(made.first()), "");
+        var key = Files.readString(pending, StandardCharsets.US_ASCII).replace(made.pem(), "");
         folder.output().secret(folder.key(CertificateFolder.AUTHORITY), key);
         Files.delete(pending);
     }

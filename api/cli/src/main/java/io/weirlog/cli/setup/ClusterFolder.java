@@ -53,12 +53,14 @@ final class ClusterFolder {
     /// What a run does to the certificates, besides what its plan needs.
     ///
     /// @param renews whether unchanged nodes get new certificates too
+    /// @param partner the folder of the cluster whose authority this one takes
     /// @param installed the nodes from which a lost folder is rebuilt
     record Request(
             DevelopmentCa.Validity validity,
             boolean renews,
             boolean addsAuthority,
             boolean dropsAuthority,
+            Optional<ClusterFolder> partner,
             Optional<InstalledNodes> installed) {}
 
     private ClusterFolder(Path path, FileOutput output) {
@@ -107,6 +109,24 @@ final class ClusterFolder {
         }
     }
 
+    /// Refuses unless the cluster of `plan` can take this folder's authority.
+    void checkPartnerOf(ClusterPlan plan) throws IOException, CommandFailed {
+        var own = plan().orElseThrow(() ->
+                new CommandFailed(path + " holds no cluster: give --authority-of the folder of the other cluster"));
+        if (own.id().equals(plan.id())) {
+            throw new CommandFailed(path + " holds this cluster: give --authority-of the folder of the other one");
+        }
+        for (var one : List.of(own, plan)) {
+            if (!one.demandsOwnMark()) {
+                throw new CommandFailed(
+                        "the nodes of cluster " + one.id() + " would accept those of the other as their"
+                                + " own: first set its tls.node.identity, as docs/guides/setup.md#your-own-authority describes");
+            }
+        }
+        checkCertificates(Optional.of(own), own, true);
+        var _ = certificates.authority("");
+    }
+
     /// Returns an id that begins with the folder's name, so that people can tell their clusters apart.
     String newClusterId() {
         var name =
@@ -129,6 +149,9 @@ final class ClusterFolder {
             }
             FileOutput.giveToOwnerOfDirectory(path.resolve(LOCK));
             authorityChange.completePending();
+            if (request.partner().isPresent() && before.isEmpty()) {
+                authorityChange.share(request.partner().get().certificates);
+            }
             if (request.installed().isPresent()) {
                 adopt(request.installed().get(), plan);
             }
@@ -164,7 +187,8 @@ final class ClusterFolder {
         // A node recognises an outdated bundle by its certificate, so whatever ends a trust comes with new
         // certificates.
         boolean drops = request.dropsAuthority() && before.isPresent() && isDropDue(before.get(), plan);
-        boolean renewsLater = request.addsAuthority() || authorityChange.isUnderWay();
+        boolean adds = request.addsAuthority() || request.partner().isPresent();
+        boolean renewsLater = adds || authorityChange.isUnderWay();
         boolean renews = request.renews() || drops || (!newTokens.isEmpty() && !renewsLater);
         var due = plan.nodes().stream()
                 .filter(node -> renews
@@ -174,7 +198,7 @@ final class ClusterFolder {
                                         .map(old::hostsOf))
                                 .equals(Optional.of(plan.hostsOf(node))))
                 .toList();
-        boolean needsAuthority = !due.isEmpty() || !request.addsAuthority();
+        boolean needsAuthority = !due.isEmpty() || !adds;
         checkCertificates(before, plan, needsAuthority);
         var authority = needsAuthority
                 ? Optional.of(certificates.authority("Weirlog " + plan.id()))
@@ -189,6 +213,8 @@ final class ClusterFolder {
         // A new authority comes last, because no node trusts its certificates before the next run.
         if (request.addsAuthority()) {
             authorityChange.begin(authorityName(plan), plan.nodeNames());
+        } else if (request.partner().isPresent()) {
+            authorityChange.share(request.partner().get().certificates);
         } else if (drops) {
             authorityChange.end();
         }

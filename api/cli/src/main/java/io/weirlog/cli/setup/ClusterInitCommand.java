@@ -106,8 +106,15 @@ public final class ClusterInitCommand extends BaseCommand {
     private boolean newAuthority;
 
     @Option(
+            names = "--authority-of",
+            paramLabel = "DIR",
+            description = "Use the certificate authority of the cluster in this folder, so that clients trust a primary"
+                    + " and its standby with one ca.crt. An existing cluster continues as after --new-authority.")
+    private Optional<Path> partnerPath = Optional.empty();
+
+    @Option(
             names = "--drop-old-authority",
-            description = "Stop trusting the authority that --new-authority or --rebuild has replaced.")
+            description = "Stop trusting the authority that --new-authority, --authority-of or --rebuild has replaced.")
     private boolean dropOldAuthority;
 
     @Option(
@@ -138,6 +145,7 @@ public final class ClusterInitCommand extends BaseCommand {
                 : before.orElseGet(() -> ClusterPlan.empty(folder.newClusterId()));
         var machines = nodes.stream().map(node -> machine(node, start)).toList();
         var plan = changed(start, machines);
+        var partner = partnerOf(plan);
         var review = new PlanReview(start, plan);
         var named = machines.stream().map(ClusterPlan.Machine::name).toList();
         var risks = review.risks(named);
@@ -146,7 +154,9 @@ public final class ClusterInitCommand extends BaseCommand {
             confirmation.require(streams(), "Change " + path + "?", "changed");
         }
         folder.write(
-                before, plan, new ClusterFolder.Request(validity, renew, newAuthority, dropOldAuthority, installed));
+                before,
+                plan,
+                new ClusterFolder.Request(validity, renew, newAuthority, dropOldAuthority, partner, installed));
 
         review.warnings().forEach(streams()::report);
         warnOfCertificates(folder.authorities(), validity, before.isEmpty());
@@ -154,6 +164,15 @@ public final class ClusterInitCommand extends BaseCommand {
         streams().out().println(done + " cluster " + plan.id() + " in " + path);
         explain(folder, plan, written, before.isPresent() ? review.changes() : List.of());
         return ExitCode.OK;
+    }
+
+    private Optional<ClusterFolder> partnerOf(ClusterPlan plan) throws IOException, CommandFailed {
+        if (partnerPath.isEmpty()) {
+            return Optional.empty();
+        }
+        var partner = ClusterFolder.open(partnerPath.get(), _ -> {});
+        partner.checkPartnerOf(plan);
+        return Optional.of(partner);
     }
 
     private void checkOptions(Optional<ClusterPlan> before) throws CommandFailed {
@@ -172,6 +191,10 @@ public final class ClusterInitCommand extends BaseCommand {
         }
         if (newAuthority && dropOldAuthority) {
             throw usageError("--new-authority and --drop-old-authority are separate steps, with --renew between them");
+        }
+        if (partnerPath.isPresent() && (newAuthority || dropOldAuthority)) {
+            throw usageError(
+                    "--authority-of takes the place of --new-authority, and --drop-old-authority is a later step");
         }
         if (controllers.stream().anyMatch(brokers::contains)) {
             throw usageError("--controller and --no-controller name the same node");

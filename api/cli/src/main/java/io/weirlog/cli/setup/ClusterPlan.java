@@ -107,6 +107,11 @@ record ClusterPlan(
         return IdentityPattern.NODE_URI + ":" + id;
     }
 
+    /// Returns whether the nodes refuse those of another cluster with the same authority.
+    boolean demandsOwnMark() {
+        return settings.getOrDefault(SecurityKeys.TLS_NODE_IDENTITY.name(), "").contains(markOf(id));
+    }
+
     /// Returns the URIs in every node's certificate.
     List<String> marks() {
         return List.of(markOf(id), IdentityPattern.NODE_URI);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.weirlog.cli.Console;
 import io.weirlog.server.tls.DevelopmentCa;
 import io.weirlog.tls.TlsFiles;
 import io.weirlog.tls.TlsKeys;
@@ -156,14 +157,36 @@ class AuthorityChangeTest extends SetupBase {
     void clustersThatShareAnAuthorityRefuseEachOthersNodes() throws Exception {
         succeeds(init("n1=a"));
         var other = bundle("n1");
-        var former = Files.move(cluster, root.resolve("other"));
-        Files.createDirectories(cluster);
-        for (var file : List.of("ca.crt", "ca.key")) {
-            Files.copy(former.resolve(file), cluster.resolve(file));
-        }
-        succeeds(init("n1=a"));
-        assertTrue(trusts(cluster.resolve("ca.crt"), other));
+        var east = Files.move(cluster, root.resolve("east"));
+        assertFalse(succeeds(init("n1=a --authority-of " + east)).out().contains("authority is"));
+        assertTrue(trusts(cluster.resolve("ca.crt"), other) && trusts(east.resolve("ca.crt"), bundle("n1")));
         assertFalse(accepts(bundle("n1"), other));
+    }
+
+    @Test
+    void aRunningClusterMovesToTheAuthorityOfAnotherAndFollowsItsChange() throws Exception {
+        var east = root.resolve("east");
+        var initEast = "cluster init --out " + east + " ";
+        succeeds(Console.run((initEast + "e1=a").split(" ")));
+        succeeds(init("n1=a n2=b"));
+        refuses("holds no cluster", () -> init("--authority-of " + root));
+        refuses("holds this cluster", () -> init("--authority-of " + cluster));
+        refuses("is a later step", () -> init("--drop-old-authority --authority-of " + east));
+        refuses("tls.node.identity", () -> init("-c tls.node.identity= --authority-of " + east));
+
+        for (var change : List.of("e1=a", "--new-authority")) {
+            succeeds(Console.run((initEast + change).split(" ")));
+            var former = bundle("n1");
+            step("--authority-of " + east);
+            step("--authority-of " + east);
+            step("--renew");
+            step("--drop-old-authority");
+            assertTrue(trusts(east.resolve("ca.crt"), bundle("n1")));
+            assertFalse(accepts(bundle("n1"), former));
+            assertEquals(
+                    List.of(Authorities.read(east.resolve("ca.crt")).first()),
+                    Authorities.read(cluster.resolve("ca.crt")).certificates());
+        }
     }
 
     /// Such a folder has no key for the mark, and its certificates have only the general one.
