@@ -107,7 +107,7 @@ public final class LogBackfill implements AutoCloseable {
         }
         abortedAtEnd = log.abortedTransactions(new Offset(end), new Offset(end + 1));
         download(new LostMarkers());
-        return OptionalLong.of(sizeBytes + before.sizeBytes() - before.bytesFrom(end));
+        return OptionalLong.of(sizeBytes + before.sizeBytes() - before.bytesFrom(end, log.gaps()));
     }
 
     /// Returns the time from which the [RetentionPolicy] would count the age of a downloaded block.

@@ -1,7 +1,9 @@
 package io.weirlog.log;
 
 import io.weirlog.common.Durability;
+import io.weirlog.common.OffsetGaps;
 import io.weirlog.common.TopicDefaults;
+import io.weirlog.record.RecordBatch;
 import io.weirlog.record.TimestampType;
 import io.weirlog.wire.MirrorMark;
 import java.util.Optional;
@@ -36,6 +38,7 @@ import java.util.OptionalLong;
 /// @param importing `importing`: the log becomes a copy of another one. Batches keep their times, and neither
 ///     retention nor compaction takes anything away
 /// @param mirror why a mirror has closed the importing log. Only a copy takes imports, and is compacted
+/// @param gaps those of the whole topic
 /// @param migrated whether the imported records come from Kafka
 /// @param uploadsImport whether an importing log is tiered already, so that its local retention applies
 /// @param held whether a recovery of the cluster suspends retention and compaction
@@ -69,6 +72,7 @@ public record LogConfig(
         TimestampType timestampType,
         boolean importing,
         Optional<MirrorMark.State> mirror,
+        OffsetGaps gaps,
         boolean migrated,
         boolean uploadsImport,
         boolean held,
@@ -108,7 +112,14 @@ public record LogConfig(
         return mirror.isPresent() && mirror.get() == MirrorMark.State.COPY;
     }
 
-    /// Whether the log takes only the markers of its open transactions.
+    /// Whether this is the gap of a failover, which a promotion imports into the log that it has sealed.
+    public boolean admitsAsGap(RecordBatch batch) {
+        return mirror.equals(Optional.of(MirrorMark.State.PROMOTED))
+                && EmptyBatch.matches(batch)
+                && batch.lastOffsetDelta() == OffsetGaps.UNIT - 1;
+    }
+
+    /// Whether the log takes only the markers of its open transactions, and [a gap][#admitsAsGap].
     public boolean isSealed() {
         return mirror.isPresent() && !isCopy();
     }
@@ -185,6 +196,7 @@ public record LogConfig(
         private TimestampType timestampType = TimestampType.CREATE_TIME;
         private boolean importing;
         private Optional<MirrorMark.State> mirror = Optional.empty();
+        private OffsetGaps gaps = OffsetGaps.NONE;
         private boolean migrated;
         private boolean uploadsImport;
         private boolean held;
@@ -314,6 +326,11 @@ public record LogConfig(
             return this;
         }
 
+        public Builder gaps(OffsetGaps value) {
+            gaps = value;
+            return this;
+        }
+
         public Builder migrated(boolean value) {
             migrated = value;
             return this;
@@ -376,6 +393,7 @@ public record LogConfig(
                     timestampType,
                     importing,
                     mirror,
+                    gaps,
                     migrated,
                     uploadsImport,
                     held,

@@ -3,6 +3,7 @@ package io.weirlog.log;
 import io.weirlog.common.Bisection;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.common.OffsetGaps;
 import java.util.Arrays;
 import java.util.OptionalLong;
 
@@ -218,12 +219,14 @@ final class LogView {
     }
 
     /// See [PartitionLog#bytesFrom].
-    long bytesFrom(long offset) {
+    long bytesFrom(long offset, OffsetGaps gaps) {
         var bytes = 0L;
         for (var i = segments.length - 1; i >= 0 && endOffset(i) > offset; i--) {
             var base = segments[i].baseOffset();
-            var share = offset <= base ? 1 : (double) (endOffset(i) - offset) / (endOffset(i) - base);
-            bytes += (long) Math.ceil(share * endPosition(i));
+            var share = offset <= base
+                    ? 1
+                    : (double) gaps.between(offset, endOffset(i)) / Math.max(1, gaps.between(base, endOffset(i)));
+            bytes += (long) Math.ceil(Math.min(1, share) * endPosition(i));
         }
         return bytes;
     }

@@ -2,6 +2,7 @@ package io.weirlog.log;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.common.OffsetGaps;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.record.MalformedBatchException;
 import java.io.IOException;
@@ -400,7 +401,12 @@ public final class PartitionLog implements AutoCloseable {
 
     /// Estimates the bytes from an offset on, without reading: the records of a segment count as equally large.
     public long bytesFrom(Offset offset) {
-        return state.view().bytesFrom(offset.value());
+        return state.view().bytesFrom(offset.value(), gaps());
+    }
+
+    /// Returns the offsets that failovers have skipped in this partition.
+    public OffsetGaps gaps() {
+        return config().gaps().of(context.identity().id().partition());
     }
 
     /// The heap and the file that the log can give back.

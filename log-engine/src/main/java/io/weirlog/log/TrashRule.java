@@ -1,6 +1,7 @@
 package io.weirlog.log;
 
 import io.weirlog.common.ArchiveHead;
+import io.weirlog.common.OffsetGaps;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -109,7 +110,8 @@ final class TrashRule {
     /// ended within it. They count as expired if the segment's first write and all their timestamps are old.
     private boolean hasExpiredElsewhere(LogView view, LogTrash.Ordinary ordinary, long from, long newStart)
             throws IOException {
-        if (view.bytesFrom(newStart) >= ordinary.retentionBytes().orElse(Long.MAX_VALUE)) {
+        if (view.bytesFrom(newStart, OffsetGaps.NONE)
+                >= ordinary.retentionBytes().orElse(Long.MAX_VALUE)) {
             return true;
         }
         var index = view.segmentIndexOf(from);

@@ -118,8 +118,9 @@ public final class HostedPartitions {
 
     /// The number of readable offsets in the logs that this broker leads, by topic.
     public Map<TopicId, Long> ledOffsets() {
-        return sumOfLed(leading ->
-                Math.max(0, leading.highWatermark().value() - leading.start().value()));
+        return sumOfLed(leading -> leading.log()
+                .gaps()
+                .between(leading.start().value(), leading.highWatermark().value()));
     }
 
     private Map<TopicId, Long> sumOfLed(ToLongFunction<PartitionView.Leading> measure) {

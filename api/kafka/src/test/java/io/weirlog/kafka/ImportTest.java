@@ -1,24 +1,30 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.util.concurrent.Futures;
 import io.weirlog.client.GroupPosition;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.PartitionImport;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.OffsetGaps;
 import io.weirlog.fixture.ImportedBatches;
+import io.weirlog.log.ContiguousBatches;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.ErrorReason;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
@@ -27,7 +33,9 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.junit.jupiter.api.AutoClose;
@@ -128,6 +136,45 @@ class ImportTest {
                     () -> admin.incrementalAlterConfigs(Map.of(topic, List.of(change)))
                             .all()
                             .get());
+        }
+    }
+
+    @Test
+    void theGapOfAFailoverIsNoLagOnAnIdlePartitionAndHidesNoRecord() throws Exception {
+        var admin = cluster.node(1).client().admin();
+        var partition = new TopicPartition("failed-over", 0);
+        long end = 10L + OffsetGaps.UNIT;
+        try (var copy = cluster.node(1).client().importTo(importing(partition.topic()), 0)) {
+            append(copy);
+            copy.append(ContiguousBatches.gap(10, end));
+            copy.flush();
+        }
+        var gaps = OffsetGaps.NONE.with(OffsetGaps.Gap.after(List.of(10L), 0));
+        admin.alterTopic(partition.topic(), Map.of("offset.gaps", gaps.text()), Set.of("importing"));
+
+        try (var consumer = KafkaClients.consumer(cluster.node(2), Map.of("group.id", "idle"));
+                var producer = KafkaClients.producer(cluster.node(2), Map.of())) {
+            consumer.assign(List.of(partition));
+            consumer.commitSync(Map.of(partition, new OffsetAndMetadata(10)));
+            await(() -> committed(partition) == end);
+
+            producer.send(new ProducerRecord<>(partition.topic(), "new")).get();
+            assertEquals(10, committed(partition));
+            consumer.seek(partition, 60);
+            var offsets = new ArrayList<Long>();
+            await(() -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(record -> offsets.add(record.offset()));
+                return !offsets.isEmpty();
+            });
+            assertEquals(List.of(end), offsets);
+        }
+    }
+
+    private static long committed(TopicPartition partition) {
+        try (var admin = Admins.of(cluster.node(3))) {
+            var offsets =
+                    Futures.getUnchecked(admin.listConsumerGroupOffsets("idle").partitionsToOffsetAndMetadata());
+            return Objects.requireNonNull(offsets.get(partition)).offset();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.weirlog.simulation;
 
+import static io.weirlog.simulation.MirrorTrait.FAILOVER;
 import static io.weirlog.simulation.MirrorTrait.HASTY_SWITCH;
 import static io.weirlog.simulation.MirrorTrait.LATE_CALLS;
 import static io.weirlog.simulation.MirrorTrait.MIRRORED_DELETIONS;
@@ -79,6 +80,11 @@ public final class MirrorBugs {
                                 "Y6",
                                 former(MIRROR + "role.FinalCheckpoint", "lack", "getSourceDemotion", "anyDemotion"),
                                 Set.of(HASTY_SWITCH));
+                    case FAILOVER_WITHOUT_GAP ->
+                        new Known(
+                                "Y8",
+                                new Patch.Returns(MIRROR + "role.ForkGaps", "isFailover", false),
+                                Set.of(FAILOVER, SLOW_STREAMS));
                     case COPY_EXPIRES ->
                         new Known(
                                 "Y7",

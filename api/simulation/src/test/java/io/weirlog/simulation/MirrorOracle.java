@@ -26,10 +26,12 @@ final class MirrorOracle implements MirrorSite.Listener {
             MirrorMark.CONFIG,
             TopicConfigs.IMPORTING,
             TopicConfigs.MIN_INSYNC_REPLICAS,
+            TopicConfigs.OFFSET_GAPS,
             TopicConfigs.ONCE_COMPACTED,
             TopicConfigs.REPLICAS_GROW);
 
     final MirrorWorkOracle work;
+    final MirrorForkOracle fork = new MirrorForkOracle();
     /// The topics that a person has asked to delete.
     final Set<TopicId> doomed = new HashSet<>();
     /// Whether a forced promotion has begun, and the former primary is not demoted yet.
@@ -54,11 +56,12 @@ final class MirrorOracle implements MirrorSite.Listener {
             topic.sourceId().ifPresent(source -> sources.put(topic.id, source));
             if (!topic.isOpen()) {
                 closed.add(topic.id);
+                fork.closed(topic);
                 continue;
             }
             if (closed.remove(topic.id) && topic.is(MirrorMark.State.PROMOTED)) {
                 topic.logs.forEach(log -> log.openedStart = isForced ? log.start : Long.MAX_VALUE);
-                forks.put(topic.id, topic.logs.stream().map(log -> log.end).toList());
+                forks.put(topic.id, fork.opened(topic));
             }
             check(isForced || !isOpenElsewhere(topic), "Y6: %s is open in both sites", topic.name);
         }
@@ -98,6 +101,7 @@ final class MirrorOracle implements MirrorSite.Listener {
                     "Y6: %s takes %s while the other site is open",
                     log,
                     entry);
+            source.filter(_ -> !isCopied && log.topic.isOpen()).ifPresent(former -> fork.written(log, entry, former));
         }
         work.committed(log, entry, isCopied);
     }

@@ -20,10 +20,11 @@ public final class EffectiveConfigs {
         this.explicit = new TreeMap<>(explicit);
     }
 
-    /// Every config of [TopicConfigs], and the others that are set, in the order of the names.
+    /// Every config of [TopicConfigs], and the others that are set, in the order of the names. The gaps are left
+    /// out, because tools copy these configs to topics with other offsets.
     public List<Entry> entries() {
         var others = Stream.concat(LenientConfigs.keys().values().stream(), TopicConfigs.TOOL_KEYS.values().stream())
-                .filter(key -> explicit.containsKey(key.name()));
+                .filter(key -> explicit.containsKey(key.name()) && !key.name().equals(TopicConfigs.OFFSET_GAPS));
         return Stream.concat(TopicConfigs.keys().values().stream(), others)
                 .sorted(Comparator.comparing(TopicConfigKey::name))
                 .map(key -> new Entry(key, text(key), explicit.containsKey(key.name())))

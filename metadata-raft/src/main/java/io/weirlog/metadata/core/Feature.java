@@ -136,6 +136,8 @@ public enum Feature {
     FORKS_FOR_ALL(7, "No group or queue skips a record after a cluster recovery or an unclean election."),
     /// The metadata keep the cuts of partitions, and the savepoint of a rehearsal (ADR 180).
     REHEARSALS(7, "A standby can rehearse a failover, and then discards all that the rehearsal wrote."),
+    /// Topics take the config [TopicConfigs#OFFSET_GAPS], and a forced promotion sets it (ADR 182).
+    FAILOVER_GAPS(7, "A failover skips offsets, so that no offset names a record in both sites."),
     /// Every table of the metadata follows the nodes' rooms, cached rejections have no text, and a full trash drops the
     /// topics of its largest user (ADR 171).
     BOUNDED_METADATA(7, "The metadata stay within the smallest heap, and users share the trash fairly.");

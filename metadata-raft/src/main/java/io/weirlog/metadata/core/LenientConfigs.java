@@ -74,9 +74,10 @@ public final class LenientConfigs {
         var key = KEYS.get(name);
         var type = key == null ? WIDER.get(name) : key.type();
         // Of the later configs only the listed ones count: a lenient client must not set the proof of a migration.
-        // A mirror sets its mark together with the source's configs, which may be lenient ones or a hold.
+        // A mirror sets its mark together with the source's configs, which may be lenient ones, gaps or a hold.
         boolean isSettable = TopicConfigs.keys().containsKey(name)
                 || name.equals(TopicConfigs.MIRROR)
+                || name.equals(TopicConfigs.OFFSET_GAPS)
                 || name.equals(TopicConfigs.RETENTION_HOLDS);
         int level = isSettable ? featureLevel : Feature.LENIENT_CONFIGS.since();
         return type == null

@@ -1,6 +1,7 @@
 package io.weirlog.metadata.core;
 
 import io.weirlog.common.Invariant;
+import io.weirlog.common.OffsetGaps;
 import io.weirlog.common.Printable;
 import io.weirlog.wire.MirrorMark;
 import java.util.Arrays;
@@ -170,6 +171,20 @@ public sealed interface TopicConfigType {
         @Override
         public String words() {
             return "at most " + charsMax + " printable ASCII characters";
+        }
+    }
+
+    record Gaps() implements TopicConfigType {
+        @Override
+        public Optional<String> problem(String value) {
+            return OffsetGaps.parse(value).isPresent()
+                    ? Optional.empty()
+                    : Optional.of("must be " + words() + ", not " + quoted(value));
+        }
+
+        @Override
+        public String words() {
+            return "the gaps that weirlog mirror sets, such as 3/1073741924/1073741824";
         }
     }
 

@@ -1,6 +1,7 @@
 package io.weirlog.metadata.core;
 
 import io.weirlog.common.Durability;
+import io.weirlog.common.OffsetGaps;
 import io.weirlog.common.Printable;
 import io.weirlog.common.Quantities;
 import io.weirlog.common.Spelling;
@@ -46,6 +47,7 @@ public final class TopicConfigs {
     public static final String MIN_COMPACTION_LAG_MS = "min.compaction.lag.ms";
     public static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
     public static final String MIRROR = MirrorMark.CONFIG;
+    public static final String OFFSET_GAPS = "offset.gaps";
     public static final String PREALLOCATE = "preallocate";
     public static final String REMOTE_LOG_DELETE_ON_DISABLE = "remote.log.delete.on.disable";
     public static final String REMOTE_STORAGE_ENABLE = "remote.storage.enable";
@@ -265,6 +267,12 @@ public final class TopicConfigs {
                     "Whether weirlog mirror has demoted, copied or promoted the topic.",
                     Feature.MIRRORS.since()),
             new TopicConfigKey(
+                    OFFSET_GAPS,
+                    new TopicConfigType.Gaps(),
+                    "",
+                    "The offsets that failovers have skipped, and that no lag or count includes.",
+                    Feature.FAILOVER_GAPS.since()),
+            new TopicConfigKey(
                     RETENTION_HOLDS,
                     new Flag(),
                     "false",
@@ -315,6 +323,10 @@ public final class TopicConfigs {
 
     public static Optional<MirrorMark> mirrorMark(Map<String, String> explicit) {
         return Optional.ofNullable(explicit.get(MIRROR)).flatMap(MirrorMark::parse);
+    }
+
+    public static OffsetGaps gaps(Map<String, String> explicit) {
+        return OffsetGaps.parse(explicit.getOrDefault(OFFSET_GAPS, "")).orElse(OffsetGaps.NONE);
     }
 
     /// Returns the generation of the topic's delayed records. Those of an earlier one are void.

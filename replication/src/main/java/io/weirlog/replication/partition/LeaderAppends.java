@@ -6,6 +6,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.storage.NoRoomException;
 import io.weirlog.log.storage.SystemLimitException;
+import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendPlan;
@@ -130,7 +131,9 @@ final class LeaderAppends {
             return Optional.of(new AppendRefusal.NotLeader());
         }
         var config = log.config();
-        if (command.imported() && (!config.importing() || config.isSealed())) {
+        if (command.imported()
+                && (!config.importing() || config.isSealed())
+                && !config.admitsAsGap(RecordBatch.of(command.batch().buffer()))) {
             return Optional.of(
                     config.isSealed()
                             ? new AppendRefusal.Sealed(log.logEndOffset())

@@ -275,6 +275,8 @@ public enum Bug {
     MIRROR_GUARD_IGNORED,
     /// Y6: a planned promotion takes any new checkpoint, also one of a source that is still open.
     PROMOTED_BEFORE_DEMOTION,
+    /// Y8: a forced promotion continues at the offsets of the lost records.
+    FAILOVER_WITHOUT_GAP,
     /// Y7: a copy applies its own retention.
     COPY_EXPIRES
 }

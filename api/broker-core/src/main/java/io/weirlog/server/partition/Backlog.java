@@ -17,8 +17,8 @@ import java.util.OptionalLong;
 /// The records between an offset and the high watermark, counted by the headers of their batches.
 ///
 /// Markers, aborted records and offsets without a record do not count. Records of open transactions do.
-/// The work is bounded: beyond the batches that were read, each offset counts as a record. So does each offset that
-/// only the archive has, because monitoring must not download records.
+/// The work is bounded: beyond the batches that were read, each offset outside a failover's gap counts as a record.
+/// So does each one that only the archive has, because monitoring must not download records.
 public final class Backlog {
     private static final int READ_BYTES = 16 * 1024;
     /// The maximum reads to find the first record. The limit is high, because that record decides whether there is lag.
@@ -42,19 +42,21 @@ public final class Backlog {
     static Backlog of(TieredLog log, long from, Offset watermark, boolean counted) throws IOException {
         var first = Math.max(from, log.local().tier().start().value());
         var backlog = new Backlog(log.local(), first);
+        var gaps = log.local().gaps();
         if (first < backlog.position) {
-            backlog.records = backlog.position - first;
+            // Only a read proves that no record is left, so the estimate is never 0.
+            backlog.records = Math.max(1, gaps.between(first, backlog.position));
             backlog.firstMillis = log.archivedTimeNear(new Offset(first));
         }
         var more = true;
         for (int reads = 0; more && backlog.records == 0 && reads < SEARCH_READS_MAX; reads++) {
             more = backlog.readOn(watermark);
         }
-        more &= counted && watermark.value() - backlog.position <= COUNTED_OFFSETS_MAX;
+        more &= counted && gaps.between(backlog.position, watermark.value()) <= COUNTED_OFFSETS_MAX;
         for (int reads = 0; more && reads < COUNT_READS_MAX; reads++) {
             more = backlog.readOn(watermark);
         }
-        backlog.records += Math.max(0, watermark.value() - backlog.position);
+        backlog.records += gaps.between(backlog.position, watermark.value());
         return backlog;
     }
 

@@ -149,6 +149,7 @@ public final class TopicSettings {
                 .timestampType(TimestampType.fromConfig(configs.text(TopicConfigs.MESSAGE_TIMESTAMP_TYPE))
                         .orElseThrow())
                 .mirror(RestoredTopics.closedByMirror(topic))
+                .gaps(TopicConfigs.gaps(topic.configs()))
                 .migrated(topic.configs().containsKey(TopicConfigs.MIGRATION))
                 .uploadsImport(RestoredTopics.isClosed(topic) && !RestoredTopics.defersUploads(topic))
                 .importing(configs.booleanValue(TopicConfigs.IMPORTING));

@@ -232,6 +232,7 @@ final class Feed {
             var start = source.jobCounts().confirmedStart().orElse(offer.from());
             source.store(source.cursor().at(Position.at(start.value())), changes);
         }
+        source.lookahead().learn(offer.gaps());
         dropBefore(source, offer.logStart().value(), changes);
         StartOffsets.follow(source, offer.logStart().value(), changes);
         source.lookahead().accept(demand, offer, recordsTarget());

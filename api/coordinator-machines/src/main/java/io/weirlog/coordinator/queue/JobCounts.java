@@ -147,7 +147,7 @@ final class JobCounts {
             return unreadBefore(target) + source.lookahead().compactedBefore(position(), target);
         }
         return logStart.filter(_ -> start.equals(Optional.of(Start.EARLIEST)))
-                .map(first -> Math.max(0, target - first.value()))
+                .map(first -> source.lookahead().gaps().between(first.value(), target))
                 .orElse(0L);
     }
 

@@ -2,6 +2,7 @@ package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.common.OffsetGaps;
 import io.weirlog.coordinator.queue.message.Demand;
 import io.weirlog.coordinator.queue.message.Offer;
 import io.weirlog.coordinator.queue.message.QueueDescription;
@@ -32,6 +33,7 @@ final class Lookahead {
 
     private long compactedAfter;
 
+    private OffsetGaps gaps = OffsetGaps.NONE;
     private long next;
     private long firstEnd;
     private Optional<LeaderEpoch> lastEpoch = Optional.empty();
@@ -99,7 +101,16 @@ final class Lookahead {
 
     /// The known records from `offset` to the end of the log.
     long recordsAfter(long offset) {
-        return end.isEmpty() ? 0 : Math.max(0, end.get().value() - offset);
+        return end.isEmpty() ? 0 : gaps.between(offset, end.get().value());
+    }
+
+    /// The offsets that failovers have skipped, according to the latest offer.
+    OffsetGaps gaps() {
+        return gaps;
+    }
+
+    void learn(OffsetGaps offered) {
+        gaps = offered;
     }
 
     /// Counts the jobs from the cursor to the log end. Each offset beyond the offered ones counts as one job.
@@ -109,7 +120,7 @@ final class Lookahead {
 
     /// The jobs from the cursor up to `limit`, counted as in [#unread].
     long unreadBefore(long cursor, long limit) {
-        long jobs = Math.max(0, limit - Math.max(cursor, next));
+        long jobs = gaps.between(Math.max(cursor, next), limit);
         for (var run : runs) {
             long from = Math.max(cursor, run.start().value());
             if (from >= limit) {
@@ -125,7 +136,9 @@ final class Lookahead {
     long dropDeleted(long cursor, long logStart) {
         long before = records;
         dropBefore(logStart);
-        return Math.max(0, Math.clamp(next, cursor, logStart) - cursor - (before - records) - takeCompacted(logStart));
+        long offeredEnd = Math.clamp(next, cursor, logStart);
+        return Math.max(0, offeredEnd - cursor - (before - records) - takeCompacted(logStart))
+                + gaps.skipped(offeredEnd, logStart);
     }
 
     /// Returns an upper bound of the offsets from the cursor up to `limit` that the offers report as compacted.

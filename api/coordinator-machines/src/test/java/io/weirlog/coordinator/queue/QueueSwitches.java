@@ -125,7 +125,9 @@ final class QueueSwitches extends Rules {
         if (has(QueueBug.TRUNCATION_IGNORES_EPOCH) && offer instanceof Offer.Truncated truncated) {
             return new Offer.Truncated(truncated.end(), Optional.empty());
         }
-        if (offer instanceof Offer.Records(var logStart, var from, var runs, var next, var epoch, var end, var _)) {
+        if (offer
+                instanceof
+                Offer.Records(var logStart, var from, var runs, var next, var epoch, var end, var _, var _)) {
             if (has(QueueBug.START_MOVES_TOO_FAR) && logStart.value() > 0) {
                 return new Offer.Records(from, from, runs, next, epoch, end);
             }

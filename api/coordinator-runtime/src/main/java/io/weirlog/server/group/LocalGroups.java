@@ -68,6 +68,12 @@ public final class LocalGroups {
         });
     }
 
+    /// See [IdleGaps].
+    public CompletableFuture<Map<TopicPartition, CommittedOffset>> pastIdleGaps(
+            Map<TopicPartition, CommittedOffset> offsets, MetadataImage image) {
+        return new IdleGaps(ends, image).passed(offsets);
+    }
+
     /// Creates the offsets topic, without which no group has a coordinator. Completes empty once clients can look up
     /// coordinators, otherwise with the reason why they cannot yet. Fails like
     /// [io.weirlog.metadata.MetadataClient#propose].

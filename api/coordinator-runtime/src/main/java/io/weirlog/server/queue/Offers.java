@@ -3,6 +3,7 @@ package io.weirlog.server.queue;
 import io.weirlog.common.InvariantViolation;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.common.OffsetGaps;
 import io.weirlog.coordinator.group.Topics;
 import io.weirlog.coordinator.queue.message.Demand;
 import io.weirlog.coordinator.queue.message.Offer;
@@ -10,6 +11,7 @@ import io.weirlog.coordinator.queue.message.Start;
 import io.weirlog.internal.v1.OfferRecordsRequest;
 import io.weirlog.internal.v1.OfferRecordsResponse;
 import io.weirlog.internal.v1.QueueCoordinatorServiceGrpc;
+import io.weirlog.server.partition.PartitionGaps;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
@@ -54,7 +56,7 @@ public final class Offers {
                         request,
                         ANSWER_MILLIS_MAX))
                 .orElseGet(() -> local.offer(request, demand.waitMillis()))
-                .thenApply(Offers::offer)
+                .thenApply(response -> offer(response, PartitionGaps.of(topics.image(), demand.partition())))
                 .exceptionally(failure -> {
                     var problem = Relay.problem(elsewhere.orElse(topics.self()), failure);
                     return new Offer.Failed(
@@ -89,7 +91,7 @@ public final class Offers {
         };
     }
 
-    private static Offer offer(OfferRecordsResponse response) {
+    private static Offer offer(OfferRecordsResponse response, OffsetGaps gaps) {
         var next = new Offset(response.getNextOffset());
         var epoch = response.hasLastEpoch()
                 ? Optional.of(new LeaderEpoch(response.getLastEpoch()))
@@ -114,6 +116,7 @@ public final class Offers {
                 next,
                 epoch,
                 new Offset(response.getHighWatermark()),
-                response.getCompactedAfter());
+                response.getCompactedAfter(),
+                gaps);
     }
 }

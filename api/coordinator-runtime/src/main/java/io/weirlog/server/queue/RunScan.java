@@ -2,6 +2,7 @@ package io.weirlog.server.queue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.OffsetGaps;
 import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.internal.v1.OfferRecordsRequest;
 import io.weirlog.internal.v1.OfferedRun;
@@ -93,7 +94,7 @@ final class RunScan {
         }
         if (slice.isEmpty()) {
             // Compaction may have left no batch up to the end of the log.
-            compacted += Math.max(0, slice.nextOffset().value() - next);
+            compacted += lacking(next, slice.nextOffset().value());
             next = Math.max(next, slice.nextOffset().value());
         }
     }
@@ -121,7 +122,7 @@ final class RunScan {
             long start = Math.max(next, base);
             int count = (int) (header.nextOffset() - start);
             runs.add(newRun(header, start)
-                    .setCompactedBefore(compacted + start - next)
+                    .setCompactedBefore(compacted + lacking(next, start))
                     .setCount(count)
                     .setSizeBytes((int) ((long) size * count / header.recordCount()))
                     .build());
@@ -132,6 +133,11 @@ final class RunScan {
             unpackInTurn(header, at, size);
         }
         return size;
+    }
+
+    /// Counts offsets without a record as compacted jobs, unless they are so many that a failover has skipped them.
+    private static long lacking(long from, long to) {
+        return OffsetGaps.mayInclude(to - from) ? 0 : Math.max(0, to - from);
     }
 
     private boolean hasJobs(RecordBatch batch) {
@@ -158,7 +164,7 @@ final class RunScan {
         var found = new BatchRuns(request, start -> newRun(batch, start));
         long end = batch.nextOffset();
         long seen = Math.max(next, batch.baseOffset());
-        long lacking = compacted + seen - next;
+        long lacking = compacted + lacking(next, seen);
         if (hasJobs(batch)) {
             try (var unpacked = UnpackedBatch.open(batch, unpackedBytesMax)) {
                 var reader = unpacked.records();
@@ -168,7 +174,7 @@ final class RunScan {
                         end = reader.offset();
                         break;
                     }
-                    lacking += Math.max(0, reader.offset() - seen);
+                    lacking += lacking(seen, reader.offset());
                     seen = Math.max(seen, reader.offset() + 1);
                     if (reader.offset() >= next && isJob(reader)) {
                         found.add(reader, lacking);
@@ -179,7 +185,7 @@ final class RunScan {
         }
         runs.addAll(found.finish());
         records += found.weight();
-        compacted = lacking + (batch.isControl() || aborted.has(batch) ? 0 : end - seen);
+        compacted = lacking + (batch.isControl() || aborted.has(batch) ? 0 : lacking(seen, end));
         endsWithinBatch = end < batch.nextOffset();
         next = end;
     }

@@ -68,7 +68,7 @@ public final class KafkaTopicConfigs {
                 throw Errors.INVALID_CONFIG.exception(name + ": the value is missing");
             }
             // This port neither shows nor deletes the mark, which can seal a topic and void its delayed jobs.
-            if (name.equals(TopicConfigs.MIRROR)) {
+            if (name.equals(TopicConfigs.MIRROR) || name.equals(TopicConfigs.OFFSET_GAPS)) {
                 throw Errors.INVALID_CONFIG.exception(name + ": only weirlog mirror sets this config");
             }
             configs.put(name, find(name).map(key -> plain(key, text)).orElse(text));
@@ -126,8 +126,11 @@ public final class KafkaTopicConfigs {
                         : DescribeConfigsResponse.ConfigType.LONG;
             case TopicConfigType.Fraction _ -> DescribeConfigsResponse.ConfigType.DOUBLE;
             case TopicConfigType.Flag() -> DescribeConfigsResponse.ConfigType.BOOLEAN;
-            case TopicConfigType.OneOf _, TopicConfigType.Name _, TopicConfigType.Text _, TopicConfigType.Mark _ ->
-                DescribeConfigsResponse.ConfigType.STRING;
+            case TopicConfigType.OneOf _,
+                    TopicConfigType.Name _,
+                    TopicConfigType.Text _,
+                    TopicConfigType.Mark _,
+                    TopicConfigType.Gaps _ -> DescribeConfigsResponse.ConfigType.STRING;
             case TopicConfigType.SomeOf _, TopicConfigType.Replicas _ -> DescribeConfigsResponse.ConfigType.LIST;
         };
     }

@@ -172,10 +172,11 @@ public final class OffsetFetchHandler extends GroupHandler<OffsetFetchRequestDat
                 new GroupRequest.FetchOffsets(new GroupId(wanted.groupId()), by, named, stable && !isAboutNothing);
         return groups.ask(request)
                 .thenApply(reply -> ((GroupReply.Offsets) reply).offsets())
-                // Consumers name their partitions. Monitors ask for all, and must not wait for leaders.
+                // Consumers name their partitions. Monitors ask for all, and wait for leaders only before a gap.
                 .thenCompose(offsets -> known.isEmpty()
                         ? CompletableFuture.<Map<TopicPartition, CommittedOffset>>completedFuture(offsets)
                         : broker.entries().groups().withLogStarts(offsets, topics.image()))
+                .thenCompose(offsets -> broker.entries().groups().pastIdleGaps(offsets, topics.image()))
                 .handle((offsets, failure) -> failure == null
                         ? new OffsetFetchResponseGroup()
                                 .setGroupId(wanted.groupId())

@@ -8,6 +8,7 @@ import io.weirlog.kafka.auth.RequestAuthorizer;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.listener.ServedBroker;
+import io.weirlog.server.partition.PartitionGaps;
 import io.weirlog.v1.QueuePartition;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -114,7 +115,9 @@ public final class DescribeShareGroupOffsetsHandler
                 entry.setStartOffset(state.getStartOffset())
                         .setLeaderEpoch(partition.get().leaderEpoch().value());
                 if (!state.hasProblem()) {
-                    entry.setLag(Math.max(0, state.getEndOffset() - state.getNextOffset()) + state.getOpenJobs());
+                    entry.setLag(PartitionGaps.of(topics.image(), name, number)
+                                    .between(state.getNextOffset(), state.getEndOffset())
+                            + state.getOpenJobs());
                 }
             }
             result.partitions().add(entry);

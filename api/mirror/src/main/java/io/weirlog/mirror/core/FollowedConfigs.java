@@ -53,6 +53,9 @@ record FollowedConfigs(Map<String, String> given, boolean hasArchive, int featur
         if (!Feature.QUEUE_HOLDS.isIn(featureLevel)) {
             configs.remove(TopicConfigs.RETENTION_HOLDS);
         }
+        if (!Feature.FAILOVER_GAPS.isIn(featureLevel)) {
+            configs.remove(TopicConfigs.OFFSET_GAPS);
+        }
         configs.putAll(given);
         return configs;
     }

@@ -60,7 +60,11 @@ final class FollowedPartition {
 
     /// Returns how many of the offsets no lane has reported before.
     long missed(LaneEvent.Missed gap) {
-        long fresh = Math.max(0, gap.end() - Math.max(gap.from(), countedEnd));
+        long fresh = gap.lane()
+                .source()
+                .gaps()
+                .of(gap.lane().partition())
+                .between(Math.max(gap.from(), countedEnd), gap.end());
         countedEnd = Math.max(countedEnd, gap.end());
         return fresh;
     }

@@ -62,6 +62,7 @@ final class FollowedTopic {
         copy = rules.target().topic(name);
         progress.surveyed(rules);
         identify(copy.map(TopicView::id).orElse(ByteString.EMPTY), now, effects);
+        progress.lagOffsets(copy.isPresent()).ifPresent(entry::setLagOffsets);
         verdict = change.withoutRepetition(
                 entry.getDiverged() ? new Verdict.Stop(entry.getReason()) : rules.decide(name));
         change.plan(prepare(rules));

@@ -27,7 +27,8 @@ public record MirrorOptions(
     public static List<String> problems(Map<String, String> configs) {
         var others = new TreeMap<>(configs);
         var problems = new ArrayList<String>();
-        for (var key : List.of(TopicConfigs.IMPORTING, TopicConfigs.MIGRATION, MirrorMark.CONFIG)) {
+        for (var key :
+                List.of(TopicConfigs.IMPORTING, TopicConfigs.MIGRATION, TopicConfigs.OFFSET_GAPS, MirrorMark.CONFIG)) {
             if (others.remove(key) != null) {
                 problems.add(key + ": a mirror sets this config itself");
             }

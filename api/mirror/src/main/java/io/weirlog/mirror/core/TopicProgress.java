@@ -1,5 +1,6 @@
 package io.weirlog.mirror.core;
 
+import io.weirlog.common.OffsetGaps;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.TopicView;
@@ -16,10 +17,13 @@ import java.util.stream.IntStream;
 
 /// Measures one topic's copy against the source's offsets, for checkpoints and metrics.
 final class TopicProgress {
+    private static final long LAG_STEP = OffsetGaps.UNIT / 4;
+
     private final String name;
     private final TopicLanes lanes;
     private Optional<Extent> originalExtent = Optional.empty();
     private Optional<Extent> copyExtent = Optional.empty();
+    private OffsetGaps gaps = OffsetGaps.NONE;
 
     /// The time of the last checkpoint that has included the topic.
     private long checkpointMillis;
@@ -42,6 +46,20 @@ final class TopicProgress {
     void surveyed(TopicRules rules) {
         originalExtent = rules.source().extent(name);
         copyExtent = rules.target().extent(name);
+        gaps = rules.source().topic(name).map(TopicView::gaps).orElse(OffsetGaps.NONE);
+    }
+
+    /// Returns how far the source is ahead, with its gaps. The number is coarse, so that the entry seldom changes.
+    Optional<Long> lagOffsets(boolean hasCopy) {
+        var own = copyExtent.map(Extent::ends).orElse(List.of());
+        return originalExtent
+                .filter(_ -> !hasCopy || copyExtent.isPresent())
+                .map(original -> IntStream.range(0, original.ends().size())
+                                .mapToLong(number ->
+                                        original.ends().get(number) - (number < own.size() ? own.get(number) : 0))
+                                .reduce(0, Math::max)
+                        / LAG_STEP
+                        * LAG_STEP);
     }
 
     /// @param recoveryMillis 0 for a copy that no checkpoint has included
@@ -121,8 +139,8 @@ final class TopicProgress {
             long end = extent.ends().get(number);
             long copied =
                     number < lanes.count() ? lanes.partition(number).checked.getCheckedOffset() : 0;
-            total += Math.max(0, end - start);
-            lag += Math.max(0, end - Math.max(start, copied));
+            total += gaps.of(number).between(start, end);
+            lag += gaps.of(number).between(Math.max(start, copied), end);
         }
         return new Progress.Offsets(total, lag, missed);
     }

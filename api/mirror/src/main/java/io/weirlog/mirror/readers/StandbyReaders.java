@@ -200,7 +200,13 @@ public final class StandbyReaders {
                 for (int number = 0; names.contains(topic.name()) && topic.hasPartition(number); number++) {
                     long offset = topic.clamp(
                             number, offsets.getOrDefault(new Place(topic.view().id(), number), 0L));
-                    jobs.merge(name, topic.extent().ends().get(number) - offset, Long::sum);
+                    jobs.merge(
+                            name,
+                            topic.view()
+                                    .gaps()
+                                    .of(number)
+                                    .between(offset, topic.extent().ends().get(number)),
+                            Long::sum);
                 }
             }
         });

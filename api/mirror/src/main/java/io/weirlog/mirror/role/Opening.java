@@ -31,7 +31,7 @@ import java.util.function.Predicate;
 /// Opens a cluster whose role is PROMOTING. Not thread-safe.
 ///
 /// ```
-/// copy or demoted ──mark──► promoted, sealed ──barrier, fork, readers──► prepared ──open──► takes records
+/// copy or demoted ──mark──► promoted, sealed ──barrier, fork, readers──► prepared ──gap, open──► takes records
 /// ```
 ///
 /// The role records that a topic is prepared before the topic is opened. A repetition leaves the fork and the readers
@@ -44,6 +44,7 @@ final class Opening {
     private final Standby standby;
     private final StandbyReaders readers;
     private final Barrier barrier;
+    private final ForkGaps gaps;
     private final Leftovers leftovers;
     private final List<String> failures = new ArrayList<>();
 
@@ -52,6 +53,7 @@ final class Opening {
         this.standby = new Standby(change.log.state());
         this.readers = new StandbyReaders(change.site, change.log);
         this.barrier = new Barrier(change);
+        this.gaps = new ForkGaps(change);
         this.leftovers = new Leftovers(change, standby, readers, remedies);
     }
 
@@ -116,7 +118,9 @@ final class Opening {
         if (isHurried) {
             openSubjects();
         }
-        left.putAll(Marks.changeAll(change, topic -> isSealed(topic) && isPrepared(topic), Marks::opening));
+        Predicate<TopicView> isDue = topic -> isSealed(topic) && isPrepared(topic) && !left.containsKey(topic.name());
+        change.step(() -> left.putAll(gaps.write(topics(isDue))));
+        left.putAll(Marks.changeAll(change, isDue, gaps::opening));
         change.step(() -> {
             var topics = change.catalog.topics().values();
             var closed = topics.stream()
@@ -149,6 +153,7 @@ final class Opening {
                 forks.removeAll(Kind.FORK, change.log.state());
             }
             ready.forEach(topic -> fork(topic).ifPresent(fork -> forks.put(Kind.FORK, topic.name(), fork)));
+            gaps.plan(ready, barrier.passed(), forks);
             if (!ready.isEmpty() || !change.role().getPrepared()) {
                 var report = readers.setUp(ready, barrier.passed(), Set.copyOf(names));
                 leftovers.add(report);

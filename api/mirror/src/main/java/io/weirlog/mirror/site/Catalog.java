@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import com.google.common.collect.Lists;
+import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.Positions;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.request.ProblemException;
@@ -107,6 +108,10 @@ public final class Catalog {
             if (config.getOverridden()) {
                 overridden.add(key);
             }
+        }
+        configs.put(TopicConfigs.OFFSET_GAPS, topic.getOffsetGaps());
+        if (!topic.getOffsetGaps().isEmpty()) {
+            overridden.add(TopicConfigs.OFFSET_GAPS);
         }
         var leaders = topic.getPartitionsList().stream()
                 .map(one -> one.getLeader().toBuilder()

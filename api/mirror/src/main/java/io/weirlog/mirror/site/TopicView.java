@@ -1,6 +1,7 @@
 package io.weirlog.mirror.site;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.common.OffsetGaps;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.v1.Leader;
@@ -43,6 +44,10 @@ public record TopicView(
 
     public int generation() {
         return mark().map(MirrorMark::generation).orElse(0);
+    }
+
+    public OffsetGaps gaps() {
+        return TopicConfigs.gaps(configs);
     }
 
     public boolean isClosed() {

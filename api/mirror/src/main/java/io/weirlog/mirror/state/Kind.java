@@ -34,6 +34,9 @@ public record Kind<T>(
     /// The ends of each topic at its last promotion. A demotion keeps them.
     public static final Kind<MirrorEnds> FORK = new Kind<>("fork", MirrorEntry::getEnds, MirrorEntry.Builder::setEnds);
 
+    /// The ends of each topic before the gap of its last promotion, if that has left one.
+    public static final Kind<MirrorEnds> GAP = new Kind<>("gap", MirrorEntry::getEnds, MirrorEntry.Builder::setEnds);
+
     /// The source's queues, with the ids of this cluster's topics.
     public static final Kind<CheckpointReader> QUEUE =
             new Kind<>("queue", MirrorEntry::getQueue, MirrorEntry.Builder::setQueue);

@@ -376,7 +376,8 @@ public final class ArchiveUploader {
             var end = image.archiveHead(id)
                     .map(head -> ArchiveLag.coveredEnd(view.log(), head))
                     .orElseGet(view.log()::logStartOffset);
-            long records = Math.max(0, view.highWatermark().value() - end.value());
+            long records =
+                    view.log().gaps().between(end.value(), view.highWatermark().value());
             return new ArchiveLag(
                     id,
                     records,

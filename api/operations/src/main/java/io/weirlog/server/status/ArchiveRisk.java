@@ -128,7 +128,9 @@ public final class ArchiveRisk {
             if (views.apply(id).orElse(null) instanceof PartitionView.Leading view) {
                 long safeEnd = Math.max(view.start().value(), checkpointedEnd(id, view.log()));
                 partitions++;
-                records += Math.max(0, view.log().logEndOffset().value() - safeEnd);
+                records += view.log()
+                        .gaps()
+                        .between(safeEnd, view.log().logEndOffset().value());
             }
         }
         return new Count(partitions, records);

@@ -89,12 +89,14 @@ public record ExpiringRecords(
                     .orElse(end);
         }
         expired = Math.clamp(expired, start, end);
+        var gaps = log.gaps();
         return CountExpiringResponse.newBuilder()
                 .setPartitions(1)
-                .setTotalRecords(end - start)
-                .setExpiredRecords(expired - start)
-                .setOverdueRecords(Math.clamp(overdue, expired, end) - expired)
-                .setArchivedRecords(Math.clamp(log.logStartOffset().value(), expired, end) - expired)
+                .setTotalRecords(gaps.between(start, end))
+                .setExpiredRecords(gaps.between(start, expired))
+                .setOverdueRecords(gaps.between(expired, Math.min(overdue, end)))
+                .setArchivedRecords(
+                        gaps.between(expired, Math.min(log.logStartOffset().value(), end)))
                 .build();
     }
 

@@ -2,6 +2,7 @@ package io.weirlog.coordinator.queue.message;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.common.OffsetGaps;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,6 +16,7 @@ public sealed interface Offer {
     /// @param lastEpoch the leader epoch of the offset before `next`; empty if the log no longer knows it
     /// @param end the high watermark
     /// @param compactedAfter the offsets after the last run that the log lacks
+    /// @param gaps those of the partition
     record Records(
             Offset logStart,
             Offset from,
@@ -22,10 +24,22 @@ public sealed interface Offer {
             Offset next,
             Optional<LeaderEpoch> lastEpoch,
             Offset end,
-            long compactedAfter)
+            long compactedAfter,
+            OffsetGaps gaps)
             implements Offer {
         public Records {
             runs = List.copyOf(runs);
+        }
+
+        public Records(
+                Offset logStart,
+                Offset from,
+                List<Run> runs,
+                Offset next,
+                Optional<LeaderEpoch> lastEpoch,
+                Offset end,
+                long compactedAfter) {
+            this(logStart, from, runs, next, lastEpoch, end, compactedAfter, OffsetGaps.NONE);
         }
 
         public Records(

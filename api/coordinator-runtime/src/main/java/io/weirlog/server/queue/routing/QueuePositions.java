@@ -12,6 +12,7 @@ import io.weirlog.server.Positions;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.group.LogEnds;
+import io.weirlog.server.partition.PartitionGaps;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.QueueRetention;
@@ -212,11 +213,13 @@ public final class QueuePositions {
             var figures = response.getSummaryBuilder().getFiguresBuilder();
             for (int i = 0; i < listed.size(); i++) {
                 var partition = response.getPartitionsBuilder(i);
-                long more = listed.get(i).getOffset() - partition.getEndOffset();
+                long end = listed.get(i).getOffset();
                 if (listed.get(i).hasProblem()) {
                     partition.setProblem(listed.get(i).getProblem());
-                } else if (more > 0) {
-                    partition.setEndOffset(listed.get(i).getOffset());
+                } else if (end > partition.getEndOffset()) {
+                    long more = PartitionGaps.of(topics.image(), partition.getTopic(), partition.getPartition())
+                            .between(partition.getEndOffset(), end);
+                    partition.setEndOffset(end);
                     if (partition.hasStartOffset() && !partition.getOfDeadTopic()) {
                         addUnread(partition.getFiguresBuilder(), more);
                         addUnread(figures, more);

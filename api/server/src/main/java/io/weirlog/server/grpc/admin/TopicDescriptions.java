@@ -36,7 +36,8 @@ final class TopicDescriptions {
         var description = Topic.newBuilder()
                 .setName(topic.name())
                 .setTopicId(Uuids.bytes(topic.id()))
-                .setPartitionCount(topic.partitions().size());
+                .setPartitionCount(topic.partitions().size())
+                .setOffsetGaps(TopicConfigs.gaps(topic.configs()).text());
         topic.partitions().stream()
                 .skip(skip)
                 .limit(max)

@@ -178,8 +178,8 @@ final class BatchSender {
         return new BatchDecoder.Room(credits.recordsMax(), batchBytesMax(), true);
     }
 
-    private static int offsets(Cursor cursor, long next) {
-        return (int) Math.min(next - cursor.position, Integer.MAX_VALUE);
+    private int offsets(Cursor cursor, long next) {
+        return (int) Math.min(next - cursor.position - reader.skipped(cursor, next), Integer.MAX_VALUE);
     }
 
     private boolean mustRemove(AbortedBatches aborted) {
@@ -193,13 +193,14 @@ final class BatchSender {
                 : batch.addAllAbortedTransactions(aborted.transactions());
     }
 
-    private static Batch.Builder batch(Cursor cursor, long next, int count, long highWatermark) {
+    private Batch.Builder batch(Cursor cursor, long next, int count, long highWatermark) {
         cursor.highWatermark = highWatermark;
         return Batch.newBuilder()
                 .setAssignment(cursor.assignment)
                 .setBaseOffset(cursor.position)
                 .setNextOffset(next)
                 .setHighWatermark(highWatermark)
+                .setGapOffsets(reader.skipped(cursor, highWatermark))
                 .setRecordCount(count)
                 .setSeekId(cursor.seekId);
     }

@@ -1,6 +1,7 @@
 package io.weirlog.server.grpc.consume;
 
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.OffsetGaps;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogSlice;
 import io.weirlog.log.OffsetRange;
@@ -15,6 +16,7 @@ import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.AbortedBatches;
 import io.weirlog.server.partition.Backlog;
 import io.weirlog.server.partition.IsolationLevel;
+import io.weirlog.server.partition.PartitionGaps;
 import io.weirlog.server.partition.PartitionRead;
 import io.weirlog.server.partition.PartitionReadResult;
 import io.weirlog.server.partition.PartitionReads;
@@ -162,7 +164,14 @@ public final class PartitionReader {
     long lag(Cursor cursor) {
         var known =
                 Math.max(cursor.highWatermark, reads.highWatermark(cursor.id).orElse(0));
-        return cursor.unresolvedStart == null ? Math.max(0, known - cursor.position) : 0;
+        return cursor.unresolvedStart == null ? Math.max(0, known - cursor.position) - skipped(cursor, known) : 0;
+    }
+
+    /// Returns the offsets from the cursor up to `end` that failovers have skipped. A short range needs no lookup.
+    long skipped(Cursor cursor, long end) {
+        return OffsetGaps.mayInclude(end - cursor.position)
+                ? PartitionGaps.of(topics.image(), cursor.id).skipped(cursor.position, end)
+                : 0;
     }
 
     /// Looks up the time of each cursor's next record: at once if the page cache has them all, else on another thread.

@@ -1,0 +1,132 @@
+package io.weirlog.simulation.mirror;
+
+import static io.weirlog.fixture.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.common.OffsetGaps;
+import io.weirlog.server.fixture.NodeCalls;
+import io.weirlog.server.fixture.SomeRequests;
+import io.weirlog.server.fixture.TestQueue;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
+import io.weirlog.v1.DescribeGroupRequest;
+import io.weirlog.v1.JobOutcome;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// The offsets that a failover skips.
+@Tag("slow")
+@VirtualTime
+@SuppressWarnings("NullAway.Init")
+class FailoverGapTest {
+    private TwoSites sites;
+    private VirtualNode a;
+    private VirtualNode b;
+
+    @BeforeEach
+    void start() {
+        sites = new TwoSites();
+        a = sites.a.node(1);
+        b = sites.b.node(1);
+        a.create("orders", 1);
+        a.append("orders", 0, values(10));
+    }
+
+    @AfterEach
+    void stop() {
+        sites.close();
+    }
+
+    @Test
+    void anOffsetThatWasStoredInTheLostSiteSkipsNoNewRecord() throws Exception {
+        copy();
+        a.append("orders", 0, values(50));
+
+        sites.promote(sites.b, true);
+        b.append("orders", 0, values(80));
+
+        assertEquals(List.of(values(80)), NodeCalls.values(b.fetch("orders", 0, 60)));
+        assertEquals(
+                10L + OffsetGaps.UNIT + 80,
+                b.describe("orders").getPartitions(0).getHighWatermark());
+        assertTrue(
+                sites.notes.contains("topic 'orders' lacks the source's records from these offsets on: 0:10"),
+                sites.notes::toString);
+    }
+
+    @Test
+    void noLagAndNoCountOfJobsIncludesTheGapInEitherSite() throws Exception {
+        a.groups().commitOffsets(SomeRequests.commitRequest("billing", "orders", 4));
+        new TestQueue(a.channel, "orders").create(TestQueue.settings());
+        copy();
+
+        sites.promote(sites.b, true);
+        assertWaiting(b, 0);
+        // So many that the group's lag is estimated.
+        b.append("orders", 0, values(2_000));
+        assertWaiting(b, 2_000);
+
+        sites.demote(sites.a);
+        var back = sites.run(sites.b, sites.a);
+        sites.awaitCheckpoint(back);
+        assertEquals(2_010, back.progress().offsets().total());
+        sites.demote(sites.b);
+        sites.promote(sites.a, false);
+        assertWaiting(a, 2_000);
+
+        var queue = new TestQueue(a.channel, "orders");
+        for (int done = 0; done < 2_010; ) {
+            var jobs = queue.take(500);
+            queue.settle(JobOutcome.JOB_OUTCOME_DONE, jobs);
+            done += jobs.size();
+        }
+        var figures = queue.figures();
+        assertEquals(
+                List.of(0L, 0L, 2_010L, 2_010L),
+                List.of(figures.getReady(), figures.getGone(), figures.getDone(), figures.getPut()));
+    }
+
+    private static void assertWaiting(VirtualNode node, long added) {
+        var group = node.groups()
+                .describeGroup(
+                        DescribeGroupRequest.newBuilder().setGroupId("billing").build());
+        assertEquals(6 + added, group.getLag().getRecords());
+        var queue = new TestQueue(node.channel, "orders");
+        await(() -> queue.figures().getReady() > 0);
+        assertEquals(10 + added, queue.figures().getReady());
+    }
+
+    @Test
+    void aFailoverBackSkipsTheOffsetsAfterAGapThatWasNotCopied() throws Exception {
+        a.append("orders", 0, "copied");
+        copy();
+        a.append("orders", 0, values(5));
+        sites.promote(sites.b, true);
+        b.append("orders", 0, values(20));
+        sites.demote(sites.a);
+        try (var _ = sites.run(sites.b, sites.a)) {
+            await(() -> sites.status(sites.a).topics().stream()
+                    .anyMatch(topic -> topic.state().equals("stopped")));
+        }
+
+        sites.promote(sites.a, true);
+
+        long end = a.describe("orders").getPartitions(0).getHighWatermark();
+        assertEquals(16 + 2L * OffsetGaps.UNIT, end);
+    }
+
+    private void copy() throws Exception {
+        try (var mirror = sites.follow()) {
+            sites.awaitCheckpoint(mirror);
+        }
+    }
+
+    private static String[] values(int count) {
+        return IntStream.range(0, count).mapToObj(String::valueOf).toArray(String[]::new);
+    }
+}
