@@ -93,6 +93,11 @@ public final class KeptPositions<R extends Comparable<R>, V> {
         return bytes + footprint.applyAsLong(reader, position) <= budget.bytesMax() / BUDGET_DIVISOR;
     }
 
+    /// Returns whether the position would leave half of the room free, so that it may have details that others lack.
+    public boolean fitsEasily(R reader, V position) {
+        return bytes + footprint.applyAsLong(reader, position) <= budget.bytesMax() / BUDGET_DIVISOR / 2;
+    }
+
     /// Returns whether a position in a deleted topic may be kept. The topics that were deleted before it make room, the
     /// oldest first.
     ///

@@ -4,12 +4,14 @@ import static io.weirlog.simulation.ClusterOracle.check;
 import static io.weirlog.simulation.SimQueues.NAME;
 import static io.weirlog.simulation.SimQueues.OUTCOMES;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
 import io.weirlog.server.backup.CheckpointPort;
 import io.weirlog.simulation.JobHistory.Place;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterQueueRequest;
+import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.ControlQueueRequest;
 import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.JobOutcome;
@@ -19,7 +21,6 @@ import io.weirlog.v1.PutRequest;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.RestoreRequest;
 import io.weirlog.v1.TakeRequest;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -55,12 +56,30 @@ final class QueueSequel {
         var delayed = owedDelayed();
         startWorker();
         site.disturb();
+        drain("finish its dying jobs and its redrive", () -> true);
         kick();
-        drain("deliver " + owed, () -> delivered.keySet().containsAll(owed));
+        drain("deliver " + owed, () -> owed.entrySet().stream().allMatch(this::isDelivered));
         drain("deliver the delayed " + delayed, () -> delivered.values().containsAll(delayed));
         delayed.forEach(this::checkDeliveredOnce);
-        owed.forEach(place -> site.cluster.world.count("queue: delivered from the restored " + place.topic()));
+        owed.keySet().forEach(place -> site.cluster.world.count("queue: delivered from the restored " + place.topic()));
         restoreTopic(scene.random().nextInt(3) > 0 ? NAME : OUTCOMES);
+    }
+
+    /// A job that was dying, and a letter that was being redriven, arrive as a copy after the restored records.
+    private boolean isDelivered(Map.Entry<Place, String> owed) {
+        return delivered.containsKey(owed.getKey())
+                || delivered.entrySet().stream()
+                        .filter(one -> one.getValue().equals(owed.getValue()))
+                        .map(Map.Entry::getKey)
+                        .anyMatch(copy -> copy.isLetter() != owed.getKey().isLetter() && isNew(copy));
+    }
+
+    private boolean isNew(Place place) {
+        return site.topic(place.topic())
+                .archive()
+                .origin()
+                .map(origin -> place.offset() >= origin.end(place.partition()).value())
+                .orElse(true);
     }
 
     /// Creates the queue if the checkpoint is older.
@@ -78,33 +97,33 @@ final class QueueSequel {
     }
 
     /// Returns the restored records that were unfinished at the disaster, or whose result or letter it has taken.
-    private List<Place> owed(boolean isQueueRestored) {
+    private Map<Place, String> owed(boolean isQueueRestored) {
         var oracle = lost.oracle;
         var jobs = site.repeat("serve the jobs", () -> calls.read(NAME));
         var outcomes = site.repeat("serve the letters", () -> calls.read(OUTCOMES));
         var ended = outcomes.values().stream().map(oracle::history).toList();
-        var owed = new ArrayList<Place>();
+        var owed = new TreeMap<Place, ConsumedRecord>();
         jobs.forEach((place, record) -> {
             var life = oracle.history(record).at(place);
             var isEndLost = !ended.contains(life.job)
                     && !life.reported.contains(JobOutcome.JOB_OUTCOME_DONE)
                     && !scene.first().plan.has(Fault.CLOCK_STEP);
             if (!oracle.operator.mayBeGone(life) && (life.unfinishedMillis > scene.millis() || isEndLost)) {
-                owed.add(place);
+                owed.put(place, record);
             }
         });
         if (isQueueRestored) {
             outcomes.entrySet().stream()
                     .filter(each -> each.getValue().getHeadersCount() > 0)
                     .skip(oracle.operator.kickedMax)
-                    .forEach(unkicked -> owed.add(unkicked.getKey()));
+                    .forEach(unkicked -> owed.put(unkicked.getKey(), unkicked.getValue()));
             outcomes.forEach((place, record) -> {
                 if (oracle.history(record).at(place).unfinishedMillis > scene.millis()) {
-                    owed.add(place);
+                    owed.put(place, record);
                 }
             });
         }
-        return owed;
+        return Maps.transformValues(owed, record -> record.getValue().toStringUtf8());
     }
 
     /// A10: returns the jobs that still waited after a complete scan, and whose delivery the checkpoint's uploads lack.
@@ -130,6 +149,9 @@ final class QueueSequel {
                 .filter(job -> !lost.oracle.operator.mayBeCompacted(
                         job.lives.firstEntry().getValue()))
                 .filter(job -> !job.lives.firstKey().isLetter())
+                // A restored redrive appends the job once more.
+                .filter(job -> lost.oracle.plan.repetition() != QueuePlan.Repetition.REDRIVE
+                        || !job.lives.lastKey().isLetter())
                 .filter(job -> job.lives.keySet().stream()
                         .allMatch(place -> place.isLetter()
                                 || place.offset()

@@ -73,6 +73,11 @@ public final class Topics {
             creations = Map.copyOf(creations);
         }
 
+        /// Whether partitions were added after the topic's creation.
+        public boolean hasGrown() {
+            return !growths.isEmpty() || creations.values().stream().anyMatch(first -> first > 0);
+        }
+
         /// Returns the first partition that was added after this metadata index, or else the number of partitions.
         int firstAddedAfter(long metadataIndex) {
             return Math.min(firstAfter(growths, metadataIndex), firstCreatedAfter(metadataIndex));

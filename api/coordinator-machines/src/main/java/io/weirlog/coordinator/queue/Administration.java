@@ -119,6 +119,9 @@ final class Administration {
         if (after.ordered() != before.ordered() || after.committedOnly() != before.committedOnly()) {
             queue.sources().forEach(source -> queue.feed().restart(source, changes));
         }
+        if (!before.ordered()) {
+            queue.growths().reread(queue.sources(), topics, changes);
+        }
         queue.settling().review(changes);
         return Descriptions.describe(queue, topics, changes);
     }
@@ -145,19 +148,43 @@ final class Administration {
                 QueueError.MEMORY_EXHAUSTED, shares.shareRefusal(user, moreBytes, "queues", "delete queues"));
     }
 
-    /// Writes all cursors in one part, so a seek happens in all of its partitions or in none.
     QueueReply seek(WorkQueue queue, QueueRequest.Seek seek, Topics topics, Changes changes) {
-        if (queue.meta().applied(seek.request()).isPresent()) {
-            return Descriptions.describe(queue, topics, changes);
+        if (queue.meta().applied(seek.request()).isEmpty()) {
+            var refusal = refusal(queue, seek, topics);
+            if (refusal.isPresent()) {
+                return refusal.get();
+            }
+            queue.store(queue.meta().remembering(seek.request(), 0), changes);
+            move(queue, seek, topics, changes);
         }
-        var unknown = seek.starts().keySet().stream()
+        return Descriptions.describe(queue, topics, changes);
+    }
+
+    /// Remembers the request last, so that a repetition completes an interrupted import.
+    QueueReply importProgress(WorkQueue queue, QueueRequest.Import request, Topics topics, Changes changes) {
+        var seek = request.seek();
+        return queue.meta()
+                .applied(seek.request())
+                .<QueueReply>map(applied -> new QueueReply.Controlled(applied.kicked()))
+                .or(() -> refusal(queue, seek, topics))
+                .orElseGet(() -> {
+                    move(queue, seek, topics, changes);
+                    int partitions = new Imports(queue, request, changes).run();
+                    queue.store(queue.meta().remembering(seek.request(), partitions), changes);
+                    return new QueueReply.Controlled(partitions);
+                });
+    }
+
+    private static Optional<QueueReply> refusal(WorkQueue queue, QueueRequest.Seek seek, Topics topics) {
+        return seek.starts().keySet().stream()
                 .filter(partition -> queue.source(partition).isEmpty())
-                .min(Comparator.naturalOrder());
-        if (unknown.isPresent()) {
-            return RequestChecks.invalid("queue '%s' does not read partition %d of topic '%s'"
-                    .formatted(queue.name(), unknown.get().partition(), Descriptions.topicOf(unknown.get(), topics)));
-        }
-        queue.store(queue.meta().remembering(seek.request(), 0), changes);
+                .min(Comparator.naturalOrder())
+                .map(unknown -> RequestChecks.invalid("queue '%s' does not read partition %d of topic '%s'"
+                        .formatted(queue.name(), unknown.partition(), Descriptions.topicOf(unknown, topics))));
+    }
+
+    /// Writes all cursors in one part, so a seek happens in all of its partitions or in none.
+    private void move(WorkQueue queue, QueueRequest.Seek seek, Topics topics, Changes changes) {
         var voided = new ArrayList<Source>();
         for (var source : queue.sources()) {
             var start = Optional.ofNullable(seek.starts().get(source.partition()))
@@ -182,11 +209,11 @@ final class Administration {
                 voided.add(source);
             }
         }
+        queue.growths().reread(voided, topics, changes);
         for (var source : voided) {
             queue.slots().freeVoid(source.slots(), changes);
             queue.pages().removeVoid(source, 0, changes);
         }
-        return Descriptions.describe(queue, topics, changes);
     }
 
     /// @param deleted receives the queue after it has lost all its slots

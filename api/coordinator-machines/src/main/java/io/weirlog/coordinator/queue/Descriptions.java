@@ -31,6 +31,11 @@ final class Descriptions {
                 jobs.map(query -> JobListing.list(queue, query, topics)));
     }
 
+    static QueueReply export(WorkQueue queue, Topics topics, Changes changes) {
+        return new QueueReply.Exported(
+                description(queue, topics, List.of(), Optional.empty(), changes), Exports.of(queue, topics));
+    }
+
     static QueueReply list(
             NavigableMap<String, WorkQueue> queues, QueueRequest.ListQueues list, Topics topics, Changes changes) {
         var rest = list.after()

@@ -1,13 +1,16 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.TopicId;
+import io.weirlog.coordinator.group.Topics;
 import io.weirlog.coordinator.queue.message.Offer;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -16,7 +19,8 @@ import java.util.stream.Stream;
 ///
 /// The jobs of a key run in the order in which the cursors pass them, so the cursors of a grown topic advance together.
 /// The jobs that the former partitions had at the growth come first. Otherwise the batch with the earliest timestamp
-/// does, because keys also move among the former partitions, and producers notice a growth late.
+/// does, because keys also move among the former partitions, and producers notice a growth late. A queue that has not
+/// seen the growth has only the timestamps.
 final class Growths {
     /// Twice the time for which Kafka's producers keep their metadata by default.
     static final long PRODUCER_LAG_MILLIS_MAX = 600_000;
@@ -37,15 +41,40 @@ final class Growths {
         byTopic.put(topic, growth);
     }
 
-    /// Records a [Growth] if the topic now has more partitions than `partitionsBefore`.
-    void follow(TopicId topic, int partitionsBefore, Changes changes) {
-        var sources = queue.sourcesOf(topic);
-        if (queue.settings().ordered() && partitionsBefore > 0 && sources.size() > partitionsBefore) {
+    /// Records a [Growth] if the topic now has more partitions than `partitionsBefore`, or if the queue begins to read
+    /// a topic that has grown.
+    void follow(Topics.Topic topic, int partitionsBefore, Changes changes) {
+        if (queue.sourcesOf(topic.id()).size() > partitionsBefore && (partitionsBefore > 0 || topic.hasGrown())) {
+            begin(topic.id(), partitionsBefore, changes);
+        }
+    }
+
+    /// Records a [Growth] for the grown topics of these sources, whose cursors may lie before it.
+    void reread(Collection<Source> sources, Topics topics, Changes changes) {
+        var before = new TreeMap<TopicId, Integer>();
+        sources.forEach(source -> of(source, topics)
+                .ifPresent(partitions -> before.put(source.partition().topicId(), partitions)));
+        before.forEach((topic, partitions) -> begin(topic, partitions, changes));
+    }
+
+    /// Returns the `partitionsBefore` of the source's topic, if it has ever grown.
+    OptionalInt of(Source source, Topics topics) {
+        var topic = source.partition().topicId();
+        var known = byTopic.get(topic);
+        boolean hasGrown = known != null
+                || topics.topic(topic).filter(Topics.Topic::hasGrown).isPresent();
+        return hasGrown && queue.settings().ordered() && !source.ofDeadTopic()
+                ? OptionalInt.of(known == null ? 0 : known.partitionsBefore())
+                : OptionalInt.empty();
+    }
+
+    void begin(TopicId topic, int partitionsBefore, Changes changes) {
+        if (queue.settings().ordered()) {
             var growth = new Growth(partitionsBefore, changes.wallMillis() + PRODUCER_LAG_MILLIS_MAX);
             byTopic.put(topic, growth);
             changes.put(new QueueRecord.GrowthChanged(queue.name(), topic, growth));
             // An offer from before the growth may lack the last jobs of a key.
-            sources.forEach(source -> queue.feed().restart(source, changes));
+            queue.sourcesOf(topic).forEach(source -> queue.feed().restart(source, changes));
         }
     }
 

@@ -36,6 +36,11 @@ final class JobCounts {
         enter(ofDeadTopic ? new Intake(0, 0, jobs) : new Intake(jobs, 0, 0), changes);
     }
 
+    /// Adds the jobs that an import has opened.
+    void imported(Changes changes) {
+        enter(intake(source.backlog().open(), 0), changes);
+    }
+
     private void enter(Intake intake, Changes changes) {
         var cursor = source.cursor();
         source.store(cursor.with(cursor.totals().plus(intake), cursor.marks()), changes);
@@ -120,6 +125,9 @@ final class JobCounts {
     Cursor sought(Cursor moved, boolean restores, Optional<Offset> logStart) {
         long target = offsetOf(moved.unresolved().orElseThrow());
         long open = source.backlog().open();
+        if (restores) {
+            return moved.with(moved.totals().plus(intake(-open, 0)), moved.marks());
+        }
         var dropped = source.cursor().marks().dropped().stream()
                 .filter(offset -> offset >= target)
                 .toList();
@@ -127,9 +135,6 @@ final class JobCounts {
             return moved.with(
                     withUnread().plus(Kind.GONE_BY_SEEK, source.backlog().lag()),
                     new Cursor.Marks(0, dropped, moved.marks().began()));
-        }
-        if (restores) {
-            return moved.with(moved.totals().plus(intake(-open, 0)), moved.marks());
         }
         long reopened = openFrom(target);
         long reached = Math.max(position(), source.cursor().marks().repeatsBefore());

@@ -3,8 +3,10 @@ package io.weirlog.coordinator.queue;
 import io.weirlog.common.Offset;
 import io.weirlog.coordinator.queue.message.Death;
 import io.weirlog.coordinator.queue.message.Offer;
+import io.weirlog.coordinator.queue.message.Progress;
 import io.weirlog.coordinator.queue.message.Start;
 import io.weirlog.coordinator.queue.message.Totals;
+import java.util.List;
 import java.util.Optional;
 
 /// Decides how far a queue reads its dead topic: up to the [KickRange] of each partition.
@@ -91,6 +93,18 @@ final class Letters {
         if (source.ofDeadTopic() && queue.meta().kicks() > 0) {
             store(queue.meta().letters() + queue.meta().kicks(), 0, changes);
         }
+    }
+
+    /// Continues the kick of an export, and counts the letters after it again.
+    void imported(Source source, Progress.Kick kick, Changes changes) {
+        kick(new LetterScan.Counted(source, kick.letters(), kick.end()), kick.redrives(), changes);
+        if (kick.owed() > 0) {
+            var owed = new LetterState.Owed(kick.redrives(), List.of());
+            queue.store(queue.meta().with(queue.meta().letterState().afterKick(owed, Optional.empty())), changes);
+            store(queue.meta().letters(), kick.owed(), changes);
+        }
+        queue.kicks().markTrimmed(false, changes);
+        queue.kicks().recount(changes);
     }
 
     /// Finishes records whose mover has committed. A redriven letter does not count as a job, but its new record in

@@ -8,6 +8,7 @@ import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.TrashedTopics;
 import io.weirlog.coordinator.group.Topics;
 import io.weirlog.coordinator.queue.message.LostJobs;
+import io.weirlog.coordinator.queue.message.Progress;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.Start;
 import java.util.List;
@@ -19,12 +20,26 @@ import java.util.stream.Stream;
 /// the queue reads it, and then while its topic is in the trash.
 final class Losses {
     private static final long PARTITION_BYTES = 240 + 32L * LostJobs.RANGES_MAX;
+    private static final int HEAP_PER_PROGRESS_BYTE = 4;
+
+    /// The progress is a part of one record.
+    private static final int PROGRESS_BYTES_MAX = 256 << 10;
 
     private final KeptPositions<String, LostJobs> kept;
     private Topics topics = Topics.NONE;
+    private boolean keepsProgress;
 
     Losses(MemoryBudget budget) {
-        kept = new KeptPositions<>(budget, (queue, _) -> PARTITION_BYTES + queue.length());
+        kept = new KeptPositions<>(
+                budget,
+                (queue, jobs) -> PARTITION_BYTES
+                        + queue.length()
+                        + HEAP_PER_PROGRESS_BYTE
+                                * jobs.progress().map(Progress::sizeBytes).orElse(0L));
+    }
+
+    void keepsProgress(boolean keeps) {
+        keepsProgress = keeps;
     }
 
     void remember(String queue, TopicPartition partition, LostJobs jobs) {
@@ -81,7 +96,11 @@ final class Losses {
         var jobs = with(queue, source, new LostJobs.Range(firstUnfinished(source), Long.MAX_VALUE));
         var wanted = new KeptPositions.Kept<>(queue.name(), source.partition(), jobs);
         if (kept.admits(wanted, topics.trash(), older -> remove(older, changes))) {
-            store(queue, source, jobs, changes);
+            var detailed = Exports.of(queue, source, topics)
+                    .filter(progress -> keepsProgress && progress.sizeBytes() <= PROGRESS_BYTES_MAX)
+                    .map(jobs::with)
+                    .filter(one -> kept.fitsEasily(queue.name(), one));
+            store(queue, source, detailed.orElse(jobs), changes);
         } else if (kept.get(queue.name(), source.partition()).isPresent()) {
             remove(wanted, changes);
         }

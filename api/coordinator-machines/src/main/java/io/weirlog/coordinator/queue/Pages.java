@@ -96,10 +96,21 @@ final class Pages {
             long sequence = neighbour
                     .map(parked -> parked.page().sequence() + (leads ? -1 : 1))
                     .orElse(0L);
-            var page = Page.of(numbers.nextClearBit(0), like, sequence, offsets);
-            restore(new Parked(page, source, dueMillis));
-            changes.create(new QueueRecord.PageChanged(queue.name(), page));
+            create(new Parked(Page.of(numbers.nextClearBit(0), like, sequence, offsets), source, dueMillis), changes);
         }
+    }
+
+    /// Parks jobs in a page of their own, after those with their key.
+    void append(Source source, Slot like, OffsetSet offsets, long dueMillis, Changes changes) {
+        long sequence = keys.last(like.span().keyHash(), source)
+                .map(parked -> parked.page().sequence() + 1)
+                .orElse(0L);
+        create(new Parked(Page.of(numbers.nextClearBit(0), like, sequence, offsets), source, dueMillis), changes);
+    }
+
+    private void create(Parked parked, Changes changes) {
+        restore(parked);
+        changes.create(new QueueRecord.PageChanged(queue.name(), parked.page()));
     }
 
     /// A page has one timestamp, so much younger jobs begin a new one. The age of the oldest job then stays roughly

@@ -90,7 +90,7 @@ final class Parking {
             long count = Math.min(DYING_JOBS_TARGET - dying, Math.ceilDiv(queue.room() - dying, 2));
             if (queue.settings().deadTopic().isEmpty()) {
                 finish(parked, 0, Long.MAX_VALUE, Totals.Kind.DEAD, changes);
-            } else if (count > 0) {
+            } else if (count > 0 && !parked.source().awaitsRestore()) {
                 queue.settling().review(reopen(parked, Math.min(count, parked.available()), changes), changes);
             } else {
                 return;

@@ -65,6 +65,11 @@ public final class QueueMachine {
         replay.apply(record);
     }
 
+    /// Notes whether the feature level lets the machine store a queue's progress in a deleted topic.
+    public void keepsProgress(boolean keeps) {
+        losses.keepsProgress(keeps);
+    }
+
     /// The index of the metadata that the machine waits for; empty once it has them. With older metadata it would take
     /// new topics for deleted ones.
     public OptionalLong metadataIndexNeeded() {
@@ -238,6 +243,9 @@ public final class QueueMachine {
             case QueueRequest.Hold hold -> changes.reply(number, receipts.hold(queue, hold, changes));
             case QueueRequest.Describe(var _, var jobs) ->
                 changes.reply(number, Descriptions.describe(queue, topics, jobs, changes));
+            case QueueRequest.Export _ -> changes.reply(number, Descriptions.export(queue, topics, changes));
+            case QueueRequest.Import imported ->
+                changes.reply(number, administration.importProgress(queue, imported, topics, changes));
             case QueueRequest.DescribeLosses(var name, var topic) ->
                 changes.reply(number, losses.describe(name, topic));
             case QueueRequest.Alter alter -> changes.reply(number, administration.alter(queue, alter, topics, changes));

@@ -114,7 +114,8 @@ final class Selection {
         var partitions = take.wish().partitions();
         return (partitions.isEmpty() || partitions.get().contains(source.partition()))
                 && Admission.admits(take.wish(), source)
-                && !queue.takes().isPaused(source);
+                && !queue.takes().isPaused(source)
+                && !source.awaitsRestore();
     }
 
     private void leaseReady(Source source) {

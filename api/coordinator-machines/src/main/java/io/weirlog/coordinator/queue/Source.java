@@ -55,6 +55,7 @@ final class Source {
     private long crowdedTakes;
 
     private boolean ofDeadTopic;
+    private boolean isFilling;
     private long readyRecords;
     private long readyOrBlockedRecords;
     private long leasedRecords;
@@ -127,6 +128,17 @@ final class Source {
         priority = newPriority;
         ofDeadTopic = dead;
         candidates.add(this);
+    }
+
+    void setFilling(boolean filling) {
+        isFilling = filling;
+    }
+
+    /// Whether a restore may import the queue's progress again, and so repeat the jobs that ran meanwhile. Leaders
+    /// offer
+    /// nothing during a restore, but do during a migration.
+    boolean awaitsRestore() {
+        return isFilling && lookahead.end().isEmpty();
     }
 
     /// Moves the source behind the others of its priority.

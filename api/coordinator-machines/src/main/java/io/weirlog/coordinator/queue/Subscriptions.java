@@ -91,12 +91,13 @@ final class Subscriptions {
                     queue.feed().restart(source, changes);
                 }
                 source.setRole(name, priority, dead);
+                source.setFilling(topic.get().isImporting());
                 if (changesRole) {
                     queue.pages().review(source);
                 }
             }
             if (!dead) {
-                queue.growths().follow(topic.get().id(), partitionsBefore, changes);
+                queue.growths().follow(topic.get(), partitionsBefore, changes);
             }
         }
         for (var source : List.copyOf(queue.sources())) {

@@ -220,6 +220,8 @@ final class QueueOracle {
                     QueueRequest.Seek _,
                     QueueRequest.Kick _,
                     QueueRequest.Obstructed _,
+                    QueueRequest.Export _,
+                    QueueRequest.Import _,
                     QueueRequest.DescribeLosses _,
                     QueueRequest.Delete _,
                     QueueRequest.ListQueues _,

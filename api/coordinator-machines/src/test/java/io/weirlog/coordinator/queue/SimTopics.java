@@ -50,6 +50,13 @@ final class SimTopics {
         return partition(id);
     }
 
+    /// Lets the metadata say that all partitions but the first were added later.
+    void markGrown(String name) {
+        var topic = Objects.requireNonNull(byName.get(name));
+        byName.put(name, new Topics.Topic(topic.id(), topic.partitions(), false, Map.of((long) history.size(), 1)));
+        publish();
+    }
+
     /// Records a fork of the topic's first partition.
     void fork(String name, long offset, Map<Integer, Long> trustedEnds) {
         var topic = Objects.requireNonNull(byName.get(name));

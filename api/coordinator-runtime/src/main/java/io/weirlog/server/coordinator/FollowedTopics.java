@@ -54,6 +54,10 @@ public final class FollowedTopics {
         return topics;
     }
 
+    public MetadataImage image() {
+        return newest.image();
+    }
+
     /// See [CoordinatorKind#follow].
     public void follow(MetadataImage image, boolean topicsChanged) {
         newest = new Newest(image, newest.changes() + (topicsChanged ? 1 : 0));

@@ -76,7 +76,8 @@ public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply
 
     @Override
     public CoordinatorMachine<QueueRequest, QueueReply> newMachine(MemoryBudget memory) {
-        return new QueueMachineAdapter(new QueueMachine(memory), topics::get, leaders, new OfferWindow(heapBytes));
+        return new QueueMachineAdapter(
+                new QueueMachine(memory), topics::get, leaders, new OfferWindow(heapBytes), topics::image);
     }
 
     @Override
@@ -110,6 +111,7 @@ public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply
             case QueueRequest.Create _,
                     QueueRequest.Alter _,
                     QueueRequest.Seek _,
+                    QueueRequest.Import _,
                     QueueRequest.Kick _,
                     QueueRequest.Control _,
                     QueueRequest.Delete _,
@@ -125,6 +127,7 @@ public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply
                     QueueRequest.Offered _,
                     QueueRequest.Obstructed _,
                     QueueRequest.Describe _,
+                    QueueRequest.Export _,
                     QueueRequest.DescribeLosses _,
                     QueueRequest.ListQueues _ -> false;
         };
@@ -168,6 +171,9 @@ public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply
         }
         if (request instanceof QueueRequest.Alter alter) {
             return alter.offsets().keySet().stream();
+        }
+        if (request instanceof QueueRequest.Import imported) {
+            return positioned(imported.seek());
         }
         return request instanceof QueueRequest.Seek seek ? seek.starts().keySet().stream() : Stream.empty();
     }

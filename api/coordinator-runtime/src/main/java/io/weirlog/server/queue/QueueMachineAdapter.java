@@ -11,6 +11,7 @@ import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.codec.MalformedRecordException;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.coordinator.CoordinatorEvent;
 import io.weirlog.server.coordinator.CoordinatorMachine;
 import io.weirlog.server.coordinator.FollowedTopics;
@@ -26,6 +27,7 @@ final class QueueMachineAdapter implements CoordinatorMachine<QueueRequest, Queu
     private final Supplier<Topics> topics;
     private final BiFunction<Demand, Topics, CompletableFuture<Offer>> leaders;
     private final OfferWindow window;
+    private final Supplier<MetadataImage> images;
     /// The coordinator's inbox, available once it has loaded. Offers wait for it, because a loading coordinator refuses
     /// requests.
     private final CompletableFuture<Consumer<QueueRequest>> coordinator = new CompletableFuture<>();
@@ -36,7 +38,9 @@ final class QueueMachineAdapter implements CoordinatorMachine<QueueRequest, Queu
             QueueMachine machine,
             Supplier<Topics> topics,
             BiFunction<Demand, Topics, CompletableFuture<Offer>> leaders,
-            OfferWindow window) {
+            OfferWindow window,
+            Supplier<MetadataImage> images) {
+        this.images = images;
         this.machine = machine;
         this.topics = topics;
         this.leaders = leaders;
@@ -82,6 +86,7 @@ final class QueueMachineAdapter implements CoordinatorMachine<QueueRequest, Queu
             case CoordinatorEvent.Loaded<QueueRequest> _ -> new QueueEvent.Loaded(now);
             case CoordinatorEvent.TopicsChanged<QueueRequest> _ -> {
                 followed = topics.get();
+                machine.keepsProgress(Feature.QUEUE_PROGRESS.isIn(images.get().featureLevel()));
                 yield new QueueEvent.TopicsChanged(now, followed);
             }
             case CoordinatorEvent.Tick<QueueRequest> _ -> new QueueEvent.Tick(now);

@@ -66,7 +66,7 @@ final class SlotCodec {
         return record.build();
     }
 
-    private static QueueSlotRecord.Death value(Death death) {
+    static QueueSlotRecord.Death value(Death death) {
         var cause = switch (death.cause()) {
             case BURIED -> QueueSlotRecord.Cause.CAUSE_BURIED;
             case ATTEMPTS_EXHAUSTED -> QueueSlotRecord.Cause.CAUSE_ATTEMPTS_EXHAUSTED;
@@ -126,7 +126,7 @@ final class SlotCodec {
                         : OptionalLong.empty());
     }
 
-    private static Death death(QueueSlotRecord.Death record) throws MalformedRecordException {
+    static Death death(QueueSlotRecord.Death record) throws MalformedRecordException {
         var cause = switch (record.getCause()) {
             case CAUSE_BURIED -> Death.Cause.BURIED;
             case CAUSE_ATTEMPTS_EXHAUSTED -> Death.Cause.ATTEMPTS_EXHAUSTED;

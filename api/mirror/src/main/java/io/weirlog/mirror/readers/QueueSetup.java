@@ -5,6 +5,7 @@ import io.weirlog.common.ShellCommand;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.server.Positions;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.backup.ReaderSurvey;
 import io.weirlog.server.queue.ConfigQueues;
 import io.weirlog.server.queue.routing.SettingsMessages;
 import io.weirlog.storage.v1.CheckpointPosition;
@@ -14,6 +15,7 @@ import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.DescribeQueueRequest;
 import io.weirlog.v1.DescribeQueueResponse;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.QueuePartition;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.QueueSettings;
 import io.weirlog.v1.QueueTopic;
@@ -29,7 +31,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Gives one queue of a promoted cluster its stored settings and positions, and leaves it paused. It blocks, and may be
+/// Gives one queue of a promoted cluster its stored settings and progress, and leaves it paused. It blocks, and may be
 /// repeated after a kill at any call.
 ///
 /// A missing queue is first created without topics. So it takes the same steps as the old queue of a former primary.
@@ -40,6 +42,7 @@ final class QueueSetup {
     private final Map<ByteString, ReadTopic> topics;
     private final boolean isFirst;
     private final Set<String> later;
+    private final List<String> notes = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
 
     /// @param topics the topics in which the queue gets its positions, by their ids
@@ -63,10 +66,10 @@ final class QueueSetup {
     }
 
     /// @param failure why the queue is incomplete, so that its workers could lose jobs
-    record Outcome(String queue, Optional<String> failure, List<String> warnings) {}
+    record Outcome(String queue, Optional<String> failure, List<String> notes, List<String> warnings) {}
 
     Outcome run() {
-        return new Outcome(name, ReadTopic.refusal(this::setUp), warnings);
+        return new Outcome(name, ReadTopic.refusal(this::setUp), notes, warnings);
     }
 
     /// Leaves the queue alone if an operator has started it by hand, because its workers have gone on.
@@ -83,23 +86,46 @@ final class QueueSetup {
                         .toList())
                 .filter(read -> !read.isEmpty() && read.containsAll(wanted))
                 .isPresent();
-        return isRunning ? new Outcome(name, Optional.empty(), List.of()) : run();
+        return isRunning ? new Outcome(name, Optional.empty(), List.of(), List.of()) : run();
     }
 
     private void setUp() {
         var before = describe().orElseGet(this::create);
         site.call(QueueServiceGrpc.getAlterQueueMethod(), change(before).build());
         var positions = stored.toBuilder().clearPositions().addAllPositions(positions(before));
-        ReadTopic.restore(site, positions, topics).seekQueue();
-        // The order can change only now, since the seek has dropped the open jobs.
-        var rest = stored.getQueueSettings().toBuilder().clearDeadTopic().clearPaused();
+        var wanted = stored.getQueueSettings();
+        if (wanted.getOrderByKey() != before.getSettings().getOrderByKey()) {
+            // The order can change only while no job is open.
+            var plain = positions.clone();
+            plain.getPositionsBuilderList().forEach(CheckpointPosition.Builder::clearProgress);
+            ReadTopic.restore(site, plain, topics).seekQueue();
+            alter(QueueSettings.newBuilder().setOrderByKey(wanted.getOrderByKey()));
+        }
+        ReadTopic.restore(site, positions, topics).seekQueue().ifPresent(notes::add);
+        alter(wanted.toBuilder().clearDeadTopic().clearPaused());
+        long unkicked = stored.getKickedJobs() == 0 ? 0 : stored.getKickedJobs() - kickedJobs();
+        if (unkicked > 0) {
+            warnings.add("queue '%s' had %d unfinished jobs from a kick, which are dead letters again. Repeat it: %s"
+                    .formatted(name, unkicked, ShellCommand.format("weirlog queue kick %s", name)));
+        }
+    }
+
+    private void alter(QueueSettings.Builder settings) {
         site.call(
                 QueueServiceGrpc.getAlterQueueMethod(),
-                AlterQueueRequest.newBuilder().setQueue(name).setSettings(rest).build());
-        if (stored.getKickedJobs() > 0) {
-            warnings.add("queue '%s' had %d unfinished jobs from a kick, which are dead letters again. Repeat it: %s"
-                    .formatted(name, stored.getKickedJobs(), ShellCommand.format("weirlog queue kick %s", name)));
-        }
+                AlterQueueRequest.newBuilder()
+                        .setQueue(name)
+                        .setSettings(settings)
+                        .build());
+    }
+
+    /// A kick goes on only if its progress was exported and imported.
+    private long kickedJobs() {
+        return describe().stream()
+                .flatMap(queue -> queue.getPartitionsList().stream())
+                .filter(QueuePartition::getOfDeadTopic)
+                .mapToLong(partition -> ReaderSurvey.unfinished(partition.getFigures()))
+                .sum();
     }
 
     private Optional<DescribeQueueResponse> describe() {

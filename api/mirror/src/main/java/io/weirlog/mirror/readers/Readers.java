@@ -127,6 +127,7 @@ public final class Readers {
                 .map(one -> one.toBuilder()
                         .setTopicId(id)
                         .setOffset(one.getFirstOffset())
+                        .clearProgress()
                         .build())
                 .toList();
     }

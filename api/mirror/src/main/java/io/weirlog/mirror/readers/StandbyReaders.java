@@ -1,5 +1,6 @@
 package io.weirlog.mirror.readers;
 
+import com.google.common.collect.Maps;
 import io.weirlog.common.ShellCommand;
 import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.Site;
@@ -69,12 +70,13 @@ public final class StandbyReaders {
         }
 
         private void add(QueueSetup.Outcome outcome) {
+            notes.addAll(outcome.notes());
             warnings.addAll(outcome.warnings());
             outcome.failure().ifPresent(why -> failedQueues.put(outcome.queue(), why));
         }
     }
 
-    /// Gives the queues their stored settings and positions, and moves the groups' offsets into the topics' extents.
+    /// Gives the queues their stored settings and progress, and moves the groups' offsets into the topics' extents.
     /// It changes nothing if the promotion only undoes a demotion. The queues that have failed before are left
     /// to [#setUpAgain].
     ///
@@ -211,6 +213,11 @@ public final class StandbyReaders {
             }
         });
         return jobs;
+    }
+
+    /// Returns, for each stored queue, the finished jobs that its export has not told from the unfinished ones.
+    public SortedMap<String, Long> repeatedJobs() {
+        return Maps.transformValues(log.state().all(Kind.QUEUE), CheckpointReader::getRepeatedJobs);
     }
 
     private List<CheckpointReader> queues() {

@@ -42,7 +42,7 @@ final class PromotionPlan {
         switch (change.role().getPhase()) {
             case MIRROR_PHASE_STANDBY -> {
                 plan.addRecoveryPoint(isForced);
-                plan.addLosses();
+                plan.addLosses(isForced);
             }
             case MIRROR_PHASE_PROMOTING -> plan.sentences.add("An unfinished promotion goes on.");
             case MIRROR_PHASE_UNSPECIFIED, MIRROR_PHASE_DEMOTING, MIRROR_PHASE_DEMOTED, UNRECOGNIZED ->
@@ -69,7 +69,7 @@ final class PromotionPlan {
                         : "Waits until this cluster has all that the demoted source has.");
     }
 
-    private void addLosses() {
+    private void addLosses(boolean isForced) {
         var stopped = standby.stopped();
         if (!stopped.isEmpty()) {
             sentences.add("Stopped, and older than the recovery point: " + Marks.describe(stopped) + ".");
@@ -89,13 +89,14 @@ final class PromotionPlan {
                         .map(TopicView::name)
                         .filter(name -> !extents.containsKey(name))
                         .toList());
+        var readers = new StandbyReaders(change.site, change.log);
+        var repeated = isForced ? readers.jobs(measured, extents) : readers.repeatedJobs();
         add(
                 "Jobs that may be repeated",
-                new StandbyReaders(change.site, change.log)
-                        .jobs(measured, extents).entrySet().stream()
-                                .filter(queue -> queue.getValue() > 0)
-                                .map(queue -> "up to " + queue.getValue() + " of queue '" + queue.getKey() + "'")
-                                .toList());
+                repeated.entrySet().stream()
+                        .filter(queue -> queue.getValue() > 0)
+                        .map(queue -> "up to " + queue.getValue() + " of queue '" + queue.getKey() + "'")
+                        .toList());
         long delayed = DelayedJobs.count(standby.state());
         if (delayed > 0) {
             sentences.add("Puts about " + count(delayed, "delayed job") + ".");

@@ -43,6 +43,27 @@ public record PackedReader(ByteString bytes) {
         return of(next.build());
     }
 
+    /// Moves a position back to an earlier one, so that it counts no work as done which either of them lacks.
+    public static CheckpointPosition lowered(CheckpointPosition now, CheckpointPosition then) {
+        if (reached(now) <= then.getOffset()) {
+            return now;
+        }
+        var lowered = now.toBuilder().clearProgress();
+        if (then.getOffset() <= now.getOffset()) {
+            lowered.setOffset(then.getOffset()).setNote(then.getNote());
+            // Otherwise a seek has reopened jobs that were finished then.
+            if (then.hasProgress() && reached(then) <= reached(now)) {
+                lowered.setProgress(then.getProgress());
+            }
+        }
+        return lowered.build();
+    }
+
+    /// Returns the offset from which on the reader has done nothing.
+    public static long reached(CheckpointPosition position) {
+        return Math.max(position.getOffset(), position.getProgress().getNextOffset());
+    }
+
     /// Adds the position 0 in those of the partitions in which the reader has none.
     public PackedReader withStarts(Stream<TopicPartition> partitions) {
         var reader = unpack().toBuilder();

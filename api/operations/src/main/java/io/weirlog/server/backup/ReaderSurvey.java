@@ -1,5 +1,6 @@
 package io.weirlog.server.backup;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Channel;
 import io.grpc.Deadline;
 import io.grpc.Status;
@@ -13,6 +14,7 @@ import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.CheckpointPosition;
 import io.weirlog.storage.v1.CheckpointReader;
+import io.weirlog.storage.v1.QueueProgressRecord;
 import io.weirlog.v1.DescribeGroupRequest;
 import io.weirlog.v1.DescribeQueueRequest;
 import io.weirlog.v1.ErrorReason;
@@ -22,9 +24,12 @@ import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.ListGroupsRequest;
 import io.weirlog.v1.ListQueuesRequest;
 import io.weirlog.v1.Problem;
+import io.weirlog.v1.QueueFigures;
+import io.weirlog.v1.QueuePartition;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.TopicPartitions;
 import io.weirlog.wire.Problems;
+import java.io.UncheckedIOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +62,7 @@ public final class ReaderSurvey {
     public enum Purpose {
         BACKUP,
         MIRROR,
-        /// Fails while a transaction may still change the offsets of a group.
+        /// Fails while a transaction may still change the offsets of a group, or finish a job.
         SWITCH
     }
 
@@ -234,8 +239,10 @@ public final class ReaderSurvey {
     }
 
     private CheckpointReader queue(String name) {
-        var queue = queues().describeQueue(
-                        DescribeQueueRequest.newBuilder().setQueue(name).build());
+        var queue = queues().describeQueue(DescribeQueueRequest.newBuilder()
+                .setQueue(name)
+                .setExport(true)
+                .build());
         var reader = CheckpointReader.newBuilder()
                 .setName(name)
                 .setQueueSettings(queue.getSettings())
@@ -250,19 +257,42 @@ public final class ReaderSurvey {
             reader.addAllQueueConfigurers(
                     coordinators.changeQueue(request.build()).getConfigurersList());
         }
-        for (var partition : queue.getPartitionsList()) {
-            if (purpose != Purpose.BACKUP && partition.getOfDeadTopic()) {
-                var jobs = partition.getFigures();
-                long unfinished = jobs.getReady() + jobs.getLeased() + jobs.getWaiting() + jobs.getDying();
-                reader.setKickedJobs(reader.getKickedJobs() + unfinished);
-            }
-            reader.addPositionsBuilder()
-                    .setTopicId(partition.getTopicId())
-                    .setPartition(partition.getPartition())
-                    .setFirstOffset(partition.getFirstOffset())
-                    .setOffset(partition.getStartOffset());
-        }
+        queue.getPartitionsList().forEach(partition -> add(partition, reader));
         return reader.build();
+    }
+
+    private void add(QueuePartition partition, CheckpointReader.Builder reader) {
+        var position = reader.addPositionsBuilder()
+                .setTopicId(partition.getTopicId())
+                .setPartition(partition.getPartition())
+                .setFirstOffset(partition.getFirstOffset())
+                .setOffset(partition.getStartOffset());
+        if (!partition.getProgress().isEmpty()) {
+            position.setProgress(progress(partition));
+        }
+        if (purpose == Purpose.SWITCH
+                && (position.getProgress().getPending()
+                        || partition.getFigures().getPending() > 0)) {
+            failure = Optional.of("a transaction that settles jobs of queue '" + reader.getName() + "' has not ended");
+        }
+        if (purpose != Purpose.BACKUP && partition.getOfDeadTopic()) {
+            reader.setKickedJobs(reader.getKickedJobs() + unfinished(partition.getFigures()));
+        } else if (purpose != Purpose.BACKUP && !position.hasProgress()) {
+            long finished = partition.getNextOffset() - partition.getStartOffset() - partition.getOpenJobs();
+            reader.setRepeatedJobs(reader.getRepeatedJobs() + finished);
+        }
+    }
+
+    private static QueueProgressRecord progress(QueuePartition partition) {
+        try {
+            return QueueProgressRecord.parseFrom(partition.getProgress());
+        } catch (InvalidProtocolBufferException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public static long unfinished(QueueFigures jobs) {
+        return jobs.getReady() + jobs.getLeased() + jobs.getWaiting() + jobs.getDying();
     }
 
     private GroupsServiceGrpc.GroupsServiceBlockingStub groups() {

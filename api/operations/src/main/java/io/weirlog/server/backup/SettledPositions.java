@@ -76,12 +76,21 @@ public record SettledPositions(CheckpointEnds ends, List<PackedReader> readers) 
     private static CheckpointPosition with(
             CheckpointPosition now, CheckpointPosition settled, CheckpointPosition pending) {
         var next = now.toBuilder().clearSettled().clearPending();
-        if (settled.getOffset() < now.getOffset()) {
-            next.getSettledBuilder().setOffset(settled.getOffset()).setNote(settled.getNote());
-        }
-        if (pending.getOffset() < now.getOffset()) {
-            next.getPendingBuilder().setOffset(pending.getOffset()).setNote(pending.getNote());
-        }
+        earlier(now, settled).ifPresent(next::setSettled);
+        earlier(now, pending).ifPresent(next::setPending);
         return next.build();
+    }
+
+    /// Returns the fields that an earlier position stores, unless they equal the current ones.
+    private static Optional<CheckpointPosition> earlier(CheckpointPosition now, CheckpointPosition then) {
+        return Optional.of(PackedReader.lowered(now, then))
+                .filter(lowered -> !lowered.equals(now))
+                .map(lowered -> lowered.toBuilder()
+                        .clearTopicId()
+                        .clearPartition()
+                        .clearFirstOffset()
+                        .clearSettled()
+                        .clearPending()
+                        .build());
     }
 }

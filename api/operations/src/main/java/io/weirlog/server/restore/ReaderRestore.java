@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -46,6 +47,9 @@ import java.util.stream.Stream;
 public final class ReaderRestore {
     /// A commit may have this many positions, even with notes of 4 KiB and the longest id of a Kafka group.
     static final int POSITIONS_PER_REQUEST = 128;
+
+    /// The partitions of a topic should be imported together, because a key may have jobs in several of them.
+    private static final int SEEKS_PER_REQUEST = 1_024;
 
     private final ServiceCalls calls;
     private final Function<ByteString, Optional<? extends Target>> lookup;
@@ -117,11 +121,7 @@ public final class ReaderRestore {
         packed = packed.combinedWith(
                 earlier,
                 (now, then) -> choice.apply(then)
-                        .filter(target -> target.getOffset() < now.getOffset())
-                        .map(target -> now.toBuilder()
-                                .setOffset(target.getOffset())
-                                .setNote(target.getNote())
-                                .build())
+                        .map(target -> PackedReader.lowered(now, target))
                         .orElse(now));
         wasLowered |= !packed.equals(before);
         return positionsAtStart() > atStart;
@@ -216,7 +216,7 @@ public final class ReaderRestore {
     }
 
     public void commit() {
-        for (var chunk : chunks(_ -> true)) {
+        for (var chunk : chunks(_ -> true, POSITIONS_PER_REQUEST)) {
             var request = CommitOffsetsRequest.newBuilder()
                     .setGroupId(reader.getName())
                     .setAnyGroupId(true);
@@ -299,25 +299,55 @@ public final class ReaderRestore {
         }
     }
 
-    /// Leaves out the topics that the queue no longer reads.
-    public void seekQueue() {
+    /// Imports the queue's positions with their progress. Leaves out the topics that the queue no longer reads.
+    ///
+    /// @return a note if the queue has only got its oldest unfinished job in some partition
+    public Optional<String> seekQueue() {
         var names = describeQueue().stream()
                 .flatMap(queue -> Stream.concat(
                         queue.getSummary().getTopicsList().stream().map(QueueTopic::getTopic),
                         Stream.of(queue.getSettings().getDeadTopic())))
                 .collect(Collectors.toSet());
-        for (var chunk : chunks(names::contains)) {
+        int lacking = 0;
+        for (var chunk : chunks(names::contains, SEEKS_PER_REQUEST)) {
             var request = SeekQueueRequest.newBuilder().setQueue(reader.getName());
             for (var entry : chunk) {
-                request.addSeeksBuilder()
+                var seek = request.addSeeksBuilder()
                         .setTopic(entry.getKey().topic.name())
                         .setPartition(entry.getKey().partition)
                         .setFirstOffset(entry.getValue().getFirstOffset())
-                        .getPositionBuilder()
-                        .setOffset(offset(entry));
+                        .setProgress(progress(entry));
+                seek.getPositionBuilder().setOffset(offset(entry));
+                lacking += seek.getProgress().isEmpty() ? 0 : 1;
             }
-            calls.call(QueueServiceGrpc.getSeekQueueMethod(), request.build());
+            lacking -= calls.call(QueueServiceGrpc.getSeekQueueMethod(), request.build())
+                    .getImportedPartitions();
         }
+        return lacking == 0
+                ? Optional.empty()
+                : Optional.of(title() + " repeats the finished jobs that follow an unfinished one, because it lacks"
+                        + " memory or has another order here, or the cluster's feature level is not raised");
+    }
+
+    /// New records will get the offsets after the restored ones, so the progress must not reach beyond those.
+    private static ByteString progress(Map.Entry<Place, CheckpointPosition> entry) {
+        var progress = entry.getValue().getProgress();
+        if (!entry.getValue().hasProgress() || offset(entry) < progress.getStartOffset()) {
+            return ByteString.EMPTY;
+        }
+        LongUnaryOperator cut =
+                offset -> Math.min(offset, entry.getKey().topic.clamp(entry.getKey().partition, offset));
+        long kickEnd = cut.applyAsLong(progress.getKickEndOffset());
+        return progress.toBuilder()
+                .setNextOffset(cut.applyAsLong(progress.getNextOffset()))
+                .setKickEndOffset(kickEnd)
+                .setKickedLetters(Math.min(progress.getKickedLetters(), kickEnd))
+                .clearDroppedOffsets()
+                .addAllDroppedOffsets(progress.getDroppedOffsetsList().stream()
+                        .filter(offset -> cut.applyAsLong(offset + 1) > offset)
+                        .toList())
+                .build()
+                .toByteString();
     }
 
     private Optional<DescribeQueueResponse> describeQueue() {
@@ -327,11 +357,11 @@ public final class ReaderRestore {
                 Set.of(ErrorReason.ERROR_REASON_UNKNOWN_QUEUE));
     }
 
-    private List<List<Map.Entry<Place, CheckpointPosition>>> chunks(Predicate<String> names) {
+    private List<List<Map.Entry<Place, CheckpointPosition>>> chunks(Predicate<String> names, int size) {
         return positions(packed.unpack()).entrySet().stream()
                 .filter(entry -> entry.getKey().topic.isPending()
                         && names.test(entry.getKey().topic.name()))
-                .gather(Gatherers.windowFixed(POSITIONS_PER_REQUEST))
+                .gather(Gatherers.windowFixed(size))
                 .toList();
     }
 

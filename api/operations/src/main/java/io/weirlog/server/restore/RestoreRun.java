@@ -164,7 +164,7 @@ final class RestoreRun {
                                 reader.createQueue(context.image(), failed, this::note);
                                 reader.restoreConfigurers(plan.entries().isPresent());
                             }
-                            reader.seekQueue();
+                            reader.seekQueue().ifPresent(this::note);
                         }));
         ClusterCalls.concurrently(plan.readers(), reader -> !reader.isQueue() && reader.attempt(reader::commit));
     }

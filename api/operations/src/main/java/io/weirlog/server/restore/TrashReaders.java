@@ -115,7 +115,7 @@ final class TrashReaders implements ReaderRestore.Target {
                 queue -> queue.attempt(() -> {
                     queue.createQueue(image, Set.of(), notes);
                     queue.restoreConfigurers(true);
-                    queue.seekQueue();
+                    queue.seekQueue().ifPresent(notes);
                 }));
         ClusterCalls.concurrently(readers.getOrDefault(false, List.of()), group -> group.attempt(group::commit));
         if (failure.isPresent() && !isOpen()) {
@@ -239,7 +239,8 @@ final class TrashReaders implements ReaderRestore.Target {
             isKnown |= loss.getRangesList().stream().anyMatch(range -> range.getToOffset() > restored.start());
             var start = restored.queueStart(now, loss, unknownTo(copies, number, isCopied), trashed.isDeleted());
             starts.add(start);
-            reader.addPositions(position(number, start.offset()).setFirstOffset(start.firstOffset()));
+            var position = position(number, start.offset()).setFirstOffset(start.firstOffset());
+            reader.addPositions(loss.hasProgress() ? position.setProgress(loss.getProgress()) : position);
         }
         if (!isKnown) {
             return Optional.empty();

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
+import io.weirlog.client.TrashRestore;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.RestoreOptions;
@@ -18,6 +19,7 @@ import io.weirlog.server.restore.StoreScene;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
+import io.weirlog.v1.Job;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.QueueSettings;
 import java.io.IOException;
@@ -94,6 +96,37 @@ class RestoredQueuesTest {
             cluster.runFor(EXPIRY);
             assertBuriesTen(queue);
         }
+    }
+
+    @Test
+    void noRestoreRepeatsAFinishedJobOrForgetsAnAttempt() throws IOException {
+        RestoreOptions options;
+        try (var old = cluster().startAll()) {
+            var node = old.node(1);
+            node.create("mail", 1);
+            var queue = new TestQueue(node.channel, "mail").create(TestQueue.settings());
+            scene.archive(node, "mail", 10);
+            var jobs = queue.take(10);
+            queue.settle(JobOutcome.JOB_OUTCOME_DONE, jobs.subList(1, 10));
+            queue.settle(JobOutcome.JOB_OUTCOME_RETRY, jobs.subList(0, 1));
+            scene.awaitBackup(node.client(), "mail");
+            options = RestoreOptions.cluster(scene.backupName(node.client()));
+        }
+        try (var next = cluster().startAll()) {
+            var node = restored(next, options);
+            var queue = new TestQueue(node.channel, "mail");
+            assertOnlyJob(queue, 2);
+
+            node.deleteTopic("mail");
+            node.client().trash().restore(TrashRestore.of("mail"), Duration.ofMinutes(1), _ -> {});
+            assertOnlyJob(queue, 3);
+        }
+    }
+
+    private static void assertOnlyJob(TestQueue queue, int attempt) {
+        var jobs = queue.take(queue.request().setMaxJobs(10));
+        assertEquals(List.of(attempt), jobs.stream().map(Job::getAttempt).toList());
+        assertEquals(List.of(), queue.poll());
     }
 
     @Test

@@ -226,7 +226,13 @@ class MirroredQueuesTest {
     }
 
     @Test
-    void anUnfinishedKickIsNamedAndCanBeRepeated() throws Exception {
+    void aKickInASourceBelowLevelSevenIsNamedAndCanBeRepeated() throws Exception {
+        sites.close();
+        sites = new TwoSites(new VirtualCluster(1, 1).withFeatureLevel(6), new VirtualCluster(1, 1));
+        a = sites.a.node(1);
+        b = sites.b.node(1);
+        a.create("mail", 1);
+        a.create("dead", 1);
         queueName = "mail; echo twice";
         queues(a)
                 .createQueue(creation(queueName, QueueSettings.newBuilder().setDeadTopic("dead"))
@@ -237,10 +243,10 @@ class MirroredQueuesTest {
         assertEquals(3, kick(a));
         settle(a, take(a, 1), JobOutcome.JOB_OUTCOME_DONE);
         assertEquals(1, take(a, 1).size());
-        sites.follow();
+        sites.awaitCheckpoint(sites.follow());
 
         sites.assertFails(
-                () -> switchTo(sites.b, sites.a),
+                () -> sites.promote(sites.b, true),
                 "queue 'mail; echo twice' had 2 unfinished jobs from a kick",
                 "weirlog queue kick 'mail; echo twice'",
                 "the cluster is promoted");

@@ -1,6 +1,8 @@
 package io.weirlog.coordinator.queue.message;
 
+import io.weirlog.common.TopicPartition;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -16,6 +18,8 @@ public sealed interface QueueReply {
 
     /// @param queues the descriptions omit holders and hot keys, which would cost a pass over the open records
     record Listed(List<QueueDescription> queues, boolean hasMore) implements QueueReply {}
+
+    record Exported(QueueDescription queue, Map<TopicPartition, Progress> partitions) implements QueueReply {}
 
     record Lost(NavigableMap<Integer, LostJobs> partitions) implements QueueReply {}
 

@@ -1,10 +1,12 @@
 package io.weirlog.coordinator.queue.message;
 
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -58,6 +60,24 @@ public sealed interface QueueRequest {
     record Describe(String queue, Optional<JobList.Query> jobs) implements ToQueue {
         public Describe(String queue) {
             this(queue, Optional.empty());
+        }
+    }
+
+    /// Replies [QueueReply.Exported].
+    record Export(String queue) implements ToQueue {}
+
+    /// Seeks, and then applies the progress of an export. Replies [QueueReply.Controlled], with the number of
+    /// partitions that have got theirs.
+    ///
+    /// @param partitions the seek must move each of them to an offset at or after the start of its progress
+    /// @param caller lends its rights to a redrive that goes on
+    record Import(Seek seek, NavigableMap<TopicPartition, Partition> partitions, Configurer caller) implements ToQueue {
+        /// @param epochsByEnd the leader epochs of the log that the queue reads, by the offsets at which they end
+        public record Partition(Progress progress, NavigableMap<Long, LeaderEpoch> epochsByEnd) {}
+
+        @Override
+        public String queue() {
+            return seek.queue();
         }
     }
 

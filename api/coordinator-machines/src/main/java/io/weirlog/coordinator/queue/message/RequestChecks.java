@@ -1,9 +1,13 @@
 package io.weirlog.coordinator.queue.message;
 
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Validates the form of requests, without regard to any queue's state.
 public final class RequestChecks {
+    /// Far above [QueueLimits#pageBytesTarget], which a page exceeds when jobs leave it singly.
+    private static final int OFFSETS_BYTES_MAX = 64 << 10;
+
     private Optional<String> firstProblem = Optional.empty();
 
     private RequestChecks() {}
@@ -69,6 +73,11 @@ public final class RequestChecks {
                 seek.starts().values().forEach(this::start);
                 seek.others().ifPresent(this::start);
             }
+            case QueueRequest.Import(var seek, var partitions, var _) -> {
+                request(seek);
+                partitions.forEach(
+                        (id, one) -> progress(one.progress(), seek.starts().get(id)));
+            }
             case QueueRequest.Kick kick -> {
                 positive("the number of jobs to kick", kick.count());
                 within(
@@ -104,6 +113,7 @@ public final class RequestChecks {
             case QueueRequest.Describe(var _, var jobs) ->
                 jobs.ifPresent(query -> within("the size of a page", query.jobsMax(), 1, JobList.JOBS_MAX));
             case QueueRequest.Alter _,
+                    QueueRequest.Export _,
                     QueueRequest.DescribeLosses _,
                     QueueRequest.Withdraw _,
                     QueueRequest.GiveBackAfter _,
@@ -140,6 +150,30 @@ public final class RequestChecks {
                 Configurer.texts(settings).stream().mapToLong(String::length).sum(),
                 0,
                 QueueLimits.CONFIGURER_CHARS_MAX);
+    }
+
+    private void progress(Progress progress, @Nullable Start start) {
+        require(
+                start instanceof Start.At(var offset) && offset.value() >= progress.start(),
+                "an import needs a seek to an offset at or after its start");
+        var kick = progress.kick();
+        within("the end of a kick", kick.end(), 0, Long.MAX_VALUE);
+        within("the number of kicked letters", kick.letters(), 0, kick.end());
+        within("the number of letters that a kick owes", kick.owed(), 0, Long.MAX_VALUE / 2);
+        within("the former number of partitions", progress.growth().orElse(0), 0, Integer.MAX_VALUE);
+        within("the number of dropped jobs", progress.dropped().size(), 0, QueueLimits.JOBS_MAX);
+        progress.dropped().forEach(offset -> within("the offset of a job", offset, 0, Long.MAX_VALUE - 1));
+        for (var jobs : progress.open()) {
+            within("the size of a set of jobs", jobs.offsets().size(), 1, OFFSETS_BYTES_MAX);
+            positive("the size of a job", jobs.bytesEach());
+            within("the number of attempts", jobs.attempts(), 0, QueueLimits.ATTEMPTS_MAX);
+            within("the number of crashes", jobs.crashes(), 0, QueueLimits.ATTEMPTS_MAX);
+            // Parking may have rounded a wait up.
+            jobs.retry().ifPresent(wait -> within("a wait", wait.millis(), 0, 2 * QueueLimits.RETRY_MILLIS_MAX));
+            jobs.death()
+                    .ifPresent(death ->
+                            within("the length of a reason", death.reason().length(), 0, QueueLimits.REASON_CHARS_MAX));
+        }
     }
 
     private void name(String of, String name) {

@@ -7,6 +7,7 @@ import io.weirlog.coordinator.queue.message.Start;
 import io.weirlog.internal.v1.ChangeQueueRequest;
 import io.weirlog.internal.v1.JobOffset;
 import io.weirlog.internal.v1.JobPartition;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.Positions;
 import io.weirlog.server.ServerProblems;
@@ -171,6 +172,14 @@ public final class QueuePositions {
             found.forEach(one -> change.addLogStarts(one.offset()));
             return change.build();
         });
+    }
+
+    /// Adds the progress that the seeks carry. Below its feature level, the queue is only moved.
+    CompletableFuture<ChangeQueueRequest.Builder> withImports(
+            List<QueueSeek> seeks, List<Found> targets, ChangeQueueRequest.Builder change) {
+        return Feature.QUEUE_PROGRESS.isIn(topics.image().featureLevel())
+                ? new QueueImports(ends, executor).of(seeks, targets).thenApply(change::addAllImports)
+                : CompletableFuture.completedFuture(change);
     }
 
     /// Marks the seek of a restore or a promotion. It skips only finished jobs, and restores the first offsets.

@@ -7,6 +7,7 @@ import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.Totals;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.queue.ProgressCodec;
 import io.weirlog.server.security.CallRights;
 import io.weirlog.v1.BlockingJob;
 import io.weirlog.v1.DescribeQueueResponse;
@@ -76,6 +77,19 @@ public final class QueueResponses {
                         .setPartition(key.partition())
                         .setOffset(key.offset().value())
                         .setWaitingJobs(key.blocked())));
+        return response.build();
+    }
+
+    static DescribeQueueResponse export(QueueReply.Exported exported, Leader coordinator) {
+        var queue = exported.queue();
+        var response = describe(new QueueReply.Described(queue, Optional.empty()), coordinator).toBuilder();
+        for (int i = 0; i < queue.partitions().size(); i++) {
+            var progress = exported.partitions().get(queue.partitions().get(i).partition());
+            if (progress != null) {
+                response.getPartitionsBuilder(i)
+                        .setProgress(ProgressCodec.value(progress).toByteString());
+            }
+        }
         return response.build();
     }
 

@@ -104,10 +104,17 @@ public final class QueueRpcs {
             DESCRIBE = call(
                     QueueServiceGrpc.getDescribeQueueMethod(),
                     DescribeQueueRequest::getQueue,
-                    message -> new QueueRequest.Describe(
-                            message.getQueue(),
-                            message.hasJobs() ? Optional.of(JobLists.decode(message.getJobs())) : Optional.empty()),
-                    (reply, coordinator) -> QueueResponses.describe((QueueReply.Described) reply, coordinator));
+                    message -> message.getExport()
+                            ? new QueueRequest.Export(message.getQueue())
+                            : new QueueRequest.Describe(
+                                    message.getQueue(),
+                                    message.hasJobs()
+                                            ? Optional.of(JobLists.decode(message.getJobs()))
+                                            : Optional.empty()),
+                    (reply, coordinator) -> reply instanceof QueueReply.Exported exported
+                            ? QueueResponses.export(exported, coordinator)
+                            : QueueResponses.describe((QueueReply.Described) reply, coordinator));
+
     public static final CoordinatorCall<KickQueueRequest, KickQueueResponse, QueueRequest, QueueReply> KICK = call(
             QueueServiceGrpc.getKickQueueMethod(),
             KickQueueRequest::getQueue,
@@ -176,7 +183,7 @@ public final class QueueRpcs {
             case SEEK -> {
                 var starts = new TreeMap<TopicPartition, Start>();
                 offsets.forEach((partition, offset) -> starts.put(partition, new Start.At(offset)));
-                yield new QueueRequest.Seek(
+                var seek = new QueueRequest.Seek(
                         queue,
                         request,
                         starts,
@@ -184,6 +191,7 @@ public final class QueueRpcs {
                         message.getRestores(),
                         offsets(message.getBeginningsList()),
                         offsets(message.getLogStartsList()));
+                yield message.getImportsCount() == 0 ? seek : QueueImports.decode(seek, message);
             }
             case DELETE -> new QueueRequest.Delete(queue, request);
             case SET_PAUSED -> control.apply(new Action.SetPaused(message.getSetPaused()));

@@ -24,6 +24,7 @@ import io.weirlog.server.queue.QueuesTopic;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.security.CallRights;
 import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.AlterQueueResponse;
@@ -263,13 +264,15 @@ public final class RoutedQueues implements Queues {
 
     /// @param check gets each topic that is moved, and may throw a [ProblemException]
     public CompletableFuture<SeekQueueResponse> seek(SeekQueueRequest request, Consumer<String> check) {
+        var client = RequestOrigin.current().client();
         return describe(request.getQueue())
                 .thenCompose(queue -> positions
                         .seek(queue, request.getSeeksList(), check)
                         .thenCompose(found -> {
                             var response = SeekQueueResponse.newBuilder()
                                     .setCoordinator(QueuesTopic.coordinator(request.getQueue(), topics));
-                            var message = change(request.getQueue()).setSeek(true);
+                            var message =
+                                    signed(change(request.getQueue()), client).setSeek(true);
                             for (var one : found) {
                                 response.addPositions(one.position());
                                 message.addOffsets(one.offset());
@@ -279,9 +282,11 @@ public final class RoutedQueues implements Queues {
                             return request.getValidateOnly() || found.isEmpty()
                                     ? CompletableFuture.completedFuture(response.build())
                                     : positions
-                                            .withLogStarts(found, message)
+                                            .withImports(request.getSeeksList(), found, message)
+                                            .thenCompose(change -> positions.withLogStarts(found, change))
                                             .thenCompose(change -> calls.call(QueueRpcs.CHANGE, change))
-                                            .thenApply(_ -> response.build());
+                                            .thenApply(done -> response.setImportedPartitions((int) done.getJobs())
+                                                    .build());
                         }));
     }
 

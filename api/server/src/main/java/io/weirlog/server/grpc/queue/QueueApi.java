@@ -6,6 +6,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.delay.DelayedCensus;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.ConfigQueues;
@@ -172,6 +173,9 @@ public final class QueueApi {
     public CompletableFuture<DescribeQueueResponse> describeQueue(DescribeQueueRequest request) {
         var rights = CallRights.current();
         var image = topics.image();
+        if (request.getExport()) {
+            return export(request, Feature.QUEUE_PROGRESS.isIn(image.featureLevel()), rights);
+        }
         // Delayed jobs are counted first, so that one that enters its topic meanwhile is not missed.
         return delays.count()
                 .apply(image)
@@ -179,6 +183,19 @@ public final class QueueApi {
                         .thenApply(queue -> QueueResponses.visible(queues.held().shown(queue), rights))
                         .thenApply(queue -> delayed.map(census -> census.addTo(queue, image))
                                 .orElse(queue)));
+    }
+
+    /// The progress has the hashes of keys and the reasons of deaths, so it is only for readers of the topics.
+    private CompletableFuture<DescribeQueueResponse> export(
+            DescribeQueueRequest request, boolean hasProgress, CallRights rights) {
+        return queues.measure(
+                        request.toBuilder().setExport(hasProgress).clearJobs().build())
+                .thenApply(queue -> {
+                    queue.getPartitionsList().stream()
+                            .filter(partition -> !partition.getProgress().isEmpty())
+                            .forEach(one -> ProblemException.throwIfPresent(rights.readRefusal(one.getTopic())));
+                    return QueueResponses.visible(queues.held().shown(queue), rights);
+                });
     }
 
     /// Leaves out the queues and topics that the caller of the current call may not describe.
