@@ -163,6 +163,24 @@ class CreateTopicResponse(_message.Message):
     topic: Topic
     def __init__(self, topic: _Optional[_Union[Topic, _Mapping]] = ..., metadata_index: _Optional[int] = ..., parsed_configs: _Optional[_Mapping[str, str]] = ...) -> None: ...
 
+class CutRecordsRequest(_message.Message):
+    __slots__ = ["end_offsets", "if_mirror", "request_id", "topic"]
+    END_OFFSETS_FIELD_NUMBER: _ClassVar[int]
+    IF_MIRROR_FIELD_NUMBER: _ClassVar[int]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    TOPIC_FIELD_NUMBER: _ClassVar[int]
+    end_offsets: _containers.RepeatedScalarFieldContainer[int]
+    if_mirror: str
+    request_id: bytes
+    topic: str
+    def __init__(self, topic: _Optional[str] = ..., if_mirror: _Optional[str] = ..., end_offsets: _Optional[_Iterable[int]] = ..., request_id: _Optional[bytes] = ...) -> None: ...
+
+class CutRecordsResponse(_message.Message):
+    __slots__ = ["metadata_index"]
+    METADATA_INDEX_FIELD_NUMBER: _ClassVar[int]
+    metadata_index: int
+    def __init__(self, metadata_index: _Optional[int] = ...) -> None: ...
+
 class DeleteRecordsPartition(_message.Message):
     __slots__ = ["high_watermark", "if_mirror", "offset", "partition", "topic", "topic_id"]
     class HighWatermark(_message.Message):

@@ -37,6 +37,12 @@ PRODUCTION_STATUS_FAIL: ProductionStatus
 PRODUCTION_STATUS_PASS: ProductionStatus
 PRODUCTION_STATUS_UNKNOWN: ProductionStatus
 PRODUCTION_STATUS_UNSPECIFIED: ProductionStatus
+SITE_ROLE_DEMOTED: SiteRole
+SITE_ROLE_DEMOTING: SiteRole
+SITE_ROLE_PROMOTING: SiteRole
+SITE_ROLE_REHEARSING: SiteRole
+SITE_ROLE_STANDBY: SiteRole
+SITE_ROLE_UNSPECIFIED: SiteRole
 
 class AlterCordonRequest(_message.Message):
     __slots__ = ["action", "broker_id", "directories", "request_id", "validate_only"]
@@ -73,6 +79,20 @@ class AlterReplicaDirectoriesResponse(_message.Message):
     RESULTS_FIELD_NUMBER: _ClassVar[int]
     results: _containers.RepeatedCompositeFieldContainer[DirectoryMoveResult]
     def __init__(self, results: _Optional[_Iterable[_Union[DirectoryMoveResult, _Mapping]]] = ...) -> None: ...
+
+class AlterSiteRequest(_message.Message):
+    __slots__ = ["request_id", "site"]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    SITE_FIELD_NUMBER: _ClassVar[int]
+    request_id: bytes
+    site: SiteState
+    def __init__(self, site: _Optional[_Union[SiteState, _Mapping]] = ..., request_id: _Optional[bytes] = ...) -> None: ...
+
+class AlterSiteResponse(_message.Message):
+    __slots__ = ["metadata_index"]
+    METADATA_INDEX_FIELD_NUMBER: _ClassVar[int]
+    metadata_index: int
+    def __init__(self, metadata_index: _Optional[int] = ...) -> None: ...
 
 class ArchiveLoss(_message.Message):
     __slots__ = ["from_leader", "offsets", "partition", "problem"]
@@ -357,7 +377,7 @@ class DescribeClusterRequest(_message.Message):
     def __init__(self, topics: _Optional[_Iterable[str]] = ..., with_versions: bool = ...) -> None: ...
 
 class DescribeClusterResponse(_message.Message):
-    __slots__ = ["active_controller_id", "brokers", "cluster_id", "cluster_identity", "cluster_name", "controllers", "feature_level", "metadata_index", "node_id", "topics", "version"]
+    __slots__ = ["active_controller_id", "brokers", "cluster_id", "cluster_identity", "cluster_name", "controllers", "feature_level", "metadata_index", "node_id", "site", "topics", "version"]
     ACTIVE_CONTROLLER_ID_FIELD_NUMBER: _ClassVar[int]
     BROKERS_FIELD_NUMBER: _ClassVar[int]
     CLUSTER_IDENTITY_FIELD_NUMBER: _ClassVar[int]
@@ -367,6 +387,7 @@ class DescribeClusterResponse(_message.Message):
     FEATURE_LEVEL_FIELD_NUMBER: _ClassVar[int]
     METADATA_INDEX_FIELD_NUMBER: _ClassVar[int]
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    SITE_FIELD_NUMBER: _ClassVar[int]
     TOPICS_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
     active_controller_id: int
@@ -378,9 +399,10 @@ class DescribeClusterResponse(_message.Message):
     feature_level: int
     metadata_index: int
     node_id: int
+    site: SiteState
     topics: _containers.RepeatedCompositeFieldContainer[TopicLeaders]
     version: str
-    def __init__(self, cluster_id: _Optional[str] = ..., node_id: _Optional[int] = ..., version: _Optional[str] = ..., brokers: _Optional[_Iterable[_Union[Broker, _Mapping]]] = ..., topics: _Optional[_Iterable[_Union[TopicLeaders, _Mapping]]] = ..., metadata_index: _Optional[int] = ..., controllers: _Optional[_Iterable[_Union[ControllerNode, _Mapping]]] = ..., active_controller_id: _Optional[int] = ..., feature_level: _Optional[int] = ..., cluster_identity: _Optional[str] = ..., cluster_name: _Optional[str] = ...) -> None: ...
+    def __init__(self, cluster_id: _Optional[str] = ..., node_id: _Optional[int] = ..., version: _Optional[str] = ..., brokers: _Optional[_Iterable[_Union[Broker, _Mapping]]] = ..., topics: _Optional[_Iterable[_Union[TopicLeaders, _Mapping]]] = ..., metadata_index: _Optional[int] = ..., controllers: _Optional[_Iterable[_Union[ControllerNode, _Mapping]]] = ..., active_controller_id: _Optional[int] = ..., feature_level: _Optional[int] = ..., cluster_identity: _Optional[str] = ..., cluster_name: _Optional[str] = ..., site: _Optional[_Union[SiteState, _Mapping]] = ...) -> None: ...
 
 class DescribeHistoryRequest(_message.Message):
     __slots__ = ["broker_id", "group_id", "queue", "topic"]
@@ -592,6 +614,20 @@ class RepairArchiveResponse(_message.Message):
     request_id: bytes
     def __init__(self, request_id: _Optional[bytes] = ..., done: bool = ..., losses: _Optional[_Iterable[_Union[ArchiveLoss, _Mapping]]] = ..., problems: _Optional[_Iterable[str]] = ...) -> None: ...
 
+class ReportSiteRequest(_message.Message):
+    __slots__ = ["request_id", "site"]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    SITE_FIELD_NUMBER: _ClassVar[int]
+    request_id: bytes
+    site: SiteState
+    def __init__(self, site: _Optional[_Union[SiteState, _Mapping]] = ..., request_id: _Optional[bytes] = ...) -> None: ...
+
+class ReportSiteResponse(_message.Message):
+    __slots__ = ["metadata_index"]
+    METADATA_INDEX_FIELD_NUMBER: _ClassVar[int]
+    metadata_index: int
+    def __init__(self, metadata_index: _Optional[int] = ...) -> None: ...
+
 class ScrubDamage(_message.Message):
     __slots__ = ["base_offset", "index_only", "message", "next_offset", "partition"]
     BASE_OFFSET_FIELD_NUMBER: _ClassVar[int]
@@ -627,6 +663,20 @@ class ScrubTopicResponse(_message.Message):
     request_id: bytes
     silent_brokers: _containers.RepeatedScalarFieldContainer[int]
     def __init__(self, request_id: _Optional[bytes] = ..., done: bool = ..., brokers: _Optional[_Iterable[_Union[BrokerScrub, _Mapping]]] = ..., silent_brokers: _Optional[_Iterable[int]] = ...) -> None: ...
+
+class SiteState(_message.Message):
+    __slots__ = ["pair", "primary", "role", "term", "version"]
+    PAIR_FIELD_NUMBER: _ClassVar[int]
+    PRIMARY_FIELD_NUMBER: _ClassVar[int]
+    ROLE_FIELD_NUMBER: _ClassVar[int]
+    TERM_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    pair: str
+    primary: str
+    role: SiteRole
+    term: int
+    version: int
+    def __init__(self, role: _Optional[_Union[SiteRole, str]] = ..., term: _Optional[int] = ..., pair: _Optional[str] = ..., primary: _Optional[str] = ..., version: _Optional[int] = ...) -> None: ...
 
 class TopicArchiveStatus(_message.Message):
     __slots__ = ["given_up_records", "lag", "lag_bytes", "lag_records", "losses", "overdue_partitions", "partition_count", "partitions", "problem", "reported_partitions", "size_bytes", "switching_off", "topic", "verification_age", "verification_problem", "verified_partitions"]
@@ -740,6 +790,9 @@ class WatchBrokersResponse(_message.Message):
     cut_off: bool
     metadata_index: int
     def __init__(self, broker_id: _Optional[int] = ..., cut_off: bool = ..., metadata_index: _Optional[int] = ..., brokers: _Optional[_Iterable[_Union[BrokerStanding, _Mapping]]] = ...) -> None: ...
+
+class SiteRole(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
 
 class ProductionStatus(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = []

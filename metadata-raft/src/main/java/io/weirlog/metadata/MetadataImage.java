@@ -18,6 +18,7 @@ import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.HistoryPosition;
 import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TrashTable;
 import java.util.Collection;
@@ -60,6 +61,11 @@ public final class MetadataImage {
         return history().eras().isEmpty()
                 ? ""
                 : HexFormat.of().toHexDigits(history().origin());
+    }
+
+    /// Returns the cluster's role. Without [io.weirlog.metadata.core.Feature#SITES], only its topics' marks tell that.
+    public SiteImage site() {
+        return state.site();
     }
 
     /// Returns this image's position in the metadata history, or empty below feature level 4.

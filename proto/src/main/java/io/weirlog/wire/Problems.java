@@ -24,6 +24,9 @@ public final class Problems {
     /// The ErrorInfo metadata key that carries the [AppendOutcome] of a failed Append, without its prefix.
     public static final String OUTCOME_KEY = "outcome";
 
+    /// Present if the cluster has refused a request because it is not its pair's primary.
+    public static final String NOT_PRIMARY_KEY = "not_primary";
+
     private static final String REASON_PREFIX = "ERROR_REASON_";
     private static final String OUTCOME_PREFIX = "APPEND_OUTCOME_";
 
@@ -136,5 +139,10 @@ public final class Problems {
             }
         }
         return ErrorReason.ERROR_REASON_UNSPECIFIED;
+    }
+
+    /// Returns whether the other site of the cluster's pair must get the request.
+    public static boolean isNotPrimary(Problem problem) {
+        return problem.containsMetadata(NOT_PRIMARY_KEY);
     }
 }

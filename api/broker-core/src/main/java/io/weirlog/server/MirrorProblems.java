@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.weirlog.common.Offset;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
@@ -12,7 +13,7 @@ import io.weirlog.wire.Problems;
 import java.util.Map;
 import java.util.Optional;
 
-/// The errors of topics that have the config `mirror`.
+/// The errors of a cluster that is not the primary, and of topics that have the config `mirror`.
 public final class MirrorProblems {
     /// The key of a sealed partition's log end in the metadata of a problem.
     public static final String SEALED_END_OFFSET = "sealed_end_offset";
@@ -30,10 +31,26 @@ public final class MirrorProblems {
     }
 
     /// Returns the refusal of an ordinary writer.
-    public static Problem closed(String topic, MirrorMark.State state) {
-        return violation(
-                "topic '" + topic + "' is closed to writers, because " + whyClosed(state),
-                Map.of("topic", topic, "config", TopicConfigs.IMPORTING));
+    public static Problem closed(SiteImage site, String topic, MirrorMark.State state) {
+        var what = "topic '" + topic + "' is closed to writers";
+        var problem = site.role() == SiteImage.Role.PRIMARY
+                ? notPrimary(what + ", because " + whyClosed(state))
+                : notPrimary(site, what);
+        return problem.toBuilder()
+                .putMetadata("topic", topic)
+                .putMetadata("config", TopicConfigs.IMPORTING)
+                .build();
+    }
+
+    /// @param what says what the cluster refuses, such as "no job is handed out"
+    public static Problem notPrimary(SiteImage site, String what) {
+        var problem = notPrimary(what + ", because " + site.whyNotPrimary()).toBuilder()
+                .putMetadata("term", Long.toString(site.term()));
+        return (site.primary().isEmpty() ? problem : problem.putMetadata("primary", site.primary())).build();
+    }
+
+    public static Problem notPrimary(String message) {
+        return violation(message, Map.of(Problems.NOT_PRIMARY_KEY, "true"));
     }
 
     /// Returns the refusal of an imported batch.

@@ -32,6 +32,7 @@ import io.weirlog.metadata.command.MetadataCommand.UnfenceBroker;
 import io.weirlog.metadata.command.MetadataCommand.UnregisterBroker;
 import io.weirlog.metadata.command.MetadataCommand.UnregisterController;
 import io.weirlog.metadata.command.RequestId;
+import io.weirlog.storage.v1.AlterSiteRecord;
 import io.weirlog.storage.v1.BrokerLifeRecord;
 import io.weirlog.storage.v1.CommandRecord;
 import io.weirlog.storage.v1.FenceBrokersRecord;
@@ -74,6 +75,10 @@ public final class CommandCodec {
             case AlterRebalance alter -> record.setAlterRebalance(RebalanceCodec.encoded(alter.request()));
             case AllocateProducerIds allocate ->
                 record.setAllocateProducerIds(life(allocate.brokerId(), allocate.epoch()));
+            case MetadataCommand.AlterSite(var _, var site, var closesTopics) ->
+                record.setAlterSite(AlterSiteRecord.newBuilder()
+                        .setSite(SiteCodec.encoded(site))
+                        .setClosesTopics(closesTopics));
             case MetadataCommand.ReserveSchemaIds(var _, var first, var end) ->
                 record.setReserveSchemaIds(
                         ReserveSchemaIdsRecord.newBuilder().setFirst(first).setEnd(end));
@@ -129,6 +134,11 @@ public final class CommandCodec {
             case ALTER_HISTORY ->
                 new MetadataCommand.AlterHistory(requestId, HistoryCodec.decoded(record.getAlterHistory()));
             case ALTER_REBALANCE -> new AlterRebalance(requestId, RebalanceCodec.decoded(record.getAlterRebalance()));
+            case ALTER_SITE ->
+                new MetadataCommand.AlterSite(
+                        requestId,
+                        SiteCodec.decoded(record.getAlterSite().getSite()),
+                        record.getAlterSite().getClosesTopics());
             case RESERVE_SCHEMA_IDS ->
                 new MetadataCommand.ReserveSchemaIds(
                         requestId,

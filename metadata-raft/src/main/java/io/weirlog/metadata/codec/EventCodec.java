@@ -75,6 +75,7 @@ public final class EventCodec {
             case MetadataEvent.ArchivesForgotten(var upTo) -> record.setArchivesForgottenUpToIndex(upTo);
             case MetadataEvent.TrashChanged(var request) -> record.setTrashChanged(TrashCodec.encoded(request));
             case MetadataEvent.RestoreAdvanced(var step) -> record.setRestoreAdvanced(RestoreCodec.encoded(step));
+            case MetadataEvent.SiteChanged(var site) -> record.setSiteChanged(SiteCodec.encoded(site));
             case MetadataEvent.SchemaIdsReserved(var next) -> record.setNextSchemaId(next);
             case MetadataEvent.SchemaIdsLeaped leap -> record.setSchemaLeap(HistoryCodec.record(leap));
             case MetadataEvent.ProducerIdsAllocated(var next) ->
@@ -125,6 +126,7 @@ public final class EventCodec {
             case TRASH_CHANGED -> new MetadataEvent.TrashChanged(TrashCodec.request(record.getTrashChanged()));
             case RESTORE_ADVANCED -> new MetadataEvent.RestoreAdvanced(RestoreCodec.step(record.getRestoreAdvanced()));
             case SCHEMA_LEAP -> HistoryCodec.leap(record.getSchemaLeap());
+            case SITE_CHANGED -> new MetadataEvent.SiteChanged(SiteCodec.decoded(record.getSiteChanged()));
             case NEXT_SCHEMA_ID -> new MetadataEvent.SchemaIdsReserved(record.getNextSchemaId());
             case PRODUCER_IDS_ALLOCATED ->
                 new MetadataEvent.ProducerIdsAllocated(

@@ -160,6 +160,9 @@ final class SnapshotReader {
         for (var directories : record.getReplicaDirectoriesList()) {
             events.add(DirectoryCodec.decoded(directories));
         }
+        if (record.hasSite()) {
+            events.add(new MetadataEvent.SiteChanged(SiteCodec.decoded(record.getSite())));
+        }
         if (record.hasRebalance()) {
             events.add(new MetadataEvent.RebalanceChanged(RebalanceCodec.decoded(record.getRebalance())));
         }

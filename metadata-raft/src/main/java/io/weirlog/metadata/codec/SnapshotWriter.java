@@ -6,6 +6,7 @@ import io.weirlog.metadata.core.KeptAnswer;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.MetadataLineage;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.metadata.image.TrashTable;
 import io.weirlog.storage.v1.AnswerRecord;
 import io.weirlog.storage.v1.SnapshotRecord;
@@ -81,6 +82,9 @@ final class SnapshotWriter {
             one(to -> to.setSchemaLeap(HistoryCodec.record(state.lastSchemaLeap())));
         }
         each(state.rooms().entrySet(), (to, own) -> to.addRooms(NodeCodec.encoded(own.getKey(), own.getValue())));
+        if (!state.site().equals(SiteImage.NONE)) {
+            one(to -> to.setSite(SiteCodec.encoded(state.site())));
+        }
         one(to -> state.rebalance().map(RebalanceCodec::encoded).ifPresent(to::setRebalance));
     }
 

@@ -7,6 +7,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.NodeRoom;
+import io.weirlog.metadata.image.SiteImage;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -211,6 +212,11 @@ public sealed interface MetadataCommand {
 
     /// Begins an era of the history, or opens, advances or ends a recovery.
     record AlterHistory(RequestId requestId, HistoryRequest request) implements MetadataCommand {}
+
+    /// Replaces the cluster's role, unless its present version differs from that of `site`.
+    ///
+    /// @param closesTopics whether to close all shared topics to writers in the same step
+    record AlterSite(RequestId requestId, SiteImage site, boolean closesTopics) implements MetadataCommand {}
 
     /// Gives a broker a block of `MetadataLimits.PRODUCER_ID_BLOCK_IDS` producer ids that nobody else has.
     record AllocateProducerIds(RequestId requestId, BrokerId brokerId, BrokerEpoch epoch) implements MetadataCommand {}

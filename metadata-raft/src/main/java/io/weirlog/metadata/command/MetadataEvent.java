@@ -12,6 +12,7 @@ import io.weirlog.metadata.image.NodeRoom;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.SettingImage;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.Collections;
 import java.util.List;
@@ -102,6 +103,8 @@ public sealed interface MetadataEvent {
 
     /// Deletions of topics, and changes of configs or settings, also change the trash table, without this event.
     record TrashChanged(TrashRequest request) implements MetadataEvent {}
+
+    record SiteChanged(SiteImage site) implements MetadataEvent {}
 
     /// @param next the lowest producer id that is still free
     record ProducerIdsAllocated(long next) implements MetadataEvent {}

@@ -70,6 +70,9 @@ public enum RejectReason {
     INVALID_RECOVERY,
     /// A node's heap or open files cannot hold the result. The same request may succeed later.
     NO_ROOM,
-    /// The topic's config `mirror` differs from the value that the command expects.
-    MIRROR_MISMATCH
+    /// The topic's config `mirror`, or the version of the cluster's role, differs from the value that the command
+    /// expects.
+    MIRROR_MISMATCH,
+    /// The cluster is a standby, or demoted.
+    NOT_PRIMARY
 }

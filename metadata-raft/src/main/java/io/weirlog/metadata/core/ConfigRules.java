@@ -2,11 +2,14 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.common.Printable;
 import io.weirlog.metadata.command.ElectionReason;
+import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataCommand.AlterTopicConfigs;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.wire.MirrorMark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +105,11 @@ public final class ConfigRules {
         if (mismatch.isPresent()) {
             return mismatch.get();
         }
+        if (state.site().isClosed() && command.ifMirror().isEmpty() && opens(topic, command)) {
+            return Decision.reject(
+                    RejectReason.NOT_PRIMARY,
+                    "the topic stays closed, because " + state.site().whyNotPrimary());
+        }
         if (topic.configs().containsKey(SwitchOffRules.PENDING) && command.set().containsKey(SwitchOffRules.PENDING)) {
             return SwitchOffRules.complete(state, topic, command);
         }
@@ -145,6 +153,50 @@ public final class ConfigRules {
             }
         }
         return problems.rejection().map(Decision::reject).orElseGet(() -> altered(state, topic, configs));
+    }
+
+    private static boolean opens(TopicImage topic, AlterTopicConfigs command) {
+        var after = SwitchOffRules.requested(topic, command);
+        return isClosedByMirror(topic.configs()) && !isClosedByMirror(after);
+    }
+
+    private static boolean isClosedByMirror(Map<String, String> configs) {
+        return configs.containsKey(TopicConfigs.MIRROR)
+                && TopicConfigs.effective(configs).booleanValue(TopicConfigs.IMPORTING);
+    }
+
+    /// Changes the cluster's role. The leaders enforce the configs of the topics that it closes.
+    static Decision alterSite(MetadataState state, MetadataCommand.AlterSite command) {
+        if (command.site().version() != state.site().version()) {
+            return Decision.reject(
+                    RejectReason.MIRROR_MISMATCH,
+                    "the cluster's role has changed meanwhile: weirlog mirror status shows it");
+        }
+        var events = new ArrayList<MetadataEvent>();
+        events.add(new MetadataEvent.SiteChanged(command.site().next()));
+        if (command.closesTopics()) {
+            state.topics().byNames().stream()
+                    .filter(ConfigRules::mayTakeRecords)
+                    .forEach(topic -> {
+                        var configs = new TreeMap<>(topic.configs());
+                        configs.put(
+                                TopicConfigs.MIRROR,
+                                MirrorMark.demoted(TopicConfigs.generation(configs))
+                                        .text());
+                        configs.put(TopicConfigs.IMPORTING, "true");
+                        events.add(new MetadataEvent.TopicConfigsChanged(topic.id(), topic.name(), configs));
+                    });
+        }
+        return new Decision(events, new MetadataReply.Done(state.index()));
+    }
+
+    /// Includes the topics that a running promotion is about to open. Another mark makes its request fail.
+    private static boolean mayTakeRecords(TopicImage topic) {
+        return SiteImage.isShared(topic.name())
+                && (!TopicConfigs.effective(topic.configs()).booleanValue(TopicConfigs.IMPORTING)
+                        || TopicConfigs.mirrorMark(topic.configs())
+                                .filter(mark -> mark.state() == MirrorMark.State.PROMOTED)
+                                .isPresent());
     }
 
     /// Records in `configs` that their `compression.type` has just been chosen.

@@ -140,6 +140,8 @@ public enum Feature {
     REHEARSALS(7, "A standby can rehearse a failover, and then discards all that the rehearsal wrote."),
     /// Topics take the config [TopicConfigs#OFFSET_GAPS], and a forced promotion sets it (ADR 182).
     FAILOVER_GAPS(7, "A failover skips offsets, so that no offset names a record in both sites."),
+    /// The metadata keep the cluster's role in a pair of sites, and its term (ADR 178).
+    SITES(7, "A standby refuses new topics, and a primary closes itself when it learns of a failover."),
     /// Every table of the metadata follows the nodes' rooms, cached rejections have no text, and a full trash drops the
     /// topics of its largest user (ADR 171).
     BOUNDED_METADATA(7, "The metadata stay within the smallest heap, and users share the trash fairly.");

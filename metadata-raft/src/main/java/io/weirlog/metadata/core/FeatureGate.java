@@ -82,6 +82,7 @@ public final class FeatureGate {
                     MetadataCommand.AlterTrash _,
                     MetadataCommand.AlterHistory _,
                     MetadataCommand.ReserveSchemaIds _,
+                    MetadataCommand.AlterSite _,
                     AllocateProducerIds _,
                     DeleteTopic _,
                     DeleteTopics _,
@@ -141,6 +142,7 @@ public final class FeatureGate {
             case AlterArchive _ -> Feature.ARCHIVE.since();
             case AlterRebalance _ -> Feature.REBALANCING.since();
             case AlterAccess alter -> feature(alter.request()).since();
+            case MetadataCommand.AlterSite _ -> Feature.SITES.since();
             case AlterSettings _ -> Feature.SETTINGS.since();
             case MetadataCommand.RegisterRoom _ -> Feature.NODE_ROOM.since();
             case AlterCordon _ -> Feature.CORDONS.since();

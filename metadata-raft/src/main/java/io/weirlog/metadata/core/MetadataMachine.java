@@ -84,6 +84,7 @@ public final class MetadataMachine {
             case MetadataCommand.DeleteTopics delete -> TopicRules.deleteAll(state, delete);
             case MetadataCommand.CreatePartitions create -> TopicRules.grow(state, create);
             case MetadataCommand.AlterTopicConfigs alter -> ConfigRules.alter(state, alter);
+            case MetadataCommand.AlterSite alter -> ConfigRules.alterSite(state, alter);
             case MetadataCommand.AlterSettings alter -> SettingRules.alter(state, alter);
             case MetadataCommand.RegisterController register -> ControllerRules.register(state, register);
             case MetadataCommand.RegisterRoom register -> CapacityRules.register(state, register);

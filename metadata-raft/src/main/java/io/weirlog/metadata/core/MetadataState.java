@@ -18,6 +18,7 @@ import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.ReplicaDirectories;
 import io.weirlog.metadata.image.SettingImage;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.metadata.image.TrashTable;
 import io.weirlog.metadata.placement.BrokerLoads.BrokerLoad;
 import io.weirlog.metadata.room.ClusterRoom;
@@ -93,6 +94,10 @@ public final class MetadataState {
 
     public MetadataLineage history() {
         return nodes.history();
+    }
+
+    public SiteImage site() {
+        return nodes.site();
     }
 
     /// Returns the brokers, sorted by id.
@@ -275,6 +280,7 @@ public final class MetadataState {
             case MetadataEvent.FeatureLevelFinalized(var level) ->
                 withSetting(nodes.withFeatureLevel(level)).withoutRefusalTexts();
             case MetadataEvent.HistoryChanged(var history) -> with(nodes.withHistory(history));
+            case MetadataEvent.SiteChanged(var site) -> with(nodes.withSite(site));
             case MetadataEvent.RebalanceChanged(var rebalance) -> with(nodes.withRebalance(rebalance));
             case MetadataEvent.ArchiveHeadChanged(var partition, var head) -> with(topics.archived(partition, head));
             case MetadataEvent.ArchivePrefixesChanged(var prefix, var adopted) ->

@@ -10,6 +10,7 @@ import io.weirlog.metadata.image.NodeRoom;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.ReplicaDirectories;
 import io.weirlog.metadata.image.SettingImage;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.metadata.image.TrashTable;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,8 @@ record Nodes(
         ArchiveTable archives,
         MetadataLineage history,
         TrashTable trash,
-        TreePMap<BrokerId, NodeRoom> rooms) {
+        TreePMap<BrokerId, NodeRoom> rooms,
+        SiteImage site) {
     static final Nodes NONE = new Nodes(
             TreePMap.empty(),
             TreePMap.empty(),
@@ -41,7 +43,8 @@ record Nodes(
             ArchiveTable.EMPTY,
             MetadataLineage.NONE,
             TrashTable.EMPTY,
-            TreePMap.empty());
+            TreePMap.empty(),
+            SiteImage.NONE);
 
     Nodes withGenerations(BrokerId broker, Map<UUID, Long> changed) {
         return new Nodes(
@@ -55,7 +58,8 @@ record Nodes(
                 archives,
                 history,
                 trash,
-                rooms);
+                rooms,
+                site);
     }
 
     Nodes withDirectories(TreePMap<BrokerId, ReplicaDirectories> changed) {
@@ -70,7 +74,8 @@ record Nodes(
                 archives,
                 history,
                 trash,
-                rooms);
+                rooms,
+                site);
     }
 
     Nodes withSettings(List<SettingImage> changed) {
@@ -85,7 +90,8 @@ record Nodes(
                 archives,
                 history,
                 trash,
-                rooms);
+                rooms,
+                site);
     }
 
     Nodes withBrokers(TreePMap<BrokerId, BrokerImage> changed) {
@@ -100,7 +106,8 @@ record Nodes(
                 archives,
                 history,
                 trash,
-                rooms);
+                rooms,
+                site);
     }
 
     Nodes withControllers(TreePMap<BrokerId, ControllerImage> changed) {
@@ -115,7 +122,8 @@ record Nodes(
                 archives,
                 history,
                 trash,
-                rooms);
+                rooms,
+                site);
     }
 
     Nodes withRebalance(RebalanceImage changed) {
@@ -130,7 +138,8 @@ record Nodes(
                 archives,
                 history,
                 trash,
-                rooms);
+                rooms,
+                site);
     }
 
     Nodes withArchives(ArchiveTable changed) {
@@ -145,7 +154,8 @@ record Nodes(
                 changed,
                 history,
                 trash,
-                rooms);
+                rooms,
+                site);
     }
 
     Nodes withHistory(MetadataLineage changed) {
@@ -160,7 +170,8 @@ record Nodes(
                 archives,
                 changed,
                 trash,
-                rooms);
+                rooms,
+                site);
     }
 
     Nodes withTrash(TrashTable changed) {
@@ -175,7 +186,8 @@ record Nodes(
                 archives,
                 history,
                 changed,
-                rooms);
+                rooms,
+                site);
     }
 
     Nodes withRooms(TreePMap<BrokerId, NodeRoom> changed) {
@@ -190,6 +202,23 @@ record Nodes(
                 archives,
                 history,
                 trash,
+                changed,
+                site);
+    }
+
+    Nodes withSite(SiteImage changed) {
+        return new Nodes(
+                brokers,
+                controllers,
+                featureLevel,
+                generations,
+                directories,
+                settings,
+                rebalance,
+                archives,
+                history,
+                trash,
+                rooms,
                 changed);
     }
 
@@ -206,6 +235,7 @@ record Nodes(
                 archives,
                 history,
                 trash,
-                rooms);
+                rooms,
+                site);
     }
 }

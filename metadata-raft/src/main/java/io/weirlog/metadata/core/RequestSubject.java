@@ -78,6 +78,7 @@ final class RequestSubject {
             case MetadataCommand.FinalizeFeatureLevel level -> "feature level " + level.level();
             case MetadataCommand.FinalizeWithRenames level -> "renames for feature level " + level.level();
             case MetadataCommand.AlterAccess alter -> text(alter.request());
+            case MetadataCommand.AlterSite _ -> "site";
             case MetadataCommand.CheckState _ -> "check";
         };
     }

@@ -11,6 +11,7 @@ import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.List;
 import java.util.Map;
@@ -31,12 +32,24 @@ public final class TopicRules {
     }
 
     static Decision create(MetadataState state, CreateTopic command) {
-        return create(state, command.topic());
+        return createInSite(state, command.topic());
     }
 
     static Decision createAll(MetadataState state, CreateTopics command) {
         return Batch.decide(
-                state, command.topics(), "topics", MetadataLimits.TOPICS_PER_COMMAND_MAX, TopicRules::create);
+                state, command.topics(), "topics", MetadataLimits.TOPICS_PER_COMMAND_MAX, TopicRules::createInSite);
+    }
+
+    /// Only the mirror gives its topics a mark. Any other would take records that the primary never sees.
+    private static Decision createInSite(MetadataState state, NewTopic topic) {
+        return state.site().isClosed()
+                        && SiteImage.isShared(topic.name())
+                        && !topic.configs().containsKey(TopicConfigs.MIRROR)
+                        && state.topics().byName(topic.name()).isEmpty()
+                ? Decision.reject(
+                        RejectReason.NOT_PRIMARY,
+                        "no topic can be created, because " + state.site().whyNotPrimary())
+                : create(state, topic);
     }
 
     static Decision delete(MetadataState state, DeleteTopic command) {

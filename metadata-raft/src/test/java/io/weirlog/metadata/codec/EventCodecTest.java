@@ -27,6 +27,7 @@ import io.weirlog.metadata.image.NodeRoom;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.metadata.image.SettingImage;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.storage.v1.EventRecord;
 import java.util.ArrayList;
@@ -104,6 +105,7 @@ class EventCodecTest {
                 new MetadataEvent.ProducerIdsAllocated(1_000),
                 new MetadataEvent.SchemaIdsReserved(101),
                 new MetadataEvent.SchemaIdsLeaped(-7, 2),
+                new MetadataEvent.SiteChanged(new SiteImage(SiteImage.Role.STANDBY, 2, "pair", "h:1", 5)),
                 new MetadataEvent.ArchiveHeadChanged(new TopicPartition(TOPIC, 2), GoldenMessages.head("a/b")),
                 new MetadataEvent.ArchivePrefixesChanged("new", List.of("old")),
                 new MetadataEvent.ArchivesForgotten(0),

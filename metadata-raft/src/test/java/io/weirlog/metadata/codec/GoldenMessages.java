@@ -31,6 +31,7 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.NodeRoom;
 import io.weirlog.metadata.image.RebalanceImage;
+import io.weirlog.metadata.image.SiteImage;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -167,6 +168,9 @@ final class GoldenMessages {
                 new MetadataCommand.AlterSettings(
                         REQUEST, Optional.of(new BrokerId(0)), Map.of("a", "1"), Set.of("b"), OptionalLong.of(9), 7),
                 REQUEST_HEX + "ca0111" + "0800" + "12060a0161120131" + "1a0162" + "20092807");
+        golden.put(
+                new MetadataCommand.AlterSite(REQUEST, new SiteImage(SiteImage.Role.DEMOTED, 2, "p", "h", 5), true),
+                REQUEST_HEX + "d20210" + "0a0c" + "08031002" + "1a0170" + "220168" + "2805" + "1001");
         golden.put(new MetadataCommand.ReserveSchemaIds(REQUEST, 1, 101), REQUEST_HEX + "8a0204" + "08011065");
         golden.put(
                 new MetadataCommand.AlterTrash(REQUEST, new TrashRequest.Sweep(7, 9)),

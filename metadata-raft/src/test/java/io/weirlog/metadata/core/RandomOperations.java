@@ -28,6 +28,7 @@ import io.weirlog.metadata.image.NodeRoom;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.RebalanceImage.State;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TrashedMarkers;
 import java.util.ArrayList;
@@ -82,6 +83,12 @@ public final class RandomOperations {
         }
         if (state.has(Feature.TRASH) && random.nextInt(4) == 0) {
             return aboutTrash(id, state);
+        }
+        if (state.has(Feature.SITES) && random.nextInt(state.site().isClosed() ? 4 : 60) == 0) {
+            var role = any(List.of(SiteImage.Role.values()));
+            long version = state.site().version() - random.nextInt(4) / 3;
+            var site = new SiteImage(role, random.nextInt(3), "pair", "", Math.max(0, version));
+            return new MetadataCommand.AlterSite(id, site, role == SiteImage.Role.DEMOTED);
         }
         var broker = any(state.brokers().values());
         if (state.has(Feature.NODE_ROOM) && random.nextInt(12) == 0) {

@@ -30,6 +30,7 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.NodeRoom;
 import io.weirlog.metadata.image.RebalanceImage;
+import io.weirlog.metadata.image.SiteImage;
 import java.lang.management.ManagementFactory;
 import java.util.Collections;
 import java.util.List;
@@ -102,6 +103,7 @@ class RefusedCommandsTest {
                 id -> new MetadataCommand.AlterHistory(id, new HistoryRequest.Choose(NOWHERE, STRANGER)),
                 id -> new MetadataCommand.AllocateProducerIds(id, STRANGER, EPOCH),
                 id -> new MetadataCommand.ReserveSchemaIds(id, -2, -1),
+                id -> new MetadataCommand.AlterSite(id, SiteImage.NONE.next(), true),
                 id -> new MetadataCommand.CreateTopic(id, misplaced),
                 id -> new MetadataCommand.DeleteTopic(id, "x".repeat(249)),
                 id -> new MetadataCommand.CreateTopics(id, List.of(misplaced, misplaced)),

@@ -111,7 +111,8 @@ public final class AppendProblems {
                                 + ": another writer has appended",
                         Map.of("expected", expected.toString(), "log_end_offset", logEnd.toString()));
             case AppendRefusal.Importing() -> ServerProblems.importing(topic);
-            case AppendRefusal.Closed(var state) -> MirrorProblems.closed(topic, state);
+            case AppendRefusal.Closed(var state) ->
+                MirrorProblems.closed(topics.image().site(), topic, state);
             case AppendRefusal.Sealed(var logEnd) -> MirrorProblems.sealed(topic, logEnd);
             case AppendRefusal.NotImporting() -> ServerProblems.notImporting(topic);
             case AppendRefusal.OutOfOrderSequence(var expected, var found) ->

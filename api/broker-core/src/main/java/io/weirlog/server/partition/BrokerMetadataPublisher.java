@@ -118,6 +118,8 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                     LOG.debug("the rebalance is {}", rebalance.state());
                 case MetadataEvent.ProducerIdsAllocated(var next) ->
                     LOG.debug("producer ids are allocated up to {}", next);
+                case MetadataEvent.SiteChanged(var site) ->
+                    LOG.info("the cluster's role is {} in term {}", site.role(), site.term());
                 case MetadataEvent.SchemaIdsLeaped _ -> LOG.debug("schema ids have leaped");
                 case MetadataEvent.SchemaIdsReserved(var next) -> LOG.debug("schema ids are reserved up to {}", next);
                 case MetadataEvent.BrokerChanged(var broker) -> standings.add(broker.id());

@@ -9,10 +9,12 @@ import io.weirlog.metadata.access.AccessRule;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.InternalTopics;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ClientIdentity.Principal;
 import io.weirlog.v1.Problem;
+import io.weirlog.wire.MirrorMark;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collection;
@@ -254,24 +256,43 @@ public final class AclAuthorizer implements Authorizer {
         return switch (fixed.verdict(fixed.isSuper(client), operation, type, name)) {
             case ALLOWED -> true;
             case DENIED -> false;
-            case OPEN -> decision(image, client, operation, type, name) instanceof AccessDecision.Allowed;
+            case OPEN ->
+                decision(image, client, operation, type, name) instanceof AccessDecision.Allowed
+                        && (!FixedRights.isMirrorState(operation, type, name)
+                                || reachesMirrorState(image, client, operation));
         };
+    }
+
+    /// The state has the delayed jobs of all topics, and decides what a promotion does. So a rule for `*` reaches it
+    /// only if its user may do the same with every topic, and has a right to the cluster as a mirror's logins have.
+    private boolean reachesMirrorState(AccessImage image, ClientIdentity client, Operation operation) {
+        boolean reads = operation == Operation.READ;
+        var rules = rules(image, client);
+        return (rules.permitEvery(operation, ResourceType.TOPIC, "")
+                        && (reads || rules.permitEvery(Operation.ALTER_CONFIGS, ResourceType.TOPIC, ""))
+                        && permits(image, client, RequiredPermission.cluster(Operation.DESCRIBE_CONFIGS)))
+                || permits(image, client, RequiredPermission.cluster(Operation.ALTER))
+                || (reads
+                        && (isPermitted(image, client, operation, ResourceType.TOPIC, InternalTopics.DELAYED)
+                                || literal(image, client, operation, MirrorMark.STATE_TOPIC)
+                                        instanceof AccessDecision.Allowed));
     }
 
     private AccessDecision decision(
             AccessImage image, ClientIdentity client, Operation operation, ResourceType type, String name) {
         if (FixedRights.needsLiteralRule(operation, type, name)) {
-            return image.decisions()
-                    .explainLiteral(
-                            client.principalName(),
-                            client.claimedRoles(),
-                            Optional.of(host(client)),
-                            operation,
-                            ResourcePattern.literal(type, name))
-                    .decision();
+            return literal(image, client, operation, name);
         }
         return image.decisions()
                 .check(client.principalName(), client.claimedRoles(), host(client), operation, type, name);
+    }
+
+    private static AccessDecision literal(AccessImage image, ClientIdentity client, Operation operation, String topic) {
+        var resource = ResourcePattern.literal(ResourceType.TOPIC, topic);
+        return image.decisions()
+                .explainLiteral(
+                        client.principalName(), client.claimedRoles(), Optional.of(host(client)), operation, resource)
+                .decision();
     }
 
     private static ClientRules rules(AccessImage image, ClientIdentity client) {

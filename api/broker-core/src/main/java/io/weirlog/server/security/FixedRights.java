@@ -5,6 +5,7 @@ import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.wire.MirrorMark;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -65,6 +66,14 @@ public record FixedRights(Set<String> superUsers, boolean hasAdminToken, Supplie
                         && !needsLiteralRule(operation, type, name)
                 ? Result.DENIED
                 : Result.OPEN;
+    }
+
+    /// Returns whether the operation concerns the content of a mirror's state, for which a rule alone is not enough.
+    static boolean isMirrorState(Operation operation, ResourceType type, String name) {
+        return type == ResourceType.TOPIC
+                && name.equals(MirrorMark.STATE_TOPIC)
+                && operation != Operation.DESCRIBE
+                && operation != Operation.DESCRIBE_CONFIGS;
     }
 
     /// Returns whether rules decide, but only one that names the resource literally can allow the operation.

@@ -188,6 +188,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
                     MetadataEvent.ProducerIdsAllocated _,
                     MetadataEvent.SchemaIdsReserved _,
                     MetadataEvent.SchemaIdsLeaped _,
+                    MetadataEvent.SiteChanged _,
                     MetadataEvent.RebalanceChanged _,
                     MetadataEvent.ArchiveHeadChanged _,
                     MetadataEvent.ArchivePrefixesChanged _,

@@ -221,7 +221,7 @@ public final class Puts {
             var topic = topics.require(part.topic(), Uuids.bytes(part.id().topicId()), OptionalInt.empty());
             // A promotion raises the generation only while the topic is closed.
             RestoredTopics.closedByMirror(topic).ifPresent(state -> {
-                throw new ProblemException(MirrorProblems.closed(topic.name(), state));
+                throw new ProblemException(MirrorProblems.closed(topics.image().site(), topic.name(), state));
             });
             var address = new DelayedBatch.Address(
                     part.id(), part.topic(), topics.image().index(), RestoredTopics.generation(topic));
@@ -250,7 +250,7 @@ public final class Puts {
             return topics.image()
                     .topic(request.getTopic())
                     .flatMap(RestoredTopics::closedByMirror)
-                    .map(state -> MirrorProblems.closed(request.getTopic(), state));
+                    .map(state -> MirrorProblems.closed(topics.image().site(), request.getTopic(), state));
         }
 
         /// Refuses only at the append, so that a retry of a completed request still gets its answer.

@@ -73,6 +73,9 @@ public abstract class ApiHandler<Q extends ApiMessage, R extends ApiMessage> {
         return handle(request, context);
     }
 
+    /// Throws if the cluster's role does not allow this API.
+    protected void checkSite() {}
+
     /// Reserves the heap for a large answer until it is encoded. Only a `SERIAL` handler may wait here.
     ///
     /// @return empty if there was no room in time
@@ -183,6 +186,7 @@ public abstract class ApiHandler<Q extends ApiMessage, R extends ApiMessage> {
     /// Authorizes and answers a request that was parsed for this API.
     public final CompletableFuture<Reply> serve(ApiMessage body, RequestContext context) {
         var request = asRequest(body);
+        checkSite();
         if (!context.connection().authorizer().isOn() && !reportsOperations) {
             return handle(request, context);
         }

@@ -9,6 +9,7 @@ import io.weirlog.metadata.core.TopicNames;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.server.partition.TopicLookup;
 import java.util.List;
 import java.util.Optional;
@@ -98,5 +99,9 @@ public final class ClusterView {
 
     public Stream<BrokerImage> liveBrokers() {
         return topics.image().brokers().stream().filter(broker -> !broker.fenced());
+    }
+
+    public SiteImage site() {
+        return topics.image().site();
     }
 }

@@ -144,8 +144,8 @@ final class PendingProduce {
                         response.setErrorMessage("the topic is closed to writers while records are copied into it");
                     }
                     if (refusal instanceof AppendRefusal.Closed(var state)) {
-                        response.setErrorMessage(
-                                MirrorProblems.closed(topic, state).getMessage());
+                        response.setErrorMessage(MirrorProblems.closed(cluster.site(), topic, state)
+                                .getMessage());
                     }
                     if (refusal instanceof AppendRefusal.Overloaded(var limit)) {
                         response.setErrorMessage(

@@ -1,9 +1,13 @@
 package io.weirlog.mirror.site;
 
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.stub.MetadataUtils;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.SiteStates;
 import io.weirlog.server.backup.ServiceCalls;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.AdminServiceGrpc;
@@ -36,7 +40,7 @@ public final class Site extends ServiceCalls {
 
     /// @param cancelled makes all further calls fail
     public Site(WeirlogClient client, BooleanSupplier cancelled) {
-        super(client.channel(), ATTEMPT_MAX, PATIENCE, cancelled);
+        super(marked(client.channel()), ATTEMPT_MAX, PATIENCE, cancelled);
         this.client = client;
     }
 
@@ -95,6 +99,12 @@ public final class Site extends ServiceCalls {
 
     /// Returns a channel to this broker, or to another one while this one cannot be reached.
     public Channel at(String address) {
-        return client.channel(address);
+        return marked(client.channel(address));
+    }
+
+    private static Channel marked(Channel channel) {
+        var headers = new Metadata();
+        headers.put(SiteStates.MIRROR_HEADER, "true");
+        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 }

@@ -178,6 +178,7 @@ public final class TroubleTimes implements MetadataListener {
                         MetadataEvent.ProducerIdsAllocated _,
                         MetadataEvent.SchemaIdsReserved _,
                         MetadataEvent.SchemaIdsLeaped _,
+                        MetadataEvent.SiteChanged _,
                         MetadataEvent.RebalanceChanged _,
                         MetadataEvent.ArchiveHeadChanged _,
                         MetadataEvent.ArchivePrefixesChanged _,

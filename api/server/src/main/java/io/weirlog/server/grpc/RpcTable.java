@@ -14,6 +14,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.InternalTopics;
 import io.weirlog.server.security.RequiredPermission;
 import io.weirlog.server.trash.TrashedTopic;
 import io.weirlog.v1.AccessServiceGrpc;
@@ -27,6 +28,7 @@ import io.weirlog.v1.QuorumServiceGrpc;
 import io.weirlog.v1.RecoveryServiceGrpc;
 import io.weirlog.v1.SettingsServiceGrpc;
 import io.weirlog.v1.TrashServiceGrpc;
+import io.weirlog.wire.MirrorMark;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -167,6 +169,14 @@ public final class RpcTable {
                 cluster(ClusterServiceGrpc.getListDirectoriesMethod(), Rpc.Kind.MONITORING, DESCRIBE),
                 cluster(ClusterServiceGrpc.getDescribeArchiveMethod(), Rpc.Kind.MONITORING, DESCRIBE),
                 cluster(ClusterServiceGrpc.getListClientsMethod(), Rpc.Kind.MONITORING, DESCRIBE),
+                mirror(
+                        ClusterServiceGrpc.getAlterSiteMethod(),
+                        RequiredPermission.topic(Operation.WRITE, MirrorMark.STATE_TOPIC)),
+                mirror(
+                        ClusterServiceGrpc.getReportSiteMethod(),
+                        new RequiredPermission.Either(
+                                RequiredPermission.topic(Operation.WRITE, MirrorMark.STATE_TOPIC),
+                                RequiredPermission.topic(READ, InternalTopics.DELAYED))),
                 cluster(ClusterServiceGrpc.getScrubTopicMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(ClusterServiceGrpc.getRepairArchiveMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(ClusterServiceGrpc.getDrainBrokerMethod(), Rpc.Kind.CHANGING, ALTER),
@@ -174,6 +184,14 @@ public final class RpcTable {
                 cluster(ClusterServiceGrpc.getAlterReplicaDirectoriesMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(ClusterServiceGrpc.getUnregisterBrokerMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(ClusterServiceGrpc.getUpgradeClusterMethod(), Rpc.Kind.CHANGING, ALTER));
+    }
+
+    private static Rpc mirror(MethodDescriptor<? extends Message, ?> method, RequiredPermission ofMirror) {
+        return Rpc.changing(
+                        method,
+                        "ALTER cluster; a mirror's own rights do too",
+                        _ -> List.of(new RequiredPermission.Either(RequiredPermission.cluster(ALTER), ofMirror)))
+                .withoutHttp();
     }
 
     private static Stream<Rpc> balance() {

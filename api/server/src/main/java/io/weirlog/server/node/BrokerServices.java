@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.backup.BackupContext;
+import io.weirlog.server.grpc.SiteGate;
 import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.memory.MemoryPlan;
@@ -74,10 +75,13 @@ final class BrokerServices implements AutoCloseable {
 
     /// Returns the services for clients, without logins, limits and quotas.
     ClientPorts.Offer forClients() {
+        var gate = new SiteGate(context.topics::image);
         return new ClientPorts.Offer(
                 context.facts,
                 context.topics,
-                all(parts, BrokerPart::forClients),
+                all(parts, BrokerPart::forClients).stream()
+                        .map(service -> ServerInterceptors.intercept(service, gate))
+                        .toList(),
                 context.streams,
                 coordinators.queues::calls,
                 this::entries);

@@ -8,11 +8,13 @@ import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.controller.LeadershipsToMove;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeFacts;
+import io.weirlog.server.SiteStates;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeKeys;
@@ -103,6 +105,7 @@ public final class ClusterApi {
     }
 
     public ServerServiceDefinition definition(BrokerWatches watches, LiveConfig config, QueueServices queues) {
+        var site = new SiteCalls(topics, requests);
         return new ServiceBuilder(ClusterServiceGrpc.getServiceDescriptor())
                 .async(ClusterServiceGrpc.getDescribeClusterMethod(), request -> describeCluster(request, config))
                 .add(
@@ -119,6 +122,8 @@ public final class ClusterApi {
                 .async(ClusterServiceGrpc.getListClientsMethod(), observations::listClients)
                 .async(ClusterServiceGrpc.getScrubTopicMethod(), scrubs::scrub)
                 .async(ClusterServiceGrpc.getRepairArchiveMethod(), archiveRepairs::repair)
+                .async(ClusterServiceGrpc.getAlterSiteMethod(), site::alter)
+                .async(ClusterServiceGrpc.getReportSiteMethod(), site::report)
                 .async(ClusterServiceGrpc.getDrainBrokerMethod(), this::drainBroker)
                 .async(ClusterServiceGrpc.getAlterCordonMethod(), directories::alterCordon)
                 .async(ClusterServiceGrpc.getAlterReplicaDirectoriesMethod(), directories::alterReplicaDirectories)
@@ -154,6 +159,9 @@ public final class ClusterApi {
                 .setVersion(facts.version())
                 .setMetadataIndex(image.index())
                 .setFeatureLevel(image.featureLevel());
+        if (Feature.SITES.isIn(image.featureLevel())) {
+            answer.setSite(SiteStates.of(image.site()));
+        }
         var counts = ReplicaCounts.of(image);
         for (var broker : image.brokers()) {
             var report = report(nodes, broker.id());

@@ -71,6 +71,7 @@ final class Rejections {
             case INVALID_QUOTA ->
                 of(Status.Code.INVALID_ARGUMENT, ErrorReason.ERROR_REASON_INVALID_QUOTA, rejected, topic);
             case MIRROR_MISMATCH -> MirrorProblems.mismatch(topic, rejected.message());
+            case NOT_PRIMARY -> MirrorProblems.notPrimary(rejected.message());
             case QUOTA_FULL -> QuotaProblems.partitions(rejected.message(), topic);
             case STALE_ARCHIVE_HEAD,
                     INVALID_ARCHIVE,
