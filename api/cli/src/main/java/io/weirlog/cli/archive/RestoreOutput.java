@@ -66,7 +66,7 @@ public final class RestoreOutput {
                         partitions.size(),
                         topic.getReplicationFactor(),
                         Quantities.number(partitions.stream()
-                                .mapToLong(one -> one.getEndOffset() - one.getStartOffset())
+                                .mapToLong(one -> one.getEndOffset() - one.getStartOffset() - one.getGapOffsets())
                                 .sum()),
                         Quantities.number(partitions.stream()
                                 .mapToLong(RestoredPartition::getSizeBytes)

@@ -23,6 +23,7 @@ import io.weirlog.server.backup.RestoreProblems;
 import io.weirlog.server.backup.RetentionLimits;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.trash.RestoreReporter;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.MissingCause;
 import io.weirlog.v1.RestoreState;
@@ -254,12 +255,14 @@ final class TopicRestore implements ReaderRestore.Target {
                         .get(new TopicPartition(plan.source().id(), partition)))
                 .filter(end -> end != PartitionEnds.UNKNOWN)
                 .map(Offset::new);
-        partitions.put(check.describe(
-                partition,
-                RetentionLimits.of(plan.configs()),
-                holds.getOrDefault(partition, Long.MAX_VALUE),
-                writtenEnd,
-                context.clock().millis()));
+        partitions.put(RestoreReporter.withGaps(
+                check.describe(
+                        partition,
+                        RetentionLimits.of(plan.configs()),
+                        holds.getOrDefault(partition, Long.MAX_VALUE),
+                        writtenEnd,
+                        context.clock().millis()),
+                plan.source().configs()));
         if (check.wasRebuilt()) {
             rebuilt = true;
         }

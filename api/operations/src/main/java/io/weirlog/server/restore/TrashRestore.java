@@ -100,8 +100,9 @@ final class TrashRestore {
             }
         }
         plan.numbers()
-                .forEach(number ->
-                        result.addPartitions(report.describe(number, plan.partition(number), plan.position(number))));
+                .forEach(number -> result.addPartitions(RestoreReporter.withGaps(
+                        report.describe(number, plan.partition(number), plan.position(number)),
+                        plan.topic().configs())));
         report.finish(result.setReplicationFactor(plan.topic().replicationFactor()));
     }
 

@@ -1,5 +1,6 @@
 package io.weirlog.server.trash;
 
+import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.v1.MissingCause;
 import io.weirlog.v1.MissingRange;
 import io.weirlog.v1.RestoreProgress;
@@ -64,6 +65,14 @@ public final class RestoreReporter {
                         .limit(MISSING_RANGES_MAX)
                         .toList());
         return isFirst;
+    }
+
+    /// Adds the offsets that failovers have skipped in a partition of the topic with these configs.
+    public static RestoredPartition withGaps(RestoredPartition partition, Map<String, String> configs) {
+        var gaps = TopicConfigs.gaps(configs).of(partition.getPartition());
+        return partition.toBuilder()
+                .setGapOffsets(gaps.skipped(partition.getStartOffset(), partition.getEndOffset()))
+                .build();
     }
 
     /// @param position the log end of the copy before this attempt

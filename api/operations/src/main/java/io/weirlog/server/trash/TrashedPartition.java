@@ -2,6 +2,7 @@ package io.weirlog.server.trash;
 
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.OffsetGaps;
 import io.weirlog.common.TopicId;
 import io.weirlog.internal.v1.DeletedLog;
 import io.weirlog.internal.v1.HeldRange;
@@ -201,7 +202,14 @@ public record TrashedPartition(
     }
 
     public long offsets() {
-        return pieces.stream().mapToLong(piece -> piece.end() - piece.start()).sum();
+        return offsets(OffsetGaps.NONE);
+    }
+
+    /// Counts the offsets without those that failovers have skipped.
+    long offsets(OffsetGaps skipped) {
+        return pieces.stream()
+                .mapToLong(piece -> skipped.between(piece.start(), piece.end()))
+                .sum();
     }
 
     public long bytesFrom(long offset) {

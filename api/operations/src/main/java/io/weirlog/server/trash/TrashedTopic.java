@@ -410,13 +410,15 @@ public record TrashedTopic(
 
     /// Returns the entry as `ListTrash` shows it.
     public io.weirlog.v1.TrashEntry describe(boolean showsConfigs) {
+        var gaps = TopicConfigs.gaps(topic.configs());
         var entry = io.weirlog.v1.TrashEntry.newBuilder()
                 .setTopic(topic.name())
                 .setId(topic.id().toString())
                 .setKind(isDeleted() ? TrashKind.TRASH_KIND_TOPIC : TrashKind.TRASH_KIND_RECORDS)
                 .setPartitions(partitions.size())
-                .setRecords(
-                        partitions.stream().mapToLong(TrashedPartition::offsets).sum())
+                .setRecords(IntStream.range(0, partitions.size())
+                        .mapToLong(number -> partitions.get(number).offsets(gaps.of(number)))
+                        .sum())
                 .setSizeBytes(
                         partitions.stream().mapToLong(one -> one.bytesFrom(0)).sum())
                 .setDiskBytes(ranges().mapToLong(HeldRange::getSizeBytes).sum())

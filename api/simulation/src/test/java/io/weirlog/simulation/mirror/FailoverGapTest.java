@@ -81,7 +81,7 @@ class FailoverGapTest {
 
         var queue = new TestQueue(a.channel, "orders");
         for (int done = 0; done < 2_010; ) {
-            var jobs = queue.take(500);
+            var jobs = queue.take(201);
             queue.settle(JobOutcome.JOB_OUTCOME_DONE, jobs);
             done += jobs.size();
         }

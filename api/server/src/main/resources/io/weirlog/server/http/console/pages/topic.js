@@ -36,15 +36,21 @@ const figures = measured => div({class: 'summary'},
 
 /** Loads one page of a topic's partitions with their start and end offsets. */
 async function partitions(topic, skip) {
-  const shown = (await rpc('AdminService/DescribeTopic', {name: topic, skip_partitions: skip, max_partitions: PAGE})).topic.partitions;
+  const {partitions: shown, offset_gaps: gaps = ''} =
+    (await rpc('AdminService/DescribeTopic', {name: topic, skip_partitions: skip, max_partitions: PAGE})).topic;
   const ask = async position => {
     const asked = shown.map(one => ({topic, partition: one.partition, position}));
     const listed = await rpc('ConsumerService/ListOffsets', {partitions: asked, isolation: 'ISOLATION_READ_UNCOMMITTED'});
     return new Map((listed.offsets ?? []).map(one => [one.partition ?? 0, one.offset]));
   };
   const [starts, ends] = await Promise.all([ask({earliest: {}}), ask({latest: {}})]);
-  return shown.map(one => ({...one, start: starts.get(one.partition ?? 0), end: ends.get(one.partition ?? 0)}));
+  return shown.map(one => ({...one, gaps, start: starts.get(one.partition ?? 0), end: ends.get(one.partition ?? 0)}));
 }
+
+/** Counts a partition's offsets, without those that failovers have skipped. */
+const offsets = ({partition = 0, start, end, gaps}) => gaps.split(',').map(gap => gap.split('/').map(Number))
+  .filter(([partitions, boundary]) => partition < partitions && number(start) < boundary && boundary <= number(end))
+  .reduce((left, [, , size]) => Math.max(0, left - size), number(end) - number(start));
 
 const replicas = one => span(...(one.replicas ?? []).map((id, i) => [i > 0 && ', ',
   (one.in_sync_replicas ?? []).includes(id) ? String(id) : span({class: 'tag warn', title: 'not in sync'}, String(id), span({class: 'hidden'}, ' not in sync'))]));
@@ -57,7 +63,7 @@ const partitionColumns = topic => [
   {title: 'Moving to', cell: one => (one.adding_replicas ?? []).join(', '), wide: true},
   {title: 'First offset', cell: one => one.start === undefined ? '–' : count(one.start), number: true, wide: true},
   {title: 'End', cell: one => one.end === undefined ? '–' : count(one.end), number: true},
-  {title: 'Offsets', cell: one => one.end === undefined ? '–' : count(number(one.end) - number(one.start)), number: true, wide: true},
+  {title: 'Offsets', cell: one => one.end === undefined ? '–' : count(offsets(one)), number: true, wide: true},
 ];
 
 class Partitions extends Component {

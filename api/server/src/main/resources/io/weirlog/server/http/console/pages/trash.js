@@ -41,7 +41,7 @@ async function runToEnd(request, isWanted) {
 }
 
 const offsets = ({partitions = []}) =>
-  partitions.reduce((sum, one) => sum + number(one.end_offset) - number(one.start_offset), 0);
+  partitions.reduce((sum, one) => sum + number(one.end_offset) - number(one.start_offset) - number(one.gap_offsets), 0);
 
 const gaps = ({partitions = []}) => partitions.flatMap(({partition = 0, missing = []}) => missing.map(range =>
   p({class: 'notice bad'}, `Partition ${partition} lacks the offsets ${number(range.start_offset)} to`
