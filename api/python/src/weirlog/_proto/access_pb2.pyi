@@ -338,6 +338,24 @@ class ExplainAccessResponse(_message.Message):
     missing: AclRule
     def __init__(self, allowed: bool = ..., decided_by: _Optional[_Union[AclRule, _Mapping]] = ..., denials: _Optional[_Iterable[_Union[AclRule, _Mapping]]] = ..., missing: _Optional[_Union[AclRule, _Mapping]] = ..., elsewhere: _Optional[_Iterable[_Union[AclRule, _Mapping]]] = ..., metadata_index: _Optional[int] = ...) -> None: ...
 
+class ExportAccessRequest(_message.Message):
+    __slots__ = ["known_version", "min_metadata_index"]
+    KNOWN_VERSION_FIELD_NUMBER: _ClassVar[int]
+    MIN_METADATA_INDEX_FIELD_NUMBER: _ClassVar[int]
+    known_version: str
+    min_metadata_index: int
+    def __init__(self, known_version: _Optional[str] = ..., min_metadata_index: _Optional[int] = ...) -> None: ...
+
+class ExportAccessResponse(_message.Message):
+    __slots__ = ["entries", "version", "with_logins"]
+    ENTRIES_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    WITH_LOGINS_FIELD_NUMBER: _ClassVar[int]
+    entries: _containers.RepeatedScalarFieldContainer[bytes]
+    version: str
+    with_logins: bool
+    def __init__(self, version: _Optional[str] = ..., with_logins: bool = ..., entries: _Optional[_Iterable[bytes]] = ...) -> None: ...
+
 class GrantRoleRequest(_message.Message):
     __slots__ = ["force", "request_id", "role", "user"]
     FORCE_FIELD_NUMBER: _ClassVar[int]
@@ -351,6 +369,20 @@ class GrantRoleRequest(_message.Message):
     def __init__(self, role: _Optional[str] = ..., user: _Optional[str] = ..., force: bool = ..., request_id: _Optional[bytes] = ...) -> None: ...
 
 class GrantRoleResponse(_message.Message):
+    __slots__ = ["metadata_index"]
+    METADATA_INDEX_FIELD_NUMBER: _ClassVar[int]
+    metadata_index: int
+    def __init__(self, metadata_index: _Optional[int] = ...) -> None: ...
+
+class ImportAccessRequest(_message.Message):
+    __slots__ = ["changes", "request_id"]
+    CHANGES_FIELD_NUMBER: _ClassVar[int]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    changes: bytes
+    request_id: bytes
+    def __init__(self, changes: _Optional[bytes] = ..., request_id: _Optional[bytes] = ...) -> None: ...
+
+class ImportAccessResponse(_message.Message):
     __slots__ = ["metadata_index"]
     METADATA_INDEX_FIELD_NUMBER: _ClassVar[int]
     metadata_index: int

@@ -127,7 +127,7 @@ public final class Mirror implements AutoCloseable {
             case Effect.CompareKeys(var lane, long end) -> session.compareKeys(lane, end);
             case Effect.Close(var lane) -> session.streams().close(lane);
             case Effect.Store(var checkpoint) -> session.store(checkpoint);
-            case Effect.CompareRights _ -> session.compareRights();
+            case Effect.CopyAccess _ -> session.copyAccess();
         }
     }
 

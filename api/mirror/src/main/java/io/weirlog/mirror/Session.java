@@ -12,10 +12,12 @@ import io.weirlog.mirror.core.Lane;
 import io.weirlog.mirror.core.LaneEvent;
 import io.weirlog.mirror.core.MirrorOptions;
 import io.weirlog.mirror.readers.DelayedJobs;
+import io.weirlog.mirror.rights.AccessCopy;
 import io.weirlog.mirror.rights.Rights;
 import io.weirlog.mirror.schemas.SchemaMirror;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.state.Changes;
+import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.mirror.state.StateConflict;
 import io.weirlog.mirror.state.StateLog;
@@ -49,6 +51,7 @@ final class Session implements AutoCloseable {
     private final StateLog log;
     private final Surveyor surveyor;
     private final SchemaMirror schemas;
+    private final AccessCopy access;
     private final Comparisons comparisons;
     private final PartitionStreams streams;
 
@@ -66,6 +69,7 @@ final class Session implements AutoCloseable {
         log = new StateLog(this.target);
         surveyor = new Surveyor(this.source, this.target, log, options);
         schemas = new SchemaMirror(this.source, this.target);
+        access = new AccessCopy(this.source, this.target, this::renewClaim);
         comparisons = new Comparisons(this.source, this.target);
         streams = new PartitionStreams(this.source, this.target, loop, schemas::copy, events::accept);
     }
@@ -185,16 +189,22 @@ final class Session implements AutoCloseable {
     void store(Checkpoint checkpoint) {
         var decided = log.state();
         attempt(
-                () -> new CheckpointWriter(
-                                target, log, schemas, () -> DelayedJobs.copyNew(source, log, options::copies))
-                        .store(checkpoint, decided),
+                () -> {
+                    // The recovery point covers the logins and rights too.
+                    var _ = access.copy();
+                    new CheckpointWriter(target, log, schemas, () -> DelayedJobs.copyNew(source, log, options::copies))
+                            .store(checkpoint, decided);
+                },
                 failure -> new Event.Stored(log.state(), failure));
     }
 
-    void compareRights() {
-        run(
-                () -> new Event.RightsCompared(Optional.of(Rights.differences(source, target))),
-                _ -> new Event.RightsCompared(Optional.empty()));
+    void copyAccess() {
+        run(() -> new Event.AccessCopied(Optional.of(access.copy())), _ -> new Event.AccessCopied(Optional.empty()));
+    }
+
+    private void renewClaim() {
+        var _ = log.update(
+                state -> new Changes().put(Kind.PROCESS, state.get(Kind.PROCESS).orElseThrow()));
     }
 
     private void attempt(Runnable work, Function<Optional<Problem>, Event> result) {

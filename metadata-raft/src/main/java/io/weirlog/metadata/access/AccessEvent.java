@@ -41,4 +41,12 @@ public sealed interface AccessEvent {
     record CapacityQuotaChanged(CapacityQuota quota) implements AccessEvent {}
 
     record CapacityQuotaDeleted(CapacitySubject subject) implements AccessEvent {}
+
+    /// See [Sharing]. A mark that is in both lists stays.
+    record SharingChanged(long imports, List<Long> removed, List<Long> added) implements AccessEvent {
+        public SharingChanged {
+            removed = List.copyOf(removed);
+            added = List.copyOf(added);
+        }
+    }
 }

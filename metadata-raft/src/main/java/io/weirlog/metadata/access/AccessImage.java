@@ -9,13 +9,20 @@ import org.pcollections.TreePMap;
 /// same objects, so caches can detect changes by identity.
 public final class AccessImage {
     public static final AccessImage EMPTY = new AccessImage(
-            TreePMap.empty(), TreePMap.empty(), RuleTable.EMPTY, TreePMap.empty(), CapacityQuotas.EMPTY, 0);
+            TreePMap.empty(),
+            TreePMap.empty(),
+            RuleTable.EMPTY,
+            TreePMap.empty(),
+            CapacityQuotas.EMPTY,
+            Sharing.NONE,
+            0);
 
     private final TreePMap<String, UserCredentials> users;
     private final TreePMap<String, AccessToken> tokens;
     private final RuleTable rules;
     private final TreePMap<QuotaEntity, Quota> quotas;
     private final CapacityQuotas capacity;
+    private final Sharing sharing;
     private final long heapBytes;
 
     private AccessImage(
@@ -24,6 +31,7 @@ public final class AccessImage {
             RuleTable rules,
             TreePMap<QuotaEntity, Quota> quotas,
             CapacityQuotas capacity,
+            Sharing sharing,
             long heapBytes) {
         this.heapBytes = heapBytes;
         this.users = users;
@@ -31,6 +39,7 @@ public final class AccessImage {
         this.rules = rules;
         this.quotas = quotas;
         this.capacity = capacity;
+        this.sharing = sharing;
     }
 
     /// Returns the users that have a password, ordered by name.
@@ -102,41 +111,66 @@ public final class AccessImage {
         return capacity;
     }
 
+    public Sharing sharing() {
+        return sharing;
+    }
+
+    /// Returns all entries, with each role before its grants and rules.
+    public Stream<AccessEntry> entries() {
+        return Stream.<Stream<? extends AccessEntry>>of(
+                        users().stream(),
+                        tokens().stream(),
+                        roles().names().stream().map(AccessEntry.Role::new),
+                        roles().grants(),
+                        rules(),
+                        quotas().stream(),
+                        capacity.all().stream())
+                .flatMap(some -> some);
+    }
+
     /// Returns the estimate of [AccessSize].
     public long heapBytes() {
         return heapBytes;
     }
 
     private AccessImage with(RuleTable changed, long bytes) {
-        return new AccessImage(users, tokens, changed, quotas, capacity, bytes);
+        return new AccessImage(users, tokens, changed, quotas, capacity, sharing, bytes);
     }
 
     public AccessImage evolve(AccessEvent event) {
         long bytes = heapBytes + AccessSize.growth(this, event);
         return switch (event) {
             case AccessEvent.UserChanged(var user) ->
-                new AccessImage(users.plus(user.user(), user), tokens, rules, quotas, capacity, bytes);
+                new AccessImage(users.plus(user.user(), user), tokens, rules, quotas, capacity, sharing, bytes);
             case AccessEvent.UserDeleted(var user) ->
                 new AccessImage(
-                        users.minus(user), tokens, rules.with(roles().withoutUser(user)), quotas, capacity, bytes);
+                        users.minus(user),
+                        tokens,
+                        rules.with(roles().withoutUser(user)),
+                        quotas,
+                        capacity,
+                        sharing,
+                        bytes);
             case AccessEvent.TokenCreated(var token) ->
-                new AccessImage(users, tokens.plus(token.id(), token), rules, quotas, capacity, bytes);
+                new AccessImage(users, tokens.plus(token.id(), token), rules, quotas, capacity, sharing, bytes);
             case AccessEvent.TokenRevoked(var id) ->
-                new AccessImage(users, tokens.minus(id), rules, quotas, capacity, bytes);
+                new AccessImage(users, tokens.minus(id), rules, quotas, capacity, sharing, bytes);
             case AccessEvent.RulesChanged(var removed, var added) ->
-                new AccessImage(users, tokens, rules.minus(removed).plus(added), quotas, capacity, bytes);
+                new AccessImage(users, tokens, rules.minus(removed).plus(added), quotas, capacity, sharing, bytes);
             case AccessEvent.RoleCreated(var role) -> with(rules.with(roles().created(role)), bytes);
             case AccessEvent.RoleDeleted(var role) -> with(rules.withoutRole(role), bytes);
             case AccessEvent.RoleGranted(var grant) -> with(rules.with(roles().granted(grant)), bytes);
             case AccessEvent.RoleRevoked(var grant) -> with(rules.with(roles().revoked(grant)), bytes);
             case AccessEvent.QuotaChanged(var quota) ->
-                new AccessImage(users, tokens, rules, quotas.plus(quota.entity(), quota), capacity, bytes);
+                new AccessImage(users, tokens, rules, quotas.plus(quota.entity(), quota), capacity, sharing, bytes);
             case AccessEvent.QuotaDeleted(var entity) ->
-                new AccessImage(users, tokens, rules, quotas.minus(entity), capacity, bytes);
+                new AccessImage(users, tokens, rules, quotas.minus(entity), capacity, sharing, bytes);
             case AccessEvent.CapacityQuotaChanged(var quota) ->
-                new AccessImage(users, tokens, rules, quotas, capacity.plus(quota), bytes);
+                new AccessImage(users, tokens, rules, quotas, capacity.plus(quota), sharing, bytes);
             case AccessEvent.CapacityQuotaDeleted(var subject) ->
-                new AccessImage(users, tokens, rules, quotas, capacity.minus(subject), bytes);
+                new AccessImage(users, tokens, rules, quotas, capacity.minus(subject), sharing, bytes);
+            case AccessEvent.SharingChanged changed ->
+                new AccessImage(users, tokens, rules, quotas, capacity, sharing.evolve(changed), bytes);
         };
     }
 }

@@ -13,7 +13,7 @@ public record AccessRule(
         HostPattern host,
         Operation operation,
         boolean allow)
-        implements Comparable<AccessRule> {
+        implements AccessEntry, Comparable<AccessRule> {
     /// Stands for every principal.
     public static final String EVERYBODY = "*";
 

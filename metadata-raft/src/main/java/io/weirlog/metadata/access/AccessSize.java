@@ -11,6 +11,7 @@ public final class AccessSize {
     private static final long CHAR_BYTES = 5;
 
     private static final long ROW_BYTES = 300;
+    private static final long MARK_BYTES = 100;
     /// Covers both mechanisms with their session keys, so that a login or a new password needs no room.
     private static final long USER_BYTES = 2_000;
 
@@ -55,6 +56,10 @@ public final class AccessSize {
                                 .orElse(0L);
             case AccessEvent.CapacityQuotaDeleted(var subject) ->
                 -before.capacity().of(subject).map(AccessSize::of).orElse(0L);
+            case AccessEvent.SharingChanged changed ->
+                MARK_BYTES
+                        * (before.sharing().evolve(changed).marks().size()
+                                - before.sharing().marks().size());
         };
     }
 

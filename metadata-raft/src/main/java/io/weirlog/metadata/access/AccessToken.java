@@ -11,7 +11,8 @@ import java.util.HexFormat;
 /// @param expiresAt in whole milliseconds
 /// @param description the token's purpose; may be empty
 /// @param selfIssued whether the user created the token, in which case a password change revokes it
-public record AccessToken(String user, SecretBytes sha256, Instant expiresAt, String description, boolean selfIssued) {
+public record AccessToken(String user, SecretBytes sha256, Instant expiresAt, String description, boolean selfIssued)
+        implements AccessEntry {
     public static final int HASH_BYTES = 32;
 
     private static final int ID_BYTES = 8;

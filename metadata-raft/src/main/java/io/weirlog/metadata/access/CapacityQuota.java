@@ -9,7 +9,8 @@ import java.util.TreeMap;
 ///
 /// @param limits at least one limit, all positive, sorted by key
 /// @param owner the user who owns the topics' quota; the limits apply to all other users too
-public record CapacityQuota(CapacitySubject subject, Map<CapacityKey, Long> limits, Optional<String> owner) {
+public record CapacityQuota(CapacitySubject subject, Map<CapacityKey, Long> limits, Optional<String> owner)
+        implements AccessEntry {
     public CapacityQuota {
         limits = Collections.unmodifiableMap(new TreeMap<>(limits));
     }

@@ -7,7 +7,7 @@ import java.util.Map;
 /// The rate limits of one quota entity.
 ///
 /// @param limits at least one limit, all positive, sorted by key
-public record Quota(QuotaEntity entity, Map<QuotaKey, Double> limits) {
+public record Quota(QuotaEntity entity, Map<QuotaKey, Double> limits) implements AccessEntry {
     public Quota {
         var sorted = new EnumMap<QuotaKey, Double>(QuotaKey.class);
         sorted.putAll(limits);

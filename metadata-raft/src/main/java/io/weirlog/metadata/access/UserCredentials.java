@@ -8,7 +8,7 @@ import java.util.function.UnaryOperator;
 /// A user who logs in with a password.
 ///
 /// @param credentials at least one, in the order of the mechanisms
-public record UserCredentials(String user, Map<ScramMechanism, ScramCredential> credentials) {
+public record UserCredentials(String user, Map<ScramMechanism, ScramCredential> credentials) implements AccessEntry {
     public UserCredentials {
         var sorted = new EnumMap<ScramMechanism, ScramCredential>(ScramMechanism.class);
         sorted.putAll(credentials);

@@ -1,5 +1,6 @@
 package io.weirlog.metadata.codec;
 
+import com.google.protobuf.ByteString;
 import io.weirlog.metadata.access.AccessEvent;
 import io.weirlog.metadata.access.AccessRule;
 import io.weirlog.metadata.access.QuotaKey;
@@ -14,17 +15,38 @@ import io.weirlog.storage.v1.AlterQuotaRecord;
 import io.weirlog.storage.v1.AlterUserRecord;
 import io.weirlog.storage.v1.ChangeOwnPasswordRecord;
 import io.weirlog.storage.v1.CreateOwnTokenRecord;
+import io.weirlog.storage.v1.FollowAccessRecord;
 import io.weirlog.storage.v1.RevokeOwnTokenRecord;
 import io.weirlog.storage.v1.RuleChangesRecord;
+import io.weirlog.storage.v1.SharingRecord;
+import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
 
 /// Encodes the requests and events that change users, tokens, roles, rules and quotas.
-final class AccessCodec {
+public final class AccessCodec {
     private static final StoredEnum<AccessRequest.Expected, AccessExpected> EXPECTED =
             new StoredEnum<>(AccessRequest.Expected.class, AccessExpected.class, "ACCESS_EXPECTED_");
 
     private AccessCodec() {}
+
+    /// The form of an entry in `ExportAccess`.
+    public static ByteString bytes(AccessEvent event) {
+        return encoded(event).toByteString();
+    }
+
+    /// The form of the changes in `ImportAccess`.
+    public static ByteString bytes(AccessRequest.Follow follow) {
+        return encoded(follow).getFollow().toByteString();
+    }
+
+    public static AccessEvent event(ByteString bytes) throws IOException {
+        return decoded(AccessChangedEventRecord.parseFrom(bytes));
+    }
+
+    public static AccessRequest.Follow follow(ByteString bytes) throws IOException {
+        return decoded(FollowAccessRecord.parseFrom(bytes));
+    }
 
     static AlterAccessRecord encoded(AccessRequest request) {
         var record = AlterAccessRecord.newBuilder();
@@ -56,6 +78,11 @@ final class AccessCodec {
                         RevokeOwnTokenRecord.newBuilder().setUser(user).setId(id));
             case AccessRequest.AlterQuota alter -> record.setAlterQuota(encoded(alter));
             case AccessRequest.AlterCapacityQuota alter -> record.setAlterCapacityQuota(CapacityRecords.record(alter));
+            case AccessRequest.Follow(var imports, var changes, var unshared, var shared) ->
+                record.getFollowBuilder()
+                        .addAllChanges(
+                                changes.stream().map(AccessCodec::encoded).toList())
+                        .setSharing(record(new AccessEvent.SharingChanged(imports, unshared, shared)));
         }
         return record.build();
     }
@@ -93,8 +120,30 @@ final class AccessCodec {
                         record.getRevokeOwnToken().getId());
             case ALTER_QUOTA -> decoded(record.getAlterQuota());
             case ALTER_CAPACITY_QUOTA -> CapacityRecords.request(record.getAlterCapacityQuota());
+            case FOLLOW -> decoded(record.getFollow());
             case REQUEST_NOT_SET -> throw new MalformedRecordException("no known change of access");
         };
+    }
+
+    private static AccessRequest.Follow decoded(FollowAccessRecord record) throws MalformedRecordException {
+        var sharing = record.getSharing();
+        return new AccessRequest.Follow(
+                sharing.getImports(),
+                Fields.list(record.getChangesList(), AccessCodec::decoded),
+                sharing.getRemovedList(),
+                sharing.getAddedList());
+    }
+
+    static SharingRecord record(AccessEvent.SharingChanged event) {
+        return SharingRecord.newBuilder()
+                .setImports(event.imports())
+                .addAllRemoved(event.removed())
+                .addAllAdded(event.added())
+                .build();
+    }
+
+    static AccessEvent decoded(SharingRecord record) {
+        return new AccessEvent.SharingChanged(record.getImports(), record.getRemovedList(), record.getAddedList());
     }
 
     private static AlterUserRecord encoded(AccessRequest.AlterUser alter) {
@@ -168,6 +217,7 @@ final class AccessCodec {
                 record.setCapacityQuotaChanged(CapacityRecords.record(quota));
             case AccessEvent.CapacityQuotaDeleted(var subject) ->
                 record.setCapacityQuotaDeleted(CapacityRecords.record(subject));
+            case AccessEvent.SharingChanged changed -> record.setSharingChanged(record(changed));
         }
         return record.build();
     }
@@ -192,6 +242,7 @@ final class AccessCodec {
                 new AccessEvent.CapacityQuotaChanged(CapacityRecords.quota(record.getCapacityQuotaChanged()));
             case CAPACITY_QUOTA_DELETED ->
                 new AccessEvent.CapacityQuotaDeleted(CapacityRecords.subject(record.getCapacityQuotaDeleted()));
+            case SHARING_CHANGED -> decoded(record.getSharingChanged());
             case CHANGE_NOT_SET -> throw new MalformedRecordException("no known change of access");
         };
     }

@@ -167,6 +167,7 @@ final class SnapshotReader {
             events.add(new MetadataEvent.RebalanceChanged(RebalanceCodec.decoded(record.getRebalance())));
         }
         events.add(new MetadataEvent.HistoryChanged(HistoryCodec.decoded(record.getHistory())));
+        access.add(AccessCodec.decoded(record.getSharing()));
         access.forEach(event -> events.add(new MetadataEvent.AccessChanged(event)));
         // The rules come last, because they need their roles.
         events.add(new MetadataEvent.AccessChanged(new AccessEvent.RulesChanged(List.of(), rules)));

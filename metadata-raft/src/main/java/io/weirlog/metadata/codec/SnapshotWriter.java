@@ -85,6 +85,9 @@ final class SnapshotWriter {
         if (!state.site().equals(SiteImage.NONE)) {
             one(to -> to.setSite(SiteCodec.encoded(state.site())));
         }
+        if (state.access().sharing().imports() > 0) {
+            one(to -> to.setSharing(AccessCodec.record(state.access().sharing().creation())));
+        }
         one(to -> state.rebalance().map(RebalanceCodec::encoded).ifPresent(to::setRebalance));
     }
 

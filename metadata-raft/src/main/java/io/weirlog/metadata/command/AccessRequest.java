@@ -98,6 +98,20 @@ public sealed interface AccessRequest {
         }
     }
 
+    /// A mirror makes some changes in a standby, all or none.
+    ///
+    /// @param imports the number that the standby's `Sharing` must have
+    /// @param unshared the marks to remove
+    /// @param shared the marks to add
+    record Follow(long imports, List<AccessRequest> changes, List<Long> unshared, List<Long> shared)
+            implements AccessRequest {
+        public Follow {
+            changes = List.copyOf(changes);
+            unshared = List.copyOf(unshared);
+            shared = List.copyOf(shared);
+        }
+    }
+
     /// Changes some of a subject's limits; the others stay.
     ///
     /// @param owner the new owner, or empty to keep the current one

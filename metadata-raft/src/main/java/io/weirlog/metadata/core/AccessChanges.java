@@ -14,6 +14,7 @@ import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.image.SiteImage;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Validates and applies changes of users, tokens, rules and quotas. The proposing broker authorizes them.
 final class AccessChanges {
@@ -28,13 +30,31 @@ final class AccessChanges {
 
     static Decision alter(MetadataState state, AccessRequest request) {
         var problems = new CommandProblems();
-        var events = events(state, request, problems).stream()
+        var changes = events(state, request, problems);
+        // The end of a rehearsal could not tell these from the standby's own.
+        if (state.site().role() == SiteImage.Role.REHEARSING
+                && !(request instanceof AccessRequest.AddSessionKey)
+                && !changes.stream().allMatch(AccessChanges::isRemoval)) {
+            problems.add(
+                    RejectReason.NOT_PRIMARY,
+                    "a rehearsal adds no login, right or quota: end it first, with weirlog mirror demote");
+        }
+        var events = changes.stream()
                 .map(event -> storable(state, event))
                 .<MetadataEvent>map(MetadataEvent.AccessChanged::new)
                 .toList();
         return problems.rejection()
                 .map(Decision::reject)
                 .orElseGet(() -> new Decision(events, new MetadataReply.Done(state.index())));
+    }
+
+    private static boolean isRemoval(AccessEvent event) {
+        return event instanceof AccessEvent.UserDeleted
+                || event instanceof AccessEvent.TokenRevoked
+                || event instanceof AccessEvent.RoleRevoked
+                || event instanceof AccessEvent.RoleDeleted
+                || (event instanceof AccessEvent.RulesChanged rules
+                        && rules.added().isEmpty());
     }
 
     /// Drops the fields that older voters ignore, while the cluster may have such voters.
@@ -63,7 +83,39 @@ final class AccessChanges {
                 revokeToken(access.token(id).filter(token -> token.user().equals(user)), id, problems);
             case AccessRequest.AlterQuota alter -> alterQuota(access, alter, problems);
             case AccessRequest.AlterCapacityQuota alter -> CapacityRules.alter(access.capacity(), alter, problems);
+            case AccessRequest.Follow follow -> follow(state, follow, problems);
         };
+    }
+
+    private static List<AccessEvent> follow(
+            MetadataState state, AccessRequest.Follow request, CommandProblems problems) {
+        var sharing = state.access().sharing();
+        var marks = new AccessEvent.SharingChanged(sharing.imports() + 1, request.unshared(), request.shared());
+        if (state.site().role() != SiteImage.Role.STANDBY || request.imports() != sharing.imports()) {
+            problems.add(RejectReason.MIRROR_MISMATCH, "this cluster is no standby, or has taken another import first");
+        } else if (Stream.of(request.changes(), request.unshared(), request.shared())
+                        .anyMatch(list -> list.size() > MetadataLimits.IMPORTED_CHANGES_MAX)
+                || request.changes().stream().anyMatch(AccessRequest.Follow.class::isInstance)) {
+            problems.add(
+                    RejectReason.COMMAND_TOO_LARGE,
+                    "an import has at most %s changes, and no other import",
+                    MetadataLimits.IMPORTED_CHANGES_MAX);
+        } else if (sharing.evolve(marks).marks().size() > MetadataLimits.SHARED_MARKS_MAX) {
+            addLimit("shared entries", MetadataLimits.SHARED_MARKS_MAX, problems);
+        }
+        var events = new ArrayList<AccessEvent>();
+        var current = state;
+        for (var change : request.changes()) {
+            var own = problems.isEmpty() ? events(current, change, problems) : List.<AccessEvent>of();
+            if (problems.isEmpty()) {
+                current = current.evolve(own.stream()
+                        .<MetadataEvent>map(MetadataEvent.AccessChanged::new)
+                        .toList());
+                events.addAll(own);
+            }
+        }
+        events.add(marks);
+        return events;
     }
 
     private static List<AccessEvent> alterUser(

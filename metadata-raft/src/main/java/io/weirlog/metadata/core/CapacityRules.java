@@ -129,7 +129,9 @@ final class CapacityRules {
     /// A request with another problem is not checked. Programs that create their topics at each start must learn
     /// that the topic exists, and nothing else.
     static void checkPartitions(MetadataState state, String topic, int added, CommandProblems problems) {
-        if (!problems.isEmpty() || (state.has(Feature.SCHEMAS) && topic.equals(ReservedTopics.SCHEMAS))) {
+        if (!problems.isEmpty()
+                || !state.site().appliesQuotas()
+                || (state.has(Feature.SCHEMAS) && topic.equals(ReservedTopics.SCHEMAS))) {
             return;
         }
         for (var limit : state.access().capacity().topicLimits(CapacityKey.PARTITIONS)) {

@@ -134,6 +134,8 @@ public enum Feature {
     QUEUE_HOLDS(7, "Retention and compaction stop at a queue's oldest unfinished job."),
     /// Brokers export and import a queue's progress, and checkpoints and the trash keep it (ADR 184).
     QUEUE_PROGRESS(7, "A restored or mirrored queue keeps its finished jobs, attempts, waits and kicks."),
+    /// A standby takes a mirror's imports of logins and rights, and marks what both sites have had (ADR 183).
+    COPIED_ACCESS(7, "A standby gets the passwords, tokens, roles, rules and quotas of its primary."),
     /// A recovery gives every partition a fork, and so does an unclean election (M7).
     FORKS_FOR_ALL(7, "No group or queue skips a record after a cluster recovery or an unclean election."),
     /// The metadata keep the cuts of partitions, and the savepoint of a rehearsal (ADR 180).

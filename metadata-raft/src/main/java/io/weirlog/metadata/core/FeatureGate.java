@@ -171,6 +171,7 @@ public final class FeatureGate {
                 set.containsKey(QuotaKey.REQUEST_PERCENTAGE) || delete.contains(QuotaKey.REQUEST_PERCENTAGE)
                         ? Feature.REQUEST_PERCENTAGE
                         : Feature.ACCESS;
+            case AccessRequest.Follow _ -> Feature.COPIED_ACCESS;
             case AccessRequest.AddSessionKey _ -> Feature.PASSWORD_DETAILS;
             case AccessRequest.AlterCapacityQuota alter ->
                 CapacityRules.concernsSchemas(alter) ? Feature.SCHEMA_QUOTAS : Feature.CAPACITY_QUOTAS;

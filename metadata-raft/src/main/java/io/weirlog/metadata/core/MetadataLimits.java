@@ -103,6 +103,13 @@ public final class MetadataLimits {
     /// Bounds the size of the one event that holds all rules that a command adds and removes.
     public static final int RULES_PER_COMMAND_MAX = 1_000;
 
+    /// The changes, and the marks, of one import of a mirror.
+    public static final int IMPORTED_CHANGES_MAX = 1_000;
+
+    /// A standby has at most one mark for each of its entries.
+    public static final int SHARED_MARKS_MAX =
+            USERS_MAX + TOKENS_MAX + ROLES_MAX + ROLE_GRANTS_MAX + RULES_MAX + QUOTAS_MAX + CAPACITY_QUOTAS_MAX;
+
     /// Allows for names that are certificate subjects.
     public static final int PRINCIPAL_CHARS_MAX = 1_000;
 

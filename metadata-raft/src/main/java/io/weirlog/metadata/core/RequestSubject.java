@@ -98,6 +98,7 @@ final class RequestSubject {
             case AccessRequest.RevokeRole(var grant) -> "revoke role " + grant.role() + " from " + grant.user();
             case AccessRequest.ChangeOwnPassword(var user, var _) -> "change own password of " + user.user();
             case AccessRequest.CreateOwnToken(var token, var _) -> "create token " + token.id() + " of " + token.user();
+            case AccessRequest.Follow follow -> "import " + follow.imports();
             case AccessRequest.AddSessionKey add -> "add session key of " + add.user();
             case AccessRequest.RevokeOwnToken(var user, var id) -> "revoke token " + id + " of " + user;
             case AccessRequest.AlterQuota(var entity, var _, var _) ->

@@ -39,6 +39,11 @@ public record SiteImage(Role role, long term, String pair, String primary, long 
         return role == Role.DEMOTING || role == Role.DEMOTED || role == Role.STANDBY;
     }
 
+    /// Whether the quotas on topics refuse anything. A standby must hold all that its primary has accepted.
+    public boolean appliesQuotas() {
+        return role != Role.STANDBY;
+    }
+
     /// Returns what this site becomes when it learns of the other one, or empty if it stays as it is.
     ///
     /// @param identity this cluster's

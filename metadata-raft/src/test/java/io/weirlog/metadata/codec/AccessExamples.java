@@ -88,6 +88,9 @@ final class AccessExamples {
         golden.put(
                 new AccessRequest.AddSessionKey("ann", secret(7), new SessionKey(secret(1), secret(2))),
                 "b20113f201100a03616e6e1201071a060a0101120102");
+        golden.put(
+                new AccessRequest.Follow(3, List.of(new AccessRequest.RevokeToken("id")), List.of(1L), List.of(2L)),
+                "b20121fa011e0a042202696412160803120801000000000000001a080200000000000000");
         return golden;
     }
 
@@ -110,6 +113,7 @@ final class AccessExamples {
                 new AccessEvent.TokenCreated(TOKEN),
                 new AccessEvent.TokenRevoked(TOKEN.id()),
                 new AccessEvent.RulesChanged(List.of(DENY), List.of(ALLOW)),
+                new AccessEvent.SharingChanged(3, List.of(1L), List.of(-2L)),
                 new AccessEvent.RoleCreated("ops"),
                 new AccessEvent.RoleGranted(GRANT),
                 new AccessEvent.RoleRevoked(GRANT),

@@ -48,6 +48,7 @@ final class AccessModel {
                                 : one);
             case AccessRequest.RevokeOwnToken(var user, var id) ->
                 assertEquals(user, Objects.requireNonNull(tokens.remove(id)).user());
+            case AccessRequest.Follow follow -> follow.changes().forEach(this::accepted);
             case AccessRequest.CreateRole(var role) -> roles.add(role);
             case AccessRequest.DeleteRole(var role) -> {
                 roles.remove(role);

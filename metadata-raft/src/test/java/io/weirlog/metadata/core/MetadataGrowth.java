@@ -48,6 +48,7 @@ import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.NodeRoom;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.Recovery;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.metadata.image.TopicOrigin;
 import io.weirlog.metadata.image.TrashedMarkers;
 import java.nio.ByteBuffer;
@@ -123,6 +124,7 @@ final class MetadataGrowth {
         steps.put("roles", this::addRole);
         steps.put("quotas", this::addQuota);
         steps.put("capacity quotas", this::addCapacityQuota);
+        steps.put("shared entries", this::addMarks);
         steps.put("brokers", this::addBroker);
         return steps;
     }
@@ -422,6 +424,19 @@ final class MetadataGrowth {
                 && accepts(new AccessRequest.AlterRules(List.of(), List.of(rule)))
                 && IntStream.range(0, 50)
                         .allMatch(_ -> accepts(new AccessRequest.GrantRole(new RoleGrant(role, wide(1_000)))));
+    }
+
+    private boolean addMarks() {
+        var site = state.site();
+        state = state.evolve(new MetadataEvent.SiteChanged(new SiteImage(SiteImage.Role.STANDBY, 0, "pair", "", 1)));
+        long first = (long) names++ << 32;
+        var marks = LongStream.range(first, first + MetadataLimits.IMPORTED_CHANGES_MAX)
+                .boxed()
+                .toList();
+        boolean isAccepted =
+                accepts(new AccessRequest.Follow(state.access().sharing().imports(), List.of(), List.of(), marks));
+        state = state.evolve(new MetadataEvent.SiteChanged(site));
+        return isAccepted;
     }
 
     private boolean addQuota() {

@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "run",
         description = {
-            "Copy a primary cluster into a standby until you stop the command. Records keep their offsets. Topics, configs, schemas, groups, queues and delayed jobs follow.",
+            "Copy a primary cluster into a standby until you stop the command. Records keep their offsets. Topics, configs, schemas, groups, queues, delayed jobs, logins and rights follow.",
             "The target is the cluster of --bootstrap-server, and must have been demoted. The command waits, and writes nothing, while the target is a primary, the source is a standby, or another process copies. It exits with 1 if it cannot mirror these clusters, or lacks a right."
         })
 final class MirrorRunCommand extends BaseCommand {

@@ -9,11 +9,13 @@ import io.weirlog.cli.Console;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
+import io.weirlog.client.TokenListing;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.mirror.Mirror;
 import io.weirlog.mirror.core.MirrorOptions;
 import io.weirlog.mirror.rights.Rights;
 import io.weirlog.mirror.role.Demotion;
+import io.weirlog.mirror.role.MirrorStatus;
 import io.weirlog.mirror.role.Promotion;
 import io.weirlog.mirror.role.RoleChangeFailed;
 import io.weirlog.mirror.site.Site;
@@ -22,6 +24,10 @@ import io.weirlog.mirror.state.StateLog;
 import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.ConsumerServiceGrpc;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.SchemaDefinition;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +39,9 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -90,7 +99,6 @@ class MirrorRightsTest {
             run(sentence.startsWith("in the source") ? a : b, command);
         }
         assertEquals(List.of(), Rights.missing(source, target, TOPICS));
-        assertEquals(List.of(), Rights.differences(source, target));
         copyEverything();
 
         run(a, "acl add other --deny --operation describe:topic:private-*");
@@ -102,12 +110,6 @@ class MirrorRightsTest {
                 Rights.missing(source, target, TOPICS).stream()
                         .map(sentence -> sentence.replaceAll(".* lacks DESCRIBE on (.*): remove the deny rule.*", "$1"))
                         .toList());
-        assertEquals(
-                Rights.missing(source, target, TOPICS),
-                Rights.differences(source, target).subList(0, 2),
-                "a running mirror reports what is hidden from it");
-        run(a, "acl remove * --deny --operation describe:topic:secret-* --operation describe:group:hidden");
-        checkDifferences();
     }
 
     /// Lists leave out what a login may not see, so the commands would report success without the hidden topic.
@@ -161,6 +163,7 @@ class MirrorRightsTest {
             assertEquals(Set.of("jobs"), state.all(Kind.QUEUE).keySet());
             assertEquals(1, state.all(Kind.PARCELS).size());
             assertTrue(run(b, "group list").contains("shop"));
+            copyLogins(mirror);
 
             writer.admin().createPartitions("orders", 2);
             writer.admin().alterTopic("orders", Map.of("segment.ms", "7000000"), Set.of());
@@ -181,33 +184,71 @@ class MirrorRightsTest {
         }
     }
 
-    private void checkDifferences() {
+    /// The logins suffice for the records, but not yet for the passwords and tokens.
+    private void copyLogins(Mirror mirror) {
         var access = admin(a).admin().access();
-        access.createUser("ann", "a password of ann".toCharArray());
-        admin(b).admin().access().createUser("ann", "another password".toCharArray());
-        access.createUser("bob", "a password of bob".toCharArray());
-        access.roles().create("team");
-        access.roles().grant("team", "ann", false);
-        run(a, "quota set --user ann --requests 10");
-        run(b, "quota set --user ann --requests 20");
-        run(a, "quota set --topics shop-* --partitions 5");
+        var password = "a password of ann".toCharArray();
+        access.createUser("ann", password.clone());
+        var token = access.createToken("shop", Duration.ofDays(1), "");
+        run(a, "acl add ann --read *");
+        awaitProblems(
+                "lacks CLUSTER_ACTION on the cluster: run weirlog acl add reader --operation cluster-action:cluster");
+        assertEquals(List.of(), admin(b).admin().access().listUsers());
+
+        run(a, "acl add reader --operation cluster-action:cluster");
+        run(a, "acl add ann --deny --read orders");
+        awaitCheckpoint(mirror);
         assertEquals(
-                List.of(
-                        "only the source has the user 'bob'",
-                        "only the source has the role 'team'",
-                        "only the source has the grant of the role 'team' to 'ann'",
-                        "only the source has the quota requests_per_second=10 for user: \"ann\"",
-                        "only the source has the quota partitions=5 for topic_prefix: \"shop-\"",
-                        "only the standby has the quota requests_per_second=20 for user: \"ann\""),
-                Rights.differences(source, target).stream()
-                        .filter(one -> !one.contains("the rule of weirlog acl add"))
-                        .toList());
-        for (int i = 0; i < 20; i++) {
-            access.roles().create("role-" + i);
+                "shop",
+                connect(b, token.text()).admin().access().self().whoAmI().user());
+        try (var ann = WeirlogClient.builder()
+                .bootstrap(b.clientAddress())
+                .login("ann", password)
+                .build()) {
+            var refusal = assertThrows(
+                    ProblemException.class,
+                    () -> new Site(ann)
+                            .call(
+                                    ConsumerServiceGrpc.getFetchMethod(),
+                                    fetch("orders"),
+                                    response -> response.getPartitionsList().stream()
+                                            .map(one -> one.getProblem())));
+            assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, refusal.problem().getReason());
         }
-        var many = Rights.differences(source, target);
-        assertEquals(20, many.size());
-        assertEquals("there are 8 more differences", many.getLast());
+        assertEquals(Set.of("shop", "writer"), usersWithTokens(b), "the mirror's own logins stay in their sites");
+
+        run(a, "acl add * --deny --operation delete:topic:orders");
+        access.revokeToken(token.listing().id());
+        access.createToken("late", Duration.ofDays(1), "");
+        awaitCheckpoint(mirror);
+        awaitProblems("would also bind the mirror");
+        assertEquals(Set.of("writer"), usersWithTokens(b), "only the revocation passes a refused denial");
+        run(a, "acl remove * --deny --operation delete:topic:orders");
+        run(a, "acl add reader --deny --operation describe:topic:secret");
+        awaitProblems("lacks DESCRIBE on the topic 'secret'");
+        run(a, "acl remove reader --deny --operation describe:topic:secret");
+        awaitProblems();
+    }
+
+    private static FetchRequest fetch(String topic) {
+        var request = FetchRequest.newBuilder();
+        request.addPartitionsBuilder().setTopic(topic);
+        return request.build();
+    }
+
+    private Set<String> usersWithTokens(TestNode node) {
+        return admin(node).admin().access().listTokens().stream()
+                .map(TokenListing::user)
+                .collect(Collectors.toSet());
+    }
+
+    private void awaitProblems(String... texts) {
+        Supplier<List<String>> problems =
+                () -> MirrorStatus.read(target, Duration.ofMinutes(1)).problems();
+        await(() -> problems.get().toString(), () -> {
+            var found = problems.get();
+            return found.size() == texts.length && Stream.of(texts).allMatch(found.toString()::contains);
+        });
     }
 
     private static void awaitCheckpoint(Mirror mirror) {

@@ -66,7 +66,9 @@ public final class SchemaKind implements CoordinatorKind<AskRegistryRequest, Ask
 
     /// Returns the bytes that the subjects with each prefix may hold.
     public Map<String, Long> quotas() {
-        return image.get().access().capacity().topicLimits(CapacityKey.SCHEMA_BYTES).stream()
+        var known = image.get();
+        return known.access().capacity().topicLimits(CapacityKey.SCHEMA_BYTES).stream()
+                .filter(_ -> known.site().appliesQuotas())
                 .collect(Collectors.toMap(limit -> limit.topics().prefix(), limit -> limit.max()));
     }
 

@@ -48,6 +48,6 @@ public sealed interface Effect {
     /// `Stored` or `Lost`.
     record Store(Checkpoint checkpoint) implements Effect {}
 
-    /// `RightsCompared`.
-    record CompareRights() implements Effect {}
+    /// `AccessCopied` or `Lost`.
+    record CopyAccess() implements Effect {}
 }

@@ -2,7 +2,6 @@ package io.weirlog.mirror.core;
 
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.v1.Problem;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -20,7 +19,7 @@ public sealed interface Event
                 Event.SurveyFailed,
                 Event.Changed,
                 Event.Stored,
-                Event.RightsCompared {
+                Event.AccessCopied {
 
     record Tick() implements Event {}
 
@@ -49,6 +48,6 @@ public sealed interface Event
     /// @param state the target's afterwards. It may have the checkpoint even after a failure
     record Stored(MirrorState state, Optional<Problem> failure) implements Event {}
 
-    /// @param differences empty if the comparison has failed
-    record RightsCompared(Optional<List<String>> differences) implements Event {}
+    /// @param report empty if a cluster has not answered
+    record AccessCopied(Optional<AccessReport> report) implements Event {}
 }

@@ -28,7 +28,8 @@ final class Following implements FollowedTopic.Context {
     /// Clients wait during a planned switch, so a demoted source gets its checkpoints this often.
     private static final long DEMOTED_INTERVAL_MILLIS = 500;
 
-    private static final int RIGHTS_INTERVALS = 12;
+    /// Records arrive at once, so a revoked right must not wait for a checkpoint.
+    private static final long ACCESS_INTERVAL_MILLIS = 1_000;
 
     /// A reading counts as a problem after so many intervals.
     private static final int PENDING_INTERVALS = 6;
@@ -64,8 +65,9 @@ final class Following implements FollowedTopic.Context {
     private boolean hasWriteFailed;
     private String notedProblem = "";
 
-    private final Job comparingRights = new Job();
-    private List<String> differentRights = List.of();
+    private final Job copyingAccess = new Job();
+    private AccessReport access = AccessReport.CLEAN;
+    private boolean isAccessUnwritten;
 
     /// Work of which one runs at a time.
     private static final class Job {
@@ -108,7 +110,7 @@ final class Following implements FollowedTopic.Context {
     void tick(Time now, List<Effect> effects) {
         // A promotion takes a copy without an entry for an orphan, so no checkpoint may precede the entries.
         boolean lacksEntry = !written.keySet().containsAll(topics.keySet());
-        boolean isAwaited = lacksEntry;
+        boolean isAwaited = lacksEntry || isAccessUnwritten;
         for (var topic : topics.entrySet()) {
             var stored = written.get(topic.getKey());
             isAwaited |= topic.getValue().applyChange(stored, effects);
@@ -124,9 +126,11 @@ final class Following implements FollowedTopic.Context {
             pending = pending.filter(_ -> storing.isEmpty());
         }
         beginSurvey(now, effects);
-        if (comparingRights.isDue(intervalMillis() * (differentRights.isEmpty() ? RIGHTS_INTERVALS : 1), now)) {
-            comparingRights.begin(now);
-            effects.add(new Effect.CompareRights());
+        if (copyingAccess.isDue(
+                access.differences().isEmpty() ? Math.min(intervalMillis(), ACCESS_INTERVAL_MILLIS) : intervalMillis(),
+                now)) {
+            copyingAccess.begin(now);
+            effects.add(new Effect.CopyAccess());
         }
     }
 
@@ -224,12 +228,16 @@ final class Following implements FollowedTopic.Context {
                 .orElse("");
     }
 
-    void rightsCompared(Optional<List<String>> differences, List<Effect> effects) {
-        comparingRights.isRunning = false;
-        differences.filter(found -> !found.equals(differentRights)).ifPresent(found -> {
-            effects.add(new Effect.Note(
-                    found.isEmpty() ? "the rights are equal" : "the rights differ: " + found.getFirst()));
-            differentRights = found;
+    void accessCopied(Optional<AccessReport> report, List<Effect> effects) {
+        copyingAccess.isRunning = false;
+        report.filter(found -> !found.equals(access)).ifPresent(found -> {
+            var differences = found.differences();
+            if (!differences.equals(access.differences())) {
+                effects.add(new Effect.Note(
+                        differences.isEmpty() ? "the rights follow" : "the rights differ: " + differences.getFirst()));
+            }
+            access = found;
+            isAccessUnwritten = true;
         });
     }
 
@@ -267,9 +275,11 @@ final class Following implements FollowedTopic.Context {
                 process.toBuilder()
                         .setWrittenMillis(now.wallMillis())
                         .setProblem(problem)
-                        .addAllDifferentRights(differentRights)
+                        .addAllDifferentRights(access.differences())
+                        .addAllOwnUsers(access.ownUsers())
                         .build());
         inWrite = entries;
+        isAccessUnwritten = false;
         writing.begin(now);
         effects.add(new Effect.Write(changes));
     }
@@ -324,6 +334,6 @@ final class Following implements FollowedTopic.Context {
                         .get(Kind.SCHEMAS)
                         .map(MirrorSchemas::getStoppedSubjectsCount)
                         .orElse(0),
-                !differentRights.isEmpty());
+                !access.differences().isEmpty());
     }
 }

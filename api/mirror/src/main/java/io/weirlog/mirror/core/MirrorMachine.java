@@ -74,7 +74,7 @@ public final class MirrorMachine {
                 targetState = stored.state();
                 following().stored(stored, effects);
             }
-            case Event.RightsCompared(var differences) -> following().rightsCompared(differences, effects);
+            case Event.AccessCopied(var report) -> following().accessCopied(report, effects);
             case LaneEvent result -> following().on(result, now, effects);
         }
         return effects;

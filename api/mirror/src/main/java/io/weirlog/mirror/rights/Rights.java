@@ -11,26 +11,18 @@ import static io.weirlog.v1.AclOperation.ACL_OPERATION_WRITE;
 import static io.weirlog.v1.AclResourceType.ACL_RESOURCE_TYPE_GROUP;
 import static io.weirlog.v1.AclResourceType.ACL_RESOURCE_TYPE_TOPIC;
 
-import com.google.common.collect.Sets;
-import io.weirlog.common.SafeText;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ListenerNames;
-import io.weirlog.server.request.ClientIdentity;
-import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.DescribeClusterRequest;
-import io.weirlog.v1.WhoAmIRequest;
 import io.weirlog.wire.MirrorMark;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Checks the rights of the mirror's logins, and compares the users, roles, rules and quotas. Its methods block.
+/// Checks the rights of the mirror's logins. Its methods block.
 public final class Rights {
-    private static final int SENTENCES_MAX = 20;
-
     private Rights() {}
 
     /// Returns a sentence for each right that `run` lacks in either cluster. It changes nothing.
@@ -94,33 +86,5 @@ public final class Rights {
         return site.call(ClusterServiceGrpc.getDescribeClusterMethod(), request.build()).getBrokersList().stream()
                 .flatMap(broker -> broker.getListenersList().stream())
                 .anyMatch(listener -> listener.getName().equals(ListenerNames.SCHEMAS));
-    }
-
-    /// Returns a sentence for each of the first differences. The mirror's own logins do not count, because each of
-    /// them is needed in only one cluster. A new rule that hides a part of the source from the mirror counts too,
-    /// because no call would fail.
-    public static List<String> differences(Site source, Site target) {
-        var ownUsers = new HashSet<String>();
-        for (var site : List.of(source, target)) {
-            var self = site.call(AccessServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance());
-            if (!self.getSuperUser() && !self.getUser().equals(ClientIdentity.ANONYMOUS)) {
-                ownUsers.add(self.getUser());
-            }
-        }
-        var theirs = AccessFacts.of(source, ownUsers);
-        var ours = AccessFacts.of(target, ownUsers);
-        var reader = new Login(source, "source");
-        reader.needsToSeeAll();
-        var differences = Stream.concat(
-                Sets.difference(theirs, ours).stream().map(fact -> "only the source has " + fact),
-                Sets.difference(ours, theirs).stream().map(fact -> "only the standby has " + fact));
-        var sentences = Stream.concat(reader.missing().stream(), differences.map(SafeText::of))
-                .toList();
-        if (sentences.size() <= SENTENCES_MAX) {
-            return sentences;
-        }
-        var rest = "there are " + (sentences.size() - SENTENCES_MAX + 1) + " more differences";
-        return Stream.concat(sentences.stream().limit(SENTENCES_MAX - 1), Stream.of(rest))
-                .toList();
     }
 }

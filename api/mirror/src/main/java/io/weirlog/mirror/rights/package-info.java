@@ -1,4 +1,4 @@
-/// Checks the mirror's own rights, and compares those of both clusters. Begin with [Rights].
+/// Checks the mirror's own rights, and copies logins and rights. Begin with [Rights] and [AccessCopy].
 @NullMarked
 package io.weirlog.mirror.rights;
 

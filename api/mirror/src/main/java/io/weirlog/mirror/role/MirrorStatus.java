@@ -105,6 +105,11 @@ public record MirrorStatus(
         state.get(Kind.PROCESS)
                 .ifPresent(process ->
                         process.getDifferentRightsList().forEach(one -> problems.add("the rights differ: " + one)));
+        state.get(Kind.PROCESS)
+                .filter(process -> process.getOwnUsersCount() > 0)
+                .ifPresent(process -> notes.add(
+                        "these users have a login that was made here, and that the source cannot change or revoke: "
+                                + String.join(", ", process.getOwnUsersList())));
         standby.refusedGroups().ifPresent(groups -> problems.add("this cluster refuses the offsets of " + groups));
         if (!standby.skippedGroups().isEmpty()) {
             notes.add("these groups have members here, so their offsets do not follow: "

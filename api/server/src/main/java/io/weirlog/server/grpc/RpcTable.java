@@ -285,7 +285,20 @@ public final class RpcTable {
                         cluster(AccessServiceGrpc.getAlterQuotaMethod(), Rpc.Kind.CHANGING, ALTER_CONFIGS),
                         cluster(AccessServiceGrpc.getAlterCapacityQuotaMethod(), Rpc.Kind.CHANGING, ALTER_CONFIGS),
                         cluster(AccessServiceGrpc.getListCapacityQuotasMethod(), Rpc.Kind.READING, DESCRIBE_CONFIGS),
-                        cluster(AccessServiceGrpc.getListQuotasMethod(), Rpc.Kind.READING, DESCRIBE_CONFIGS))
+                        cluster(AccessServiceGrpc.getListQuotasMethod(), Rpc.Kind.READING, DESCRIBE_CONFIGS),
+                        Rpc.reading(
+                                AccessServiceGrpc.getExportAccessMethod(),
+                                "DESCRIBE cluster, DESCRIBE_CONFIGS cluster",
+                                _ -> List.of(
+                                        RequiredPermission.cluster(DESCRIBE),
+                                        RequiredPermission.cluster(DESCRIBE_CONFIGS))),
+                        Rpc.changing(
+                                        AccessServiceGrpc.getImportAccessMethod(),
+                                        "ALTER cluster, ALTER_CONFIGS cluster",
+                                        _ -> List.of(
+                                                RequiredPermission.cluster(ALTER),
+                                                RequiredPermission.cluster(ALTER_CONFIGS)))
+                                .withoutHttp())
                 .map(Rpc::withoutQuota);
     }
 

@@ -58,6 +58,7 @@ public final class AccessApi {
     private final SelfServiceCalls own;
     private final SessionKeyProposals sessionKeys;
     private final AccessLists lists;
+    private final AccessTransfers transfers;
     private final CapacityQuotaCalls capacity;
     private final AccessControl access;
 
@@ -77,6 +78,7 @@ public final class AccessApi {
         this.own = new SelfServiceCalls(metadata, proposals, access.fixed(), access.clock());
         this.sessionKeys = new SessionKeyProposals(metadata, proposals, executor);
         this.lists = new AccessLists(metadata);
+        this.transfers = new AccessTransfers(metadata, proposals, access);
     }
 
     public ServerServiceDefinition definition() {
@@ -130,6 +132,8 @@ public final class AccessApi {
                         AccessServiceGrpc.getAlterCapacityQuotaMethod(),
                         translating(ErrorReason.ERROR_REASON_INVALID_QUOTA, this::alterCapacityQuota))
                 .async(AccessServiceGrpc.getListCapacityQuotasMethod(), capacity::list)
+                .add(AccessServiceGrpc.getExportAccessMethod(), ServerCalls.asyncServerStreamingCall(transfers::export))
+                .async(AccessServiceGrpc.getImportAccessMethod(), transfers::importing)
                 .build();
     }
 
