@@ -54,15 +54,14 @@ record CheckpointWriter(Site target, StateLog log, SchemaMirror schemas, Runnabl
         // Even without a change, this write ends a process that another one has replaced, before it commits.
         log.state().get(Kind.ROLE).filter(_ -> changes.isEmpty()).ifPresent(role -> changes.put(Kind.ROLE, role));
         log.write(changes);
-        var skipped = Readers.store(target, log, checkpoint.positions().readers(), checkpoint.topics());
+        var refused = Readers.store(target, log, checkpoint.positions().readers(), checkpoint.topics());
         DelayedJobs.settle(log, checkpoint.positions().delays());
         var stored = log.update(state -> new Changes()
                 .put(
                         Kind.CHECKPOINT,
                         checkpoint.summary().toBuilder()
                                 .addAllStoppedTopics(checkpoint.stoppedBetween(decided, state))
-                                .addAllSkippedGroups(skipped.withMembers())
-                                .addAllRefusedGroups(skipped.refused())
+                                .addAllRefusedGroups(refused)
                                 .build()));
         var stopped = checkpoint.stoppedBetween(decided, stored);
         var deletions = checkpoint.deletions().stream()

@@ -9,9 +9,15 @@ import io.weirlog.coordinator.MemoryShares;
 /// @param isKafka whether Kafka's rules for group ids apply, which accept more than those of gRPC
 /// @param mayCommitNegative whether negative offsets are stored, as Kafka does
 /// @param mayCreate if false, a request about a group that does not exist gets [GroupError#UNKNOWN_GROUP]
-public record Caller(String user, String host, boolean isKafka, boolean mayCommitNegative, boolean mayCreate) {
+/// @param isMirror whether a mirror sets the offsets of the source's group in a standby
+public record Caller(
+        String user, String host, boolean isKafka, boolean mayCommitNegative, boolean mayCreate, boolean isMirror) {
     /// The broker itself: the caller of events, and of requests that name none.
     static final Caller BROKER = grpc(MemoryShares.UNKNOWN_USER);
+
+    public Caller(String user, String host, boolean isKafka, boolean mayCommitNegative, boolean mayCreate) {
+        this(user, host, isKafka, mayCommitNegative, mayCreate, false);
+    }
 
     public static Caller grpc(String user) {
         return new Caller(user, "", false, false, true);

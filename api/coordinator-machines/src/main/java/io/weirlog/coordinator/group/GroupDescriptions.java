@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.group;
 
+import io.weirlog.coordinator.CooldownQueue;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.assignment.MemberId;
@@ -22,14 +23,14 @@ final class GroupDescriptions {
     private final SubscribedTopics topics;
     private final HeartbeatTracker heartbeats;
     private final ClassicGroups classic;
-    private final RegroupQueue toRegroup;
+    private final CooldownQueue<GroupId> toRegroup;
 
     GroupDescriptions(
             GroupStore store,
             SubscribedTopics topics,
             HeartbeatTracker heartbeats,
             ClassicGroups classic,
-            RegroupQueue toRegroup) {
+            CooldownQueue<GroupId> toRegroup) {
         this.store = store;
         this.topics = topics;
         this.heartbeats = heartbeats;

@@ -33,5 +33,7 @@ public enum GroupError {
     TRANSACTION_ENDED,
     /// An open transaction may still change offsets that the request concerns.
     OFFSETS_PENDING,
+    /// The cluster is demoted, or is a standby whose source has the group.
+    NOT_PRIMARY,
     UNKNOWN_PARTITION
 }

@@ -1,5 +1,7 @@
 package io.weirlog.coordinator.group;
 
+import io.weirlog.coordinator.SiteView;
+import io.weirlog.coordinator.CooldownQueue;
 import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.MemoryShares;
@@ -39,8 +41,9 @@ public final class GroupMachine {
     private final OffsetExpiry expiry;
     private final YoungPartitions young;
     private final ForkedOffsets forked;
+    private final StandbyGroups standby;
     private final GroupDescriptions descriptions;
-    private final RegroupQueue toRegroup = new RegroupQueue();
+    private final CooldownQueue<GroupId> toRegroup = new CooldownQueue<>();
     /// The groups that a change of topics has concerned, until they have had their turn.
     private final NavigableSet<GroupId> unvisited = new TreeSet<>();
     /// The groups that the next change of topics visits in any case, because they could not follow the last one yet.
@@ -75,6 +78,7 @@ public final class GroupMachine {
         expiry = new OffsetExpiry(config, store, topics, classic, transactional, rules);
         young = new YoungPartitions(topics, classic, memory);
         forked = new ForkedOffsets(topics, heartbeats, classic, young);
+        standby = new StandbyGroups(store, heartbeats, classic);
         descriptions = new GroupDescriptions(store, topics, heartbeats, classic, toRegroup);
     }
 
@@ -97,6 +101,11 @@ public final class GroupMachine {
     /// Notes whether replicas hold up the commit of records. The next steps then write none that they can omit.
     public void commitsAreLate(boolean areLate) {
         commitsAreLate = areLate;
+    }
+
+    /// Notes the cluster's role, which the next steps obey.
+    public void follow(SiteView site) {
+        standby.follow(site);
     }
 
     public GroupResult step(GroupEvent event) {
@@ -267,6 +276,14 @@ public final class GroupMachine {
         }
         // A group may still wait for its turn after a change of topics.
         GroupIdChecks.group(request).flatMap(store::group).ifPresent(group -> followTopics(group, changes));
+        return standby.before(request, changes).or(() -> {
+            var reply = dispatch(requestNumber, request, changes);
+            standby.after(request, changes);
+            return reply;
+        });
+    }
+
+    private Optional<GroupReply> dispatch(RequestNumber requestNumber, GroupRequest request, Changes changes) {
         return switch (request) { // No default: a new request must not compile until it is handled.
             case GroupRequest.From(var _, var inner) -> answer(requestNumber, inner, changes);
             case GroupRequest.Heartbeat heartbeat -> membership.heartbeat(requestNumber, heartbeat, changes);

@@ -8,8 +8,9 @@ import java.util.stream.Stream;
 /// @param joinIndex the newest creation index when the group last got its first member
 /// @param hasGivenWay whether the group has lost its offsets for lack of memory. It may have read any partition, so it
 ///     reads from the start wherever it has no offset, until it is deleted
-public record GroupOrigin(long sinceIndex, long joinIndex, boolean hasGivenWay) {
-    public static final GroupOrigin UNKNOWN = new GroupOrigin(0, 0, false);
+/// @param isStandbysOwn whether a client has begun the group in a standby; see [StandbyGroups]
+public record GroupOrigin(long sinceIndex, long joinIndex, boolean hasGivenWay, boolean isStandbysOwn) {
+    public static final GroupOrigin UNKNOWN = new GroupOrigin(0, 0, false, false);
 
     /// Returns the origin of a group that gets its first member.
     ///
@@ -25,15 +26,22 @@ public record GroupOrigin(long sinceIndex, long joinIndex, boolean hasGivenWay) 
                 .mapToLong(CommittedOffset::metadataIndex)
                 .min();
         var meta = group.meta();
-        boolean hasGivenWay = meta.origin().hasGivenWay();
         if (oldestOffset.isEmpty()) {
-            return new GroupOrigin(joinIndex, joinIndex, hasGivenWay);
+            return meta.origin().at(joinIndex, joinIndex);
         }
         long membersIndex = isKafka && meta.epoch() > 0 ? meta.origin().joinIndex() : joinIndex;
-        return new GroupOrigin(Math.min(membersIndex, oldestOffset.getAsLong()), joinIndex, hasGivenWay);
+        return meta.origin().at(Math.min(membersIndex, oldestOffset.getAsLong()), joinIndex);
+    }
+
+    private GroupOrigin at(long since, long join) {
+        return new GroupOrigin(since, join, hasGivenWay, isStandbysOwn);
+    }
+
+    GroupOrigin owned(boolean isOwn) {
+        return new GroupOrigin(sinceIndex, joinIndex, hasGivenWay, isOwn);
     }
 
     GroupOrigin givingWay() {
-        return new GroupOrigin(sinceIndex, joinIndex, true);
+        return new GroupOrigin(sinceIndex, joinIndex, true, isStandbysOwn);
     }
 }

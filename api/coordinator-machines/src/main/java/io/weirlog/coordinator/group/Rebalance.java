@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.group;
 
+import io.weirlog.coordinator.CooldownQueue;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.Moment;
@@ -27,14 +28,14 @@ import java.util.TreeSet;
 ///
 /// The last two arrows share one batch, unless b has not joined yet.
 ///
-/// A large group has a cooldown ("rest") after each assignment. Until its turn in the [RegroupQueue], new members get
+/// A large group has a cooldown ("rest") after each assignment. Until its turn in the [CooldownQueue<GroupId>], new members get
 /// no partitions, and the partitions of departed members stay unassigned.
 final class Rebalance {
     private final SubscribedTopics topics;
-    private final RegroupQueue queue;
+    private final CooldownQueue<GroupId> queue;
     private final Rules rules;
 
-    Rebalance(SubscribedTopics topics, RegroupQueue queue, Rules rules) {
+    Rebalance(SubscribedTopics topics, CooldownQueue<GroupId> queue, Rules rules) {
         this.topics = topics;
         this.queue = queue;
         this.rules = rules;

@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.SiteView;
 import io.weirlog.coordinator.Decision;
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
@@ -22,6 +23,7 @@ final class Changes {
     private final Moment now;
     private final int partRecordsTarget;
     private final int partitions;
+    private final SiteView site;
     private final List<List<QueueRecord>> parts = new ArrayList<>();
     /// The last record of each key in the current part. The tombstone of a key serves as the map key.
     private final Map<QueueRecord, QueueRecord> part = new LinkedHashMap<>();
@@ -31,7 +33,8 @@ final class Changes {
     private final List<Decision.Reply<QueueReply>> replies = new ArrayList<>();
     private final List<Demand> demands = new ArrayList<>();
 
-    Changes(Moment now, int partRecordsTarget, int partitions) {
+    Changes(Moment now, int partRecordsTarget, int partitions, SiteView site) {
+        this.site = site;
         this.partitions = partitions;
         this.partRecordsTarget = partRecordsTarget;
         this.now = now;
@@ -40,6 +43,10 @@ final class Changes {
     /// Returns the recent number of partitions in all queues of the machine.
     int partitions() {
         return partitions;
+    }
+
+    SiteView site() {
+        return site;
     }
 
     long nowMillis() {

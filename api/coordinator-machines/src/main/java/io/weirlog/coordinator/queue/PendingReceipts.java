@@ -69,6 +69,10 @@ final class PendingReceipts {
             return new QueueReply.Refused(
                     QueueError.TRANSACTION_ENDED, "the transaction has ended: these receipts are not settled with it");
         }
+        if (queue.settling().isHandedOver(changes)) {
+            return new QueueReply.Refused(
+                    QueueError.STALE_RECEIPT, "this cluster is demoted, so the jobs run again in the primary");
+        }
         var pending = new Slot.Pending(hold.transaction());
         var singles = hold.receipts().stream()
                 .map(receipt -> receipt.settle(LeaseVerdict.DONE))

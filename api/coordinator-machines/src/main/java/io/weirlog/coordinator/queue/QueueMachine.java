@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.SiteView;
 import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.MemoryShares;
 import io.weirlog.coordinator.Moment;
@@ -42,6 +43,7 @@ public final class QueueMachine {
     /// The topics that all queues have followed.
     private Topics followed = Topics.NONE;
 
+    private SiteView site = SiteView.PRIMARY;
     private int partitions;
     private long recountMillis = Long.MIN_VALUE;
     private boolean loaded;
@@ -65,6 +67,11 @@ public final class QueueMachine {
         replay.apply(record);
     }
 
+    /// Notes the cluster's role, which the next steps obey.
+    public void follow(SiteView now) {
+        site = now;
+    }
+
     /// Notes whether the feature level lets the machine store a queue's progress in a deleted topic.
     public void keepsProgress(boolean keeps) {
         losses.keepsProgress(keeps);
@@ -83,7 +90,7 @@ public final class QueueMachine {
     }
 
     public QueueResult step(QueueEvent event) {
-        var changes = new Changes(event.now(), rules.partRecordsTarget(), partitions(event.now()));
+        var changes = new Changes(event.now(), rules.partRecordsTarget(), partitions(event.now()), site);
         switch (event) {
             case QueueEvent.Loaded _ -> {
                 loaded = true;

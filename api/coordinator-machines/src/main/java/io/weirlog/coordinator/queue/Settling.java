@@ -116,7 +116,9 @@ final class Settling {
 
     private Outcome outcome(Settlement settlement, Slot slot, Changes changes) {
         var outcome = outcome(settlement.claim(), slot);
-        return outcome == Outcome.SETTLED && Attempts.isHeldTooLong(slot, settlement.verdict(), changes)
+        boolean isTooLate = Attempts.isHeldTooLong(slot, settlement.verdict(), changes)
+                || (isHandedOver(changes) && finishes(settlement.verdict()));
+        return outcome == Outcome.SETTLED && isTooLate
                 ? Outcome.STALE
                 : outcome;
     }
@@ -164,8 +166,18 @@ final class Settling {
     /// `Retry` counts as already settled instead, because a page keeps no lease numbers to check it against.
     private boolean endsParkedJob(Settlement settlement) {
         var pages = queue.source(settlement.partition()).orElseThrow().pages();
-        return (settlement.verdict() instanceof LeaseVerdict.Done || settlement.verdict() instanceof LeaseVerdict.Bury)
+        return finishes(settlement.verdict())
                 && pages.jobsBetween(settlement.start().value(), settlement.end()) > 0;
+    }
+
+    /// Whether the other site may already count the open jobs as unfinished. None of them may end here then (Y10). A
+    /// queue that runs is none that the demotion has paused.
+    boolean isHandedOver(Changes changes) {
+        return changes.site().hasHandedOver() && queue.settings().paused();
+    }
+
+    private static boolean finishes(LeaseVerdict verdict) {
+        return verdict instanceof LeaseVerdict.Done || verdict instanceof LeaseVerdict.Bury;
     }
 
     /// Applies a verdict to a whole slot whose lease is valid.

@@ -1,5 +1,7 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.queue.message.Settlement.Outcome;
+import io.weirlog.coordinator.SiteView;
 import static io.weirlog.coordinator.queue.QueueBench.QUEUE;
 import static io.weirlog.coordinator.queue.QueueBench.settings;
 import static io.weirlog.coordinator.queue.SimPartition.Kind.COMMITTED;
@@ -79,8 +81,24 @@ class ImportsTest {
 
         copy.ask(imported(export()));
 
-        assertEquals("STALE", copy.settle(held.settle(LeaseVerdict.DONE)).name());
+        assertEquals(Outcome.STALE, copy.settle(held.settle(LeaseVerdict.DONE)));
         assertEquals(List.of("0:0#1"), drain(copy, false));
+    }
+
+    @Test
+    void aDemotedSiteFinishesNoJobButConfirmsTheFinishedOnes() {
+        QueueBench.put(source.mail, 2);
+        source.create(settings());
+        var early = source.take(1).getFirst().settle(LeaseVerdict.DONE);
+        var late = source.take(1).getFirst().settle(LeaseVerdict.DONE);
+        source.become(SiteView.Role.DEMOTING);
+        source.ask(new QueueRequest.Control(QUEUE, source.id(), new QueueRequest.Action.SetPaused(true)));
+        assertEquals(Outcome.SETTLED, source.settle(early));
+
+        source.become(SiteView.Role.DEMOTED);
+
+        assertEquals(Outcome.ALREADY_SETTLED, source.settle(early));
+        assertEquals(Outcome.STALE, source.settle(late));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.SiteView;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.common.TopicPartition;
@@ -59,6 +60,10 @@ final class QueueBench {
         log.forEach(machine::replay);
         step(new QueueEvent.Loaded(now()));
         announceTopics();
+    }
+
+    void become(SiteView.Role role) {
+        machine.follow(new SiteView(role, _ -> true));
     }
 
     void announceTopics() {

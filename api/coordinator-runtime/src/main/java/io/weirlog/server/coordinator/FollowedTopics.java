@@ -1,5 +1,6 @@
 package io.weirlog.server.coordinator;
 
+import io.weirlog.coordinator.SiteView;
 import io.weirlog.common.Fork;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
@@ -56,6 +57,22 @@ public final class FollowedTopics {
 
     public MetadataImage image() {
         return newest.image();
+    }
+
+    public SiteView site() {
+        var image = image();
+        return switch (image.site().role()) {
+            case PRIMARY, PROMOTING, REHEARSING -> SiteView.PRIMARY;
+            case DEMOTING -> site(SiteView.Role.DEMOTING, image);
+            case DEMOTED -> site(SiteView.Role.DEMOTED, image);
+            case STANDBY -> site(SiteView.Role.STANDBY, image);
+        };
+    }
+
+    private static SiteView site(SiteView.Role role, MetadataImage image) {
+        return new SiteView(
+                role,
+                id -> image.topic(id).flatMap(RestoredTopics::closedByMirror).isPresent());
     }
 
     /// See [CoordinatorKind#follow].

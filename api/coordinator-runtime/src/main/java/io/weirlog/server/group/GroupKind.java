@@ -1,5 +1,7 @@
 package io.weirlog.server.group;
 
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.MirrorProblems;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.group.ClassicRequest;
@@ -50,7 +52,7 @@ public final class GroupKind implements CoordinatorKind<GroupRequest, GroupReply
 
     @Override
     public CoordinatorMachine<GroupRequest, GroupReply> newMachine(MemoryBudget memory) {
-        return new GroupMachineAdapter(new GroupMachine(config, memory), topics::get);
+        return new GroupMachineAdapter(new GroupMachine(config, memory), topics::get, topics::site);
     }
 
     @Override
@@ -118,6 +120,10 @@ public final class GroupKind implements CoordinatorKind<GroupRequest, GroupReply
 
     @Override
     public Optional<Problem> refusal(GroupReply reply, String group) {
+        if (reply instanceof GroupReply.Refused refused && refused.reason() == GroupError.NOT_PRIMARY) {
+            var what = "group '" + ServerProblems.shortened(group) + "' works only in the primary";
+            return Optional.of(MirrorProblems.notPrimary(topics.image().site(), what));
+        }
         return reply instanceof GroupReply.Refused refused
                 ? Optional.of(GroupProblems.problem(refused, group))
                 : Optional.empty();

@@ -1,5 +1,6 @@
 package io.weirlog.server.group;
 
+import io.weirlog.coordinator.SiteView;
 import io.weirlog.coordinator.Decision;
 import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.coordinator.KeyedRecord;
@@ -36,6 +37,7 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
 
     private final GroupMachine machine;
     private final Supplier<Topics> topics;
+    private final Supplier<SiteView> site;
     /// The tombstones of silences that are not committed, each with the value of `records` after it.
     private final LinkedHashMap<GroupRecord.SilenceRemoved, Long> endedSilences = new LinkedHashMap<>();
 
@@ -47,7 +49,8 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
     private long quietUntilMillis = Long.MIN_VALUE;
 
     /// @param topics supplies this broker's newest topics, built once for all machines
-    GroupMachineAdapter(GroupMachine machine, Supplier<Topics> topics) {
+    GroupMachineAdapter(GroupMachine machine, Supplier<Topics> topics, Supplier<SiteView> site) {
+        this.site = site;
         this.machine = machine;
         this.topics = topics;
     }
@@ -71,6 +74,7 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
     public Decision<GroupReply> step(CoordinatorEvent<GroupRequest> event) {
         var behind = backlog.get();
         machine.commitsAreLate(behind.isLate());
+        machine.follow(site.get());
         var outcome = machine.step(groupEvent(event));
         logLimit(outcome, event.now());
         outcome.forgotten().forEach(GroupMachineAdapter::log);

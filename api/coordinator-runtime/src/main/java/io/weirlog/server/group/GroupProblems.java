@@ -1,5 +1,6 @@
 package io.weirlog.server.group;
 
+import io.weirlog.server.MirrorProblems;
 import io.grpc.Status;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.server.ServerProblems;
@@ -47,6 +48,7 @@ public final class GroupProblems {
             case OFFSETS_PENDING ->
                 ServerProblems.retryable(
                         problem(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_OFFSETS_PENDING, refused, group));
+            case NOT_PRIMARY -> MirrorProblems.notPrimary(refused.message());
             case UNKNOWN_PARTITION ->
                 problem(Status.Code.NOT_FOUND, ErrorReason.ERROR_REASON_UNKNOWN_PARTITION, refused, group);
         };

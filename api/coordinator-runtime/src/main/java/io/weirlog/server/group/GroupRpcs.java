@@ -1,5 +1,6 @@
 package io.weirlog.server.group;
 
+import io.weirlog.metadata.MetadataImage;
 import io.grpc.MethodDescriptor;
 import io.weirlog.coordinator.group.Caller;
 import io.weirlog.coordinator.group.GroupId;
@@ -117,19 +118,22 @@ public final class GroupRpcs {
             CoordinatorCall.Reader<M, GroupRequest> reader,
             CoordinatorCall.Writer<M, A, GroupReply> writer) {
         return new CoordinatorCall<>(
-                rpc, group, routing, (message, image) -> fromClient(message, reader.read(message, image)), writer);
+                rpc, group, routing, (message, image) -> fromClient(message, reader.read(message, image), image), writer);
     }
 
     /// Adds the calling user to the request. The [RequestOrigin] names that user even in a forwarded call.
     private static CoordinatorCall.Read<GroupRequest> fromClient(
-            Object message, CoordinatorCall.Read<GroupRequest> read) {
+            Object message, CoordinatorCall.Read<GroupRequest> read, MetadataImage image) {
         var client = RequestOrigin.current().client();
         var host = client.ip().map(InetAddress::getHostAddress).orElse("");
         var anyId = (message instanceof CommitOffsetsRequest commit && commit.getAnyGroupId())
                 || (message instanceof FetchOffsetsRequest fetch && fetch.getAnyGroupId());
+        boolean isMirror = image.site().isClosed()
+                && ((message instanceof CommitOffsetsRequest commit && commit.getIfMirrorCount() > 0)
+                        || (message instanceof DeleteOffsetsRequest delete && delete.getIfMirrorCount() > 0));
         return read instanceof CoordinatorCall.Read.Request<GroupRequest>(var request)
                 ? new CoordinatorCall.Read.Request<>(
-                        new GroupRequest.From(new Caller(client.principalName(), host, anyId, false, true), request))
+                        new GroupRequest.From(new Caller(client.principalName(), host, anyId, false, true, isMirror), request))
                 : read;
     }
 }

@@ -77,7 +77,7 @@ public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply
     @Override
     public CoordinatorMachine<QueueRequest, QueueReply> newMachine(MemoryBudget memory) {
         return new QueueMachineAdapter(
-                new QueueMachine(memory), topics::get, leaders, new OfferWindow(heapBytes), topics::image);
+                new QueueMachine(memory), topics, leaders, new OfferWindow(heapBytes));
     }
 
     @Override

@@ -19,15 +19,13 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /// Runs a [QueueMachine] in a coordinator: encodes its records, and sends its demands to the partitions' leaders.
 final class QueueMachineAdapter implements CoordinatorMachine<QueueRequest, QueueReply> {
     private final QueueMachine machine;
-    private final Supplier<Topics> topics;
+    private final FollowedTopics topics;
     private final BiFunction<Demand, Topics, CompletableFuture<Offer>> leaders;
     private final OfferWindow window;
-    private final Supplier<MetadataImage> images;
     /// The coordinator's inbox, available once it has loaded. Offers wait for it, because a loading coordinator refuses
     /// requests.
     private final CompletableFuture<Consumer<QueueRequest>> coordinator = new CompletableFuture<>();
@@ -36,11 +34,9 @@ final class QueueMachineAdapter implements CoordinatorMachine<QueueRequest, Queu
 
     QueueMachineAdapter(
             QueueMachine machine,
-            Supplier<Topics> topics,
+            FollowedTopics topics,
             BiFunction<Demand, Topics, CompletableFuture<Offer>> leaders,
-            OfferWindow window,
-            Supplier<MetadataImage> images) {
-        this.images = images;
+            OfferWindow window) {
         this.machine = machine;
         this.topics = topics;
         this.leaders = leaders;
@@ -67,6 +63,7 @@ final class QueueMachineAdapter implements CoordinatorMachine<QueueRequest, Queu
         if (event instanceof CoordinatorEvent.Requested<QueueRequest>(var _, var _, QueueRequest.Offered offered)) {
             window.release(offered.demand());
         }
+        machine.follow(topics.site());
         var result = machine.step(queueEvent(event));
         for (var demand : result.demands()) {
             var _ = leaders.apply(window.admit(demand), followed)
@@ -86,7 +83,7 @@ final class QueueMachineAdapter implements CoordinatorMachine<QueueRequest, Queu
             case CoordinatorEvent.Loaded<QueueRequest> _ -> new QueueEvent.Loaded(now);
             case CoordinatorEvent.TopicsChanged<QueueRequest> _ -> {
                 followed = topics.get();
-                machine.keepsProgress(Feature.QUEUE_PROGRESS.isIn(images.get().featureLevel()));
+                machine.keepsProgress(Feature.QUEUE_PROGRESS.isIn(topics.image().featureLevel()));
                 yield new QueueEvent.TopicsChanged(now, followed);
             }
             case CoordinatorEvent.Tick<QueueRequest> _ -> new QueueEvent.Tick(now);

@@ -1,5 +1,6 @@
 package io.weirlog.server.group;
 
+import io.weirlog.coordinator.SiteView;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -34,7 +35,8 @@ class GroupMachineAdapterTest {
 
     private final GroupMachineAdapter machine = new GroupMachineAdapter(
             new GroupMachine(GroupConfig.DEFAULT, GroupConfig.DEFAULT::memoryBytes),
-            () -> new Topics(1, Map.of(), false));
+            () -> new Topics(1, Map.of(), false),
+            () -> SiteView.PRIMARY);
     private long nowMillis;
     private long requests;
     private long uncommitted;

@@ -305,7 +305,7 @@ class GroupRecordCodecTest {
                                 "",
                                 true,
                                 Map.of(member, 5),
-                                new GroupOrigin(3, 4, true))))) {
+                                new GroupOrigin(3, 4, true, true))))) {
             var encoded = GroupRecordCodec.encode(record);
             assertEquals(record, GroupRecordCodec.decode(encoded.key(), encoded.value()));
         }

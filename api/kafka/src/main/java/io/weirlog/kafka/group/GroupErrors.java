@@ -33,6 +33,8 @@ public final class GroupErrors {
             case INVALID_SESSION_TIMEOUT -> Errors.INVALID_SESSION_TIMEOUT;
             case NOTE_TOO_LONG -> Errors.OFFSET_METADATA_TOO_LARGE;
             case LIMIT_REACHED -> Errors.GROUP_MAX_SIZE_REACHED;
+            // Clients retry after this error, so they go on once their address leads to the primary.
+            case NOT_PRIMARY -> Errors.COORDINATOR_NOT_AVAILABLE;
             case BUSY -> Errors.NOT_COORDINATOR; // All clients retry after this error.
             // This error fails the commit. After a stale-epoch error, clients would retry the commit for ever.
             case PARTITION_NOT_OWNED -> Errors.UNKNOWN_MEMBER_ID;

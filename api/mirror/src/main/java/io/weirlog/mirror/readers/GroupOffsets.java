@@ -1,5 +1,7 @@
 package io.weirlog.mirror.readers;
 
+import java.util.TreeSet;
+import com.google.common.collect.Sets;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.weirlog.mirror.site.Site;
@@ -27,7 +29,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 
 /// Changes the offsets that the standby's groups have in some topics. Its methods block.
@@ -50,27 +51,26 @@ final class GroupOffsets {
         topics.forEach(topic -> this.topics.put(topic.view().id(), topic));
     }
 
-    /// Gives the groups the source's offsets, and deletes all others.
+    /// Gives the groups the source's offsets, and deletes all others. From feature level 7 on, the standby removes the
+    /// members of a group that gets offsets, and keeps the offsets of its own groups.
     ///
     /// @param wanted returns the positions of one of the source's groups, or none
-    Readers.Skipped follow(Set<String> groups, Function<String, List<CheckpointPosition>> wanted) {
+    /// @return the first of the groups that the standby has refused, each with the reason in parentheses
+    List<String> follow(Set<String> groups, Function<String, List<CheckpointPosition>> wanted) {
         var members = members();
-        var idle = new TreeSet<>(groups);
-        idle.addAll(members.keySet());
-        idle.removeIf(name -> members.getOrDefault(name, 0) > 0);
-        var refused = each(
-                idle,
-                name -> ReadTopic.refusal(() ->
-                                replace(name, members.containsKey(name) ? fetch(name) : Map.of(), wanted.apply(name)))
-                        .map(why -> ServerProblems.shortened(name) + " (" + why + ")"));
-        var busy = members.keySet().stream()
-                .filter(name -> !idle.contains(name) && !wanted.apply(name).isEmpty())
-                .limit(NAMED_MAX)
-                .map(ServerProblems::shortened);
-        return new Readers.Skipped(busy.toList(), refused);
+        return each(Sets.union(groups, members.keySet()), name -> {
+            var positions = wanted.apply(name);
+            boolean hasMembers = members.getOrDefault(name, 0) > 0;
+            return hasMembers && positions.isEmpty()
+                    ? Optional.empty()
+                    : ReadTopic.refusal(() -> replace(
+                                    name, members.containsKey(name) ? fetch(name) : Map.of(), positions, hasMembers))
+                            .map(why -> ServerProblems.shortened(name) + " (" + why + ")");
+        });
     }
 
-    private void replace(String group, Map<Place, CommittedOffset> present, List<CheckpointPosition> positions) {
+    private void replace(
+            String group, Map<Place, CommittedOffset> present, List<CheckpointPosition> positions, boolean hasMembers) {
         var surplus = new LinkedHashMap<>(present);
         long renewedMillis = Instant.now().minus(RENEWAL).toEpochMilli();
         var changed = new ArrayList<CheckpointPosition>();
@@ -85,9 +85,10 @@ final class GroupOffsets {
                 changed.add(position);
             }
         }
+        // A commit takes the group from the standby's clients, which may have moved any offset.
+        commit(group, hasMembers || !surplus.isEmpty() ? positions : changed);
         // A group that was deleted to start again must not skip records here.
         Lists.partition(List.copyOf(surplus.keySet()), DELETIONS_PER_REQUEST).forEach(some -> delete(group, some));
-        commit(group, changed);
     }
 
     /// Moves the offsets that lie outside the extents. A reset policy might skip records from there.
@@ -114,7 +115,7 @@ final class GroupOffsets {
     }
 
     private static List<String> each(Set<String> groups, Function<String, Optional<String>> step) {
-        return Site.concurrently(groups, Site.DISTANT_CONCURRENCY, step).stream()
+        return Site.concurrently(new TreeSet<>(groups), Site.DISTANT_CONCURRENCY, step).stream()
                 .flatMap(Optional::stream)
                 .limit(NAMED_MAX)
                 .toList();

@@ -31,11 +31,6 @@ import java.util.stream.Collectors;
 public final class Readers {
     private Readers() {}
 
-    /// The first of the groups whose offsets do not follow.
-    ///
-    /// @param refused each is followed by the target's reason, in parentheses
-    public record Skipped(List<String> withMembers, List<String> refused) {}
-
     /// Returns all groups and queues, or fails. A queue that only the source's demotion has paused counts as running.
     /// In a demoted source, it awaits the offsets of transactions that are ending.
     public static List<PackedReader> survey(Site source, MirrorState sourceState) {
@@ -62,7 +57,9 @@ public final class Readers {
     }
 
     /// Commits the groups' offsets in these topics, and stores the queues.
-    public static Skipped store(Site target, StateLog log, List<PackedReader> readers, List<CopiedTopic> topics) {
+    ///
+    /// @return the first of the groups whose offsets the target has refused, each with the reason in parentheses
+    public static List<String> store(Site target, StateLog log, List<PackedReader> readers, List<CopiedTopic> topics) {
         var copies = ReadTopic.bySourceId(topics);
         var groups = new HashMap<String, PackedReader>();
         var queues = new ArrayList<CheckpointReader>();
@@ -74,14 +71,14 @@ public final class Readers {
                 groups.put(reader.getName(), packed);
             }
         }
-        var skipped = new GroupOffsets(target, copies.values())
+        var refused = new GroupOffsets(target, copies.values())
                 .follow(
                         groups.keySet(),
                         name -> Optional.ofNullable(groups.get(name))
                                 .map(group -> ReadTopic.translate(group.unpack(), copies))
                                 .orElse(List.of()));
         log.update(state -> changes(state, queues, copies));
-        return skipped;
+        return refused;
     }
 
     private static Changes changes(

@@ -1,5 +1,10 @@
 package io.weirlog.mirror.readers;
 
+import io.weirlog.v1.GroupsServiceGrpc;
+import io.weirlog.v1.ListGroupsRequest;
+import io.weirlog.v1.ListQueuesRequest;
+import java.util.concurrent.locks.LockSupport;
+import java.time.Duration;
 import com.google.common.collect.Maps;
 import io.weirlog.common.ShellCommand;
 import io.weirlog.mirror.site.Extent;
@@ -36,6 +41,11 @@ import java.util.stream.Collectors;
 public final class StandbyReaders {
     private static final Set<ErrorReason> DELETED = Set.of(ErrorReason.ERROR_REASON_UNKNOWN_QUEUE);
 
+    /// Programs wait for this long in a switch if one job or member is slow.
+    private static final Duration GRACE = Duration.ofSeconds(2);
+
+    private static final int LOOKS_PER_GRACE = 20;
+
     private final Site site;
     private final StateLog log;
 
@@ -44,7 +54,8 @@ public final class StandbyReaders {
         this.log = log;
     }
 
-    /// Pauses the queues that run, and first records which those are.
+    /// Pauses the queues that run, and first records which those are. It then gives workers and members some time to
+    /// report their work, which would otherwise be repeated in the other site.
     public void pause() {
         var running = queues().stream()
                 .filter(queue -> !queue.getQueueSettings().getPaused() && queue.getQueueTopicsCount() > 0)
@@ -58,6 +69,19 @@ public final class StandbyReaders {
                 ControlQueueRequest.newBuilder()
                         .setPause(ControlQueueRequest.Pause.getDefaultInstance())
                         .build());
+        long sinceNanos = System.nanoTime();
+        while (isWorking() && System.nanoTime() - sinceNanos < GRACE.toNanos()) {
+            LockSupport.parkNanos(GRACE.toNanos() / LOOKS_PER_GRACE);
+        }
+    }
+
+    private boolean isWorking() {
+        return site.pages(QueueServiceGrpc.getListQueuesMethod(), ListQueuesRequest.getDefaultInstance())
+                        .flatMap(page -> page.getQueuesList().stream())
+                        .anyMatch(queue -> queue.getFigures().getLeased() > 0)
+                || site.pages(GroupsServiceGrpc.getListGroupsMethod(), ListGroupsRequest.getDefaultInstance())
+                        .flatMap(page -> page.getGroupsList().stream())
+                        .anyMatch(group -> group.getMembers() > 0);
     }
 
     /// What a setup has to say. The lists hold sentences.

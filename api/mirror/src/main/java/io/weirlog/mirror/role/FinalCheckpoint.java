@@ -105,10 +105,6 @@ final class FinalCheckpoint {
         if (!stopped.isEmpty()) {
             return Optional.of("the copy of " + Marks.describe(stopped));
         }
-        if (!standby.skippedGroups().isEmpty()) {
-            return Optional.of("the offsets of the groups " + names(standby.skippedGroups())
-                    + " (stop their members in this cluster)");
-        }
         var subjects = standby.stoppedSubjects().keySet();
         return subjects.isEmpty()
                 ? standby.refusedGroups().map(groups -> "the offsets of " + groups)

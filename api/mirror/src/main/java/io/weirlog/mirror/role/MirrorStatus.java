@@ -111,10 +111,6 @@ public record MirrorStatus(
                         "these users have a login that was made here, and that the source cannot change or revoke: "
                                 + String.join(", ", process.getOwnUsersList())));
         standby.refusedGroups().ifPresent(groups -> problems.add("this cluster refuses the offsets of " + groups));
-        if (!standby.skippedGroups().isEmpty()) {
-            notes.add("these groups have members here, so their offsets do not follow: "
-                    + names(standby.skippedGroups()));
-        }
         var topics = state.all(Kind.TOPIC).entrySet().stream()
                 .map(one -> topic(one.getKey(), one.getValue()))
                 .toList();

@@ -76,7 +76,6 @@ final class PromotionPlan {
         }
         add("Stopped subjects of the schema registry", standby.stoppedSubjects().keySet());
         standby.refusedGroups().ifPresent(groups -> sentences.add("This cluster lacks the offsets of " + groups + "."));
-        add("These groups have members here, so their offsets do not follow", standby.skippedGroups());
         add("These copies have been deleted", standby.deletedCopies(topics));
         var extents = extents();
         add("These partitions end before the checkpoint", standby.shortPartitions(topics, extents));

@@ -98,13 +98,6 @@ record Standby(MirrorState state) {
                 .map(checkpoint -> "the groups " + names(checkpoint.getRefusedGroupsList()));
     }
 
-    /// Returns the first groups whose offsets the last checkpoint has left out, because they have members here.
-    List<String> skippedGroups() {
-        return state.get(Kind.CHECKPOINT)
-                .<List<String>>map(MirrorCheckpoint::getSkippedGroupsList)
-                .orElse(List.of());
-    }
-
     SortedMap<String, String> stoppedSubjects() {
         return new TreeMap<>(state.get(Kind.SCHEMAS)
                 .map(MirrorSchemas::getStoppedSubjectsMap)

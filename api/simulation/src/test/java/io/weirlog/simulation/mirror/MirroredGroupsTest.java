@@ -1,5 +1,8 @@
 package io.weirlog.simulation.mirror;
 
+import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.wire.MirrorMark;
+import io.weirlog.v1.CommitOffsetsRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -113,7 +116,7 @@ class MirroredGroupsTest {
         mirror.close();
         commit(a, "moved", 7);
         commit(a, "rewound", 1);
-        commit(b, "tampered", 9);
+        commitAsMirror(SomeRequests.commitRequest("tampered", "orders", 9));
         a.groups()
                 .deleteGroup(
                         DeleteGroupRequest.newBuilder().setGroupId("deleted").build());
@@ -137,7 +140,7 @@ class MirroredGroupsTest {
         mirror.close();
 
         sites.b.stepClock(1, Duration.ofMinutes(-61));
-        commit(b, "idle", 5);
+        commitAsMirror(SomeRequests.commitRequest("idle", "orders", 5));
         sites.b.stepClock(1, Duration.ofMinutes(61));
         assertTrue(committed(b, "idle").getFirst().getCommitTime().getSeconds() < first.getSeconds() - 3_600);
 
@@ -147,27 +150,28 @@ class MirroredGroupsTest {
     }
 
     @Test
-    void aGroupWithMembersInTheStandbyIsNamedAndSkipped() throws Exception {
+    void aGroupWithMembersInAStandbyBelowLevelSevenFailsTheStatus() throws Exception {
+        sites.close();
+        sites = new TwoSites(new VirtualCluster(1, 1), new VirtualCluster(1, 1).withFeatureLevel(6));
+        a = sites.a.node(1);
+        b = sites.b.node(1);
+        a.create("orders", 1);
+        a.write("orders", 0, 0, 10);
         commit(a, "busy", 2);
         var mirror = sites.follow();
         sites.awaitCheckpoint(mirror);
         var join = HeartbeatRequest.newBuilder().setGroupId("busy");
         join.getSubscriptionBuilder().addTopics("orders");
         b.groups().heartbeat(join.build());
+
         commit(a, "busy", 6);
         commit(a, "other", 7);
-
         sites.awaitCheckpoint(mirror);
 
-        var checkpoint = new StateLog(sites.site(sites.b)).read().get(Kind.CHECKPOINT);
-        assertEquals(List.of("busy"), checkpoint.orElseThrow().getSkippedGroupsList());
+        var problems = sites.status(sites.b).problems();
+        assertTrue(problems.toString().contains("group 'busy' has 1 members"), problems::toString);
         assertEquals(List.of(2L), offsets(b, "busy"));
         assertEquals(List.of(7L), offsets(b, "other"));
-
-        // A planned switch waits until the member's session has expired.
-        sites.demote(sites.a);
-        sites.promote(sites.b, false);
-        assertEquals(List.of(6L), offsets(b, "busy"));
     }
 
     @Test
@@ -189,9 +193,9 @@ class MirroredGroupsTest {
                 .build();
         var site = sites.site(sites.b);
 
-        var skipped = Readers.store(site, log(site), List.of(PackedReader.of(bad), PackedReader.of(good)), topics);
+        var refused = Readers.store(site, log(site), List.of(PackedReader.of(bad), PackedReader.of(good)), topics);
 
-        assertEquals(List.of("bad (offset metadata has at most 4096 bytes: shorten it from 5000)"), skipped.refused());
+        assertEquals(List.of("bad (offset metadata has at most 4096 bytes: shorten it from 5000)"), refused);
         assertEquals(List.of(3L), offsets(b, "good"));
     }
 
@@ -226,7 +230,7 @@ class MirroredGroupsTest {
         mirror.close();
         var added = SomeRequests.commitRequest("billing", "orders", 0).toBuilder();
         added.getOffsetsBuilder(0).setPartition(1);
-        b.groups().commitOffsets(added.build());
+        commitAsMirror(added.build());
         var site = sites.site(sites.b);
 
         Readers.store(site, log(site), readers, topics);
@@ -307,8 +311,7 @@ class MirroredGroupsTest {
     }
 
     private List<String> store(Site target, List<CopiedTopic> topics) {
-        return Readers.store(target, log(target), Readers.survey(sites.site(sites.a), MirrorState.EMPTY), topics)
-                .refused();
+        return Readers.store(target, log(target), Readers.survey(sites.site(sites.a), MirrorState.EMPTY), topics);
     }
 
     private static StateLog log(Site site) {
@@ -319,6 +322,14 @@ class MirroredGroupsTest {
         var request =
                 SomeRequests.commitRequest(group, "orders", offset).toBuilder().setAnyGroupId(true);
         var result = node.groups().commitOffsets(request.build()).getResults(0);
+        assertFalse(result.hasProblem(), result::toString);
+    }
+
+    private void commitAsMirror(CommitOffsetsRequest request) {
+        var mark = b.image().topic("orders").orElseThrow().configs().getOrDefault(MirrorMark.CONFIG, "");
+        var result = b.groups()
+                .commitOffsets(request.toBuilder().putIfMirror("orders", mark).build())
+                .getResults(0);
         assertFalse(result.hasProblem(), result::toString);
     }
 

@@ -1,5 +1,6 @@
 package io.weirlog.simulation.mirror;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.TestQueue.texts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -128,7 +129,7 @@ class SwitchedReadersTest {
 
     private static void assertRefused(Runnable call) {
         var problem = Problems.fromThrowable(assertThrows(StatusRuntimeException.class, call::run));
-        assertEquals("ERROR_REASON_NOT_PRIMARY", problem.getReason().name());
+        assertTrue(Problems.isNotPrimary(problem), problem::toString);
     }
 
     private static void join(VirtualNode node, String group) {
