@@ -41,7 +41,7 @@ import java.util.OptionalLong;
 /// @param gaps those of the whole topic
 /// @param migrated whether the imported records come from Kafka
 /// @param uploadsImport whether an importing log is tiered already, so that its local retention applies
-/// @param held whether a recovery of the cluster suspends retention and compaction
+/// @param held whether a recovery or a rehearsal suspends retention and compaction
 /// @param paused whether the leader refuses appends while a recovery adopts newer archive heads
 /// @param mayBeTiered whether the topic is not tiered, but may have been under metadata that are lost
 /// @param localRetention present if the topic is tiered. It then replaces the other retention, which applies to the

@@ -86,6 +86,16 @@ public final class MetadataImage {
         return history().recovery().open();
     }
 
+    /// Whether this standby rehearses a failover. Nothing is uploaded meanwhile.
+    public boolean isRehearsing() {
+        return site().role() == SiteImage.Role.REHEARSING;
+    }
+
+    /// Whether a recovery or a rehearsal suspends retention, compaction and the deletion of records.
+    public boolean holdsRecords() {
+        return isRecovering() || isRehearsing();
+    }
+
     /// Whether tiered topics refuse appends until `archive resume` or its recovery ends.
     public boolean pausesWrites() {
         return history().recovery().pausesWrites();

@@ -1,8 +1,10 @@
 package io.weirlog.server;
 
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.Savepoint;
 import io.weirlog.metadata.image.SiteImage.Role;
 import io.weirlog.v1.Problem;
+import io.weirlog.wire.MirrorMark;
 import java.util.Optional;
 import java.util.Set;
 
@@ -26,6 +28,26 @@ public final class SiteCheck {
     }
 
     private SiteCheck() {}
+
+    /// Returns whether a client asks for a rehearsal by its id. Kafka's requests have no headers.
+    public static boolean rehearses(String clientId) {
+        return clientId.startsWith("weirlog-rehearsal");
+    }
+
+    /// Keeps a rehearsal and production apart (Y12). A rehearsal serves nobody before it has its savepoint.
+    ///
+    /// @param rehearses whether the client asks for a rehearsal
+    public static Optional<Problem> ofRehearsal(MetadataImage image, boolean rehearses) {
+        if (!rehearses) {
+            return image.isRehearsing()
+                    ? Optional.of(MirrorProblems.notPrimary(image.site(), "the request is refused"))
+                    : Optional.empty();
+        }
+        return image.topic(MirrorMark.STATE_TOPIC).filter(Savepoint::covers).isPresent()
+                ? Optional.empty()
+                : Optional.of(MirrorProblems.notPrimary("the client asks for a rehearsal, and this cluster has none:"
+                        + " begin one in the standby with weirlog mirror promote --rehearse"));
+    }
 
     public static Optional<Problem> refusal(MetadataImage image, Use use) {
         return use.refusing.contains(image.site().role())

@@ -1,5 +1,6 @@
 package io.weirlog.server;
 
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.metadata.image.SiteImage.Role;
@@ -11,6 +12,13 @@ public final class SiteStates {
     /// Marks the calls of `weirlog mirror`, which no role refuses. It counts only with the right to write the state.
     public static final Metadata.Key<String> MIRROR_HEADER =
             Metadata.Key.of("weirlog-mirror", Metadata.ASCII_STRING_MARSHALLER);
+
+    /// Has the value `true` in each call of a client that asks for a rehearsal.
+    public static final Metadata.Key<String> REHEARSAL_HEADER =
+            Metadata.Key.of("weirlog-rehearsal", Metadata.ASCII_STRING_MARSHALLER);
+
+    /// Whether the current unary call asks for a rehearsal, as the calls on its behalf must too.
+    public static final Context.Key<Boolean> REHEARSES = Context.keyWithDefault("weirlog-rehearses", false);
 
     private SiteStates() {}
 

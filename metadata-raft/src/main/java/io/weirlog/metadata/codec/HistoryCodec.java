@@ -201,6 +201,12 @@ public final class HistoryCodec {
             case HistoryRequest.Choose(var id, var broker) ->
                 record.getChooseBuilder().setId(encoded(id)).setBrokerId(broker.value());
             case HistoryRequest.End() -> record.setEnd(true);
+            case HistoryRequest.Save(var siteVersion, var ends) -> {
+                var save = record.getSaveBuilder().setSiteVersion(siteVersion);
+                ends.forEach((id, own) -> save.addTopicsBuilder()
+                        .setTopicId(Fields.bytes(id.value()))
+                        .addAllEnds(own));
+            }
             case HistoryRequest.Cut(var topic, var ifMirror, var ends) ->
                 record.getCutBuilder().setTopic(topic).setIfMirror(ifMirror).addAllEnds(ends);
         }
@@ -219,6 +225,7 @@ public final class HistoryCodec {
                         decoded(record.getChoose().getId()),
                         Fields.brokerId(record.getChoose().getBrokerId()));
             case END -> new HistoryRequest.End();
+            case SAVE -> decoded(record.getSave());
             case CUT ->
                 new HistoryRequest.Cut(
                         record.getCut().getTopic(),
@@ -226,6 +233,14 @@ public final class HistoryCodec {
                         record.getCut().getEndsList());
             case REQUEST_NOT_SET -> throw new MalformedRecordException("no known change of the history");
         };
+    }
+
+    private static HistoryRequest decoded(AlterHistoryRecord.Save record) throws MalformedRecordException {
+        var ends = new TreeMap<TopicId, List<Long>>();
+        for (var topic : record.getTopicsList()) {
+            ends.put(new TopicId(Fields.uuid(topic.getTopicId())), topic.getEndsList());
+        }
+        return new HistoryRequest.Save(record.getSiteVersion(), ends);
     }
 
     private static HistoryRequest decoded(AlterHistoryRecord.Open record) throws MalformedRecordException {

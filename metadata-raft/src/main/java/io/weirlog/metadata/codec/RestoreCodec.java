@@ -2,7 +2,7 @@ package io.weirlog.metadata.codec;
 
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.RestoreStep;
-import io.weirlog.metadata.core.RestoreLog;
+import io.weirlog.metadata.core.ArchiveTable.RestoreLog;
 import io.weirlog.metadata.image.CheckpointId;
 import io.weirlog.metadata.image.ClusterRestore;
 import io.weirlog.metadata.image.TopicArchive;

@@ -3,6 +3,7 @@ package io.weirlog.metadata.command;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Fork;
+import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.image.HistoryPosition;
 import java.util.Collections;
@@ -109,6 +110,16 @@ public sealed interface HistoryRequest {
 
     /// An operator ends the recovery, which allows deletions again.
     record End() implements HistoryRequest {}
+
+    /// Gives each topic the savepoint of a rehearsal, unless the topics have one.
+    ///
+    /// @param siteVersion the version of the role REHEARSING under which the ends were read
+    /// @param ends the high watermarks of all partitions at one instant
+    record Save(long siteVersion, Map<TopicId, List<Long>> ends) implements HistoryRequest {
+        public Save {
+            ends = Collections.unmodifiableMap(new TreeMap<>(ends));
+        }
+    }
 
     /// Drops the last records of a topic that a mirror has closed (R14).
     ///

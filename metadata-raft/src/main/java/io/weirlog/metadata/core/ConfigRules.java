@@ -7,6 +7,7 @@ import io.weirlog.metadata.command.MetadataCommand.AlterTopicConfigs;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.image.Savepoint;
 import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.wire.MirrorMark;
@@ -50,7 +51,10 @@ public final class ConfigRules {
     }
 
     private static long chars(Map<String, String> configs) {
-        return configs.values().stream().mapToLong(String::length).sum();
+        return configs.entrySet().stream()
+                .filter(config -> !Savepoint.owns(config.getKey()))
+                .mapToLong(config -> config.getValue().length())
+                .sum();
     }
 
     private static List<String> lenientProblems(Map<String, String> configs, int featureLevel) {
@@ -171,6 +175,9 @@ public final class ConfigRules {
             return Decision.reject(
                     RejectReason.MIRROR_MISMATCH,
                     "the cluster's role has changed meanwhile: weirlog mirror status shows it");
+        }
+        if (state.site().role() == SiteImage.Role.REHEARSING || command.site().role() == SiteImage.Role.REHEARSING) {
+            return CutRules.rehearse(state, command.site());
         }
         var events = new ArrayList<MetadataEvent>();
         events.add(new MetadataEvent.SiteChanged(command.site().next()));

@@ -133,7 +133,8 @@ public final class FeatureGate {
                 Feature.ARCHIVE_OWNERS.since();
             case MetadataCommand.AlterTrash(var _, TrashRequest.KeepMarkers _) -> Feature.TRASHED_MARKERS.since();
             case MetadataCommand.AlterTrash _ -> Feature.TRASH.since();
-            case MetadataCommand.AlterHistory(var _, HistoryRequest.Cut _) -> Feature.REHEARSALS.since();
+            case MetadataCommand.AlterHistory(var _, HistoryRequest.Cut _),
+                    MetadataCommand.AlterHistory(var _, HistoryRequest.Save _) -> Feature.REHEARSALS.since();
             case MetadataCommand.AlterHistory _ -> Feature.HISTORY.since();
             case MetadataCommand.ReserveSchemaIds _ -> Feature.SCHEMAS.since();
             case AlterArchive(var _, ArchiveRequest.RecordRestore _) -> Feature.RECORDED_RESTORES.since();

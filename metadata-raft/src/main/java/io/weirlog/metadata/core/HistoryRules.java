@@ -9,7 +9,6 @@ import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.RequestId;
-import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.BrokerLists;
 import io.weirlog.metadata.image.HistoryPosition;
@@ -18,15 +17,12 @@ import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.PartitionLineage;
 import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.metadata.image.Recovery;
-import io.weirlog.metadata.image.TopicImage;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Begins eras, opens and ends recoveries (ADR 40), and records cuts (ADR 180).
+/// Begins eras, and opens and ends recoveries (ADR 40).
 ///
 /// A recovery must not repeat an id or an epoch (M5), although no surviving node may know the last ones. So the
 /// counters jump to values that are derived from the time, and rise faster than a cluster uses them. If the clock is
@@ -66,7 +62,8 @@ final class HistoryRules {
                         .orElseGet(() -> invalid("no recovery has stopped the partition, or broker " + broker
                                 + " has no replica of it in service"));
             case HistoryRequest.End() -> end(state);
-            case HistoryRequest.Cut cut -> cut(state, cut);
+            case HistoryRequest.Cut cut -> CutRules.cut(state, cut);
+            case HistoryRequest.Save save -> CutRules.save(state, save);
         };
     }
 
@@ -189,52 +186,6 @@ final class HistoryRules {
                     .ifPresent(event -> events.putIfAbsent(verdict.id(), event));
         }
         return done(state, withForkNotice(state, List.copyOf(events.values())));
-    }
-
-    private static Decision cut(MetadataState state, HistoryRequest.Cut cut) {
-        var topic = state.topics().byName(cut.topic()).orElse(null);
-        if (topic == null) {
-            return TopicRules.notFound(new TopicRef.ByName(cut.topic()));
-        }
-        return TopicRules.mirrorMismatch(topic, Optional.of(cut.ifMirror()))
-                .or(() -> refusalOfCut(state, topic, cut.ends()))
-                .orElseGet(() -> done(state, withForkNotice(state, cuts(state, topic, cut.ends()))));
-    }
-
-    private static Optional<Decision> refusalOfCut(MetadataState state, TopicImage topic, List<Long> ends) {
-        var configs = TopicConfigs.effective(topic.configs());
-        if (!configs.booleanValue(TopicConfigs.IMPORTING) || TopicConfigs.isImporting(topic.configs())) {
-            return Optional.of(Decision.reject(
-                    RejectReason.MIRROR_MISMATCH,
-                    "no mirror has closed topic '" + topic.name() + "', so it is not cut"));
-        }
-        if (ends.size() != topic.partitions().size() || Collections.min(ends) < 0) {
-            return Optional.of(Decision.reject(
-                    RejectReason.INVALID_PARTITIONS,
-                    "a cut of topic '%s' needs an offset of 0 or more for each of its %s partitions"
-                            .formatted(topic.name(), topic.partitions().size())));
-        }
-        if (state.history().recovery().open()) {
-            return Optional.of(invalid("nothing is cut until the cluster's recovery has ended"));
-        }
-        boolean isArchived = topic.archive().heads().entrySet().stream()
-                .anyMatch(head -> head.getValue().end().value() > ends.get(head.getKey()));
-        if (isArchived || configs.wasCompacted()) {
-            var cause = isArchived
-                    ? "its archive has some of those records"
-                    : "compaction may have removed earlier records in favour of those";
-            return Optional.of(Decision.reject(
-                    RejectReason.WOULD_LOSE_RECORDS,
-                    "the last records of topic '" + topic.name() + "' cannot be cut: " + cause));
-        }
-        return Optional.empty();
-    }
-
-    /// @param ends indexed by partition number
-    static List<MetadataEvent> cuts(MetadataState state, TopicImage topic, List<Long> ends) {
-        return topic.partitions().stream()
-                .<MetadataEvent>map(one -> new ReviewChange(state, topic, one).cut(ends.get(one.partition())))
-                .toList();
     }
 
     /// Announces new forks as a change of the history. Coordinators do not look at each change of a partition.

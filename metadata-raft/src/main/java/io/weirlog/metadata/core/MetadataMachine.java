@@ -54,7 +54,12 @@ public final class MetadataMachine {
     private static Decision gated(MetadataState state, MetadataCommand command, long formerIndex) {
         return FeatureGate.refusalOfCommand(state.featureLevel(), command)
                 .map(Decision::reject)
-                .orElseGet(() -> decide(state, command, formerIndex));
+                .orElseGet(() -> {
+                    var decision = decide(state, command, formerIndex);
+                    return CutRules.refusal(state, command, decision)
+                            .map(Decision::reject)
+                            .orElse(decision);
+                });
     }
 
     private static Decision decide(MetadataState state, MetadataCommand command, long formerIndex) {

@@ -2,6 +2,7 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.metadata.access.ReservedTopics;
 import io.weirlog.metadata.command.ArchiveRequest;
+import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.image.MetadataSize;
@@ -48,6 +49,7 @@ final class MetadataRoom {
                 : command instanceof MetadataCommand.AlterTopicConfigs
                         || command instanceof MetadataCommand.AlterAccess
                         || command instanceof MetadataCommand.AlterSettings
+                        || command instanceof MetadataCommand.AlterHistory(var _, HistoryRequest.Save _)
                         || command instanceof MetadataCommand.AlterArchive(var _, ArchiveRequest.RecordRestore _)
                         || (addsPartitions && !(command instanceof MetadataCommand.AlterHistory));
         return mayBeRefused && before.has(Feature.BOUNDED_METADATA)

@@ -130,6 +130,7 @@ final class RequestSubject {
                 "choose " + broker + " for " + id.topicId().value() + " " + id.partition();
             case HistoryRequest.Proceed _ -> "proceed with recovery";
             case HistoryRequest.End _ -> "end recovery";
+            case HistoryRequest.Save _ -> "savepoint";
             case HistoryRequest.Cut cut -> "cut " + cut.topic() + " at " + cut.ends();
             case HistoryRequest.BeginEra _, HistoryRequest.Open _, HistoryRequest.Report _, HistoryRequest.Settle _ ->
                 "history";

@@ -14,6 +14,7 @@ import io.weirlog.metadata.command.TrashRequest;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.SettingImage;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.metadata.image.TopicArchive;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TrashEntry;
@@ -330,7 +331,10 @@ public final class TrashRules {
 
     static TrashTable afterDeletion(MetadataState state, TopicImage topic, OptionalLong user) {
         var trash = withoutRestoreInto(state.trash(), topic.id());
-        if (!trash.isOn() || ReservedTopics.contains(topic.name())) {
+        // A rehearsal can delete only its own topics, and leaves no trace of them.
+        if (!trash.isOn()
+                || ReservedTopics.contains(topic.name())
+                || state.site().role() == SiteImage.Role.REHEARSING) {
             return trash.without(topic.id());
         }
         var copyOf = state.trash()

@@ -70,7 +70,8 @@ public record SiteImage(Role role, long term, String pair, String primary, long 
         return switch (role) {
             case PRIMARY, PROMOTING -> "this cluster's promotion has not ended: wait, or repeat weirlog mirror promote";
             case DEMOTING, DEMOTED -> "this cluster is demoted: " + where;
-            case STANDBY, REHEARSING -> "this cluster is a standby: " + where;
+            case STANDBY -> "this cluster is a standby: " + where;
+            case REHEARSING -> "this cluster is a standby, and serves only the clients of its rehearsal: " + where;
         };
     }
 }

@@ -92,7 +92,9 @@ public final class BrokerMetadataPublisher implements MetadataListener {
 
     @Override
     public synchronized void onEvents(MetadataImage image, List<MetadataEvent> events) {
-        if (image.isRecovering() != assigned.isRecovering() || image.pausesWrites() != assigned.pausesWrites()) {
+        if (image.isRecovering() != assigned.isRecovering()
+                || image.isRehearsing() != assigned.isRehearsing()
+                || image.pausesWrites() != assigned.pausesWrites()) {
             onSnapshot(image); // The config of every log changes.
             return;
         }
@@ -289,7 +291,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                         Set.copyOf(partition.review().discarded()),
                         cutDetails(topic),
                         partition.lineage().cuts()),
-                image.isRecovering() || partition.review().isPending()
+                image.holdsRecords() || partition.review().isPending()
                         ? settings.held(topic, image)
                         : topicSettings.logConfig(),
                 // A compacted topic gets no archive head, because its archive is only a backup.

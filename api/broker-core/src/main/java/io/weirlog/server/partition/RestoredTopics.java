@@ -30,6 +30,9 @@ public final class RestoredTopics {
     private static final int RECORDS_VERSION = 9;
     private static final int VERSION_SHIFT = 12;
 
+    /// It is below all others, because a put in flight may reach `__delayed` after the cut that ends its rehearsal.
+    private static final int REHEARSAL_GENERATION = -1;
+
     private RestoredTopics() {}
 
     public static TopicId newId(TopicId source) {
@@ -125,6 +128,16 @@ public final class RestoredTopics {
     /// Returns the generation of the topic's delayed records. Those of an earlier one are void.
     public static int generation(TopicImage topic) {
         return TopicConfigs.generation(topic.configs());
+    }
+
+    /// Returns the generation of a delayed record that is put now.
+    public static int generationOfPut(MetadataImage image, TopicImage topic) {
+        return image.isRehearsing() ? REHEARSAL_GENERATION : generation(topic);
+    }
+
+    /// Returns whether the topic must not get a delayed record of this generation.
+    public static boolean isVoid(MetadataImage image, TopicImage topic, int generation) {
+        return generation < generation(topic) && !(generation == REHEARSAL_GENERATION && image.isRehearsing());
     }
 
     /// Returns whether uploads wait for the end of an import. Only a restore may change the heads of its topics, but a

@@ -89,7 +89,7 @@ public final class TopicSettings {
                         compression, level == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(level))));
     }
 
-    /// The topic's log config while a recovery suspends retention and compaction.
+    /// The topic's log config while a recovery or a rehearsal suspends retention and compaction.
     LogConfig held(TopicImage topic, MetadataImage image) {
         var configs = TopicConfigs.effective(topic.configs());
         return logConfig(topic, configs)

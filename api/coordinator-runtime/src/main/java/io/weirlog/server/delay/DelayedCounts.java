@@ -126,10 +126,9 @@ public final class DelayedCounts {
     private Stream<Tally.Count> valid(Step step) {
         var image = images.get();
         return step.counts().stream()
-                .filter(count -> count.generation()
-                        >= image.topic(count.topicId())
-                                .map(RestoredTopics::generation)
-                                .orElse(0));
+                .filter(count -> image.topic(count.topicId())
+                        .filter(topic -> RestoredTopics.isVoid(image, topic, count.generation()))
+                        .isEmpty());
     }
 
     /// Returns whether the trash has no room for the records of a deleted topic.

@@ -10,6 +10,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.delay.DelaySteps;
 import io.weirlog.coordinator.delay.DelayedBatch;
 import io.weirlog.coordinator.transaction.WriteKey;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.MirrorProblems;
@@ -166,6 +167,7 @@ public final class Puts {
         private final Executor inContext = Context.current().fixedContextExecutor(Runnable::run);
         private final long deadlineNanos = System.nanoTime()
                 + TimeUnit.MILLISECONDS.toNanos(ServiceBuilder.waitMillis(MoverWrites.TIMEOUT_MILLIS));
+        private final MetadataImage began = topics.image();
         private final PutRequest request;
         /// The time at which the records are due; empty if they are due now.
         private final OptionalLong dueMillis;
@@ -224,7 +226,7 @@ public final class Puts {
                 throw new ProblemException(MirrorProblems.closed(topics.image().site(), topic.name(), state));
             });
             var address = new DelayedBatch.Address(
-                    part.id(), part.topic(), topics.image().index(), RestoredTopics.generation(topic));
+                    part.id(), part.topic(), topics.image().index(), RestoredTopics.generationOfPut(began, topic));
             return DelayedBatches.pack(part.records().getRecordsList(), targets.limits(topic)).stream()
                     .map(content -> new DelayedBatch(address, dueMillis.orElseThrow(), 0, content));
         }

@@ -79,7 +79,7 @@ final class Targets {
                                     new Lookup(image.index(), id, address.generation(), evicted.test(id.topicId())),
                                     lookup -> ofDeleted(image, address, lookup.isEvicted()));
         }
-        if (address.generation() < RestoredTopics.generation(topic.get())) {
+        if (RestoredTopics.isVoid(image, topic.get(), address.generation())) {
             return new Target.Superseded();
         }
         if (settings.of(topic.get()).logConfig().mirror().isPresent()) {

@@ -222,7 +222,7 @@ public final class QueueRetention implements MetadataListener {
     /// Returns the offset before which no queue needs a record of the log, or 0 if that is not certain.
     private Offset finishedEnd(Replica replica, List<QueuePartition> positions, PartitionLog log) {
         var image = topics.image();
-        if (image.isRecovering()
+        if (image.holdsRecords()
                 || image.topic(replica.id().topicId())
                         .filter(topic -> topic.configs().equals(replica.topic().configs()))
                         // A restore sets the queue's position only after it has created the queue.

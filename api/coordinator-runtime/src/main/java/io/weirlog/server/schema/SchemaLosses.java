@@ -1,5 +1,6 @@
 package io.weirlog.server.schema;
 
+import io.weirlog.common.Fork;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataImage;
@@ -15,7 +16,7 @@ public final class SchemaLosses implements MetadataListener {
     private Optional<Lineage> known = Optional.empty();
 
     /// A log loses no committed record while this value stays.
-    private record Lineage(TopicId topic, LeaderEpoch cleanSince, long skippedIndexes) {}
+    private record Lineage(TopicId topic, LeaderEpoch cleanSince, long skippedIndexes, List<Fork> cuts) {}
 
     public SchemaLosses(SchemaCache cache) {
         this.cache = cache;
@@ -27,8 +28,11 @@ public final class SchemaLosses implements MetadataListener {
             var partition = topic.partitions().getFirst();
             // The partition's first change records this epoch, even if that change loses nothing.
             var cleanSince = partition.cleanSince().orElse(partition.leaderEpoch());
-            var now = Optional.of(
-                    new Lineage(topic.id(), cleanSince, image.history().skipped()));
+            var now = Optional.of(new Lineage(
+                    topic.id(),
+                    cleanSince,
+                    image.history().skipped(),
+                    partition.lineage().cuts()));
             if (partition.leader().isPresent() && !now.equals(known)) {
                 known = now;
                 cache.clear();

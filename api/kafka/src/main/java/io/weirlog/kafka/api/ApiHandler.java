@@ -74,7 +74,7 @@ public abstract class ApiHandler<Q extends ApiMessage, R extends ApiMessage> {
     }
 
     /// Throws if the cluster's role does not allow this API.
-    protected void checkSite() {}
+    protected void checkSite(RequestContext context) {}
 
     /// Reserves the heap for a large answer until it is encoded. Only a `SERIAL` handler may wait here.
     ///
@@ -186,7 +186,7 @@ public abstract class ApiHandler<Q extends ApiMessage, R extends ApiMessage> {
     /// Authorizes and answers a request that was parsed for this API.
     public final CompletableFuture<Reply> serve(ApiMessage body, RequestContext context) {
         var request = asRequest(body);
-        checkSite();
+        checkSite(context);
         if (!context.connection().authorizer().isOn() && !reportsOperations) {
             return handle(request, context);
         }

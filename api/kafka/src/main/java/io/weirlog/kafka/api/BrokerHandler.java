@@ -45,7 +45,8 @@ public abstract class BrokerHandler<Q extends ApiMessage, R extends ApiMessage> 
 
     /// Kafka's clients retry after this error, so they go on once their address leads to the primary.
     @Override
-    protected final void checkSite() {
+    protected final void checkSite(RequestContext context) {
+        Rehearsals.check(topics.image(), key(), context.client().clientId());
         Optional.ofNullable(SITE_USES.get(key()))
                 .flatMap(use -> SiteCheck.refusal(topics.image(), use))
                 .ifPresent(refusal -> {

@@ -196,7 +196,7 @@ public final class ArchiveUploader {
         var found = new LinkedHashMap<TopicPartition, Led>();
         for (var own : topics.in(image)) {
             var topic = own.topic();
-            if (!isUploaded(topic)) {
+            if (!isUploaded(topic) || image.isRehearsing()) {
                 continue;
             }
             boolean compacted = TopicConfigs.effective(topic.configs()).isCompacted();

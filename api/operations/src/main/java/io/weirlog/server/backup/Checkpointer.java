@@ -81,10 +81,10 @@ public final class Checkpointer implements AutoCloseable {
                 .map(BrokerImage::id)
                 .toList()
                 .indexOf(context.topics().self());
-        if (rank != 0 || image.archivePrefix().isEmpty() || image.isRecovering()) {
+        if (rank != 0 || image.archivePrefix().isEmpty() || image.holdsRecords()) {
             sweeps.upToDate();
         }
-        if (rank < 0 || image.archivePrefix().isEmpty()) {
+        if (rank < 0 || image.archivePrefix().isEmpty() || image.isRehearsing()) {
             currentMillis = context.clock().millis();
             return;
         }
@@ -132,6 +132,9 @@ public final class Checkpointer implements AutoCloseable {
                 .ifPresent(why -> LOG.warn("the checkpoint repeats earlier offsets of some groups or queues: {}", why));
         // Refresh the metadata now, so that they show the deletion of each topic whose offsets the survey missed.
         var image = context.newestImage();
+        if (image.isRehearsing()) {
+            throw new IOException("a rehearsal is not archived: end it with weirlog mirror demote");
+        }
         var keys = predecessors(backup, listed, image);
         var previous = backup.newest(keys, LOG::warn);
         var body = CheckpointRecord.newBuilder()

@@ -109,7 +109,7 @@ public final class PendingSwitchOffs implements MetadataListener {
     private boolean mayComplete(TopicImage topic) {
         var image = topics.image();
         return isPending(topic)
-                && !image.isRecovering()
+                && !image.holdsRecords()
                 && topic.partitions().stream()
                         .filter(one -> topic.archiveHead(one.partition())
                                 .flatMap(ArchiveHead::contents)

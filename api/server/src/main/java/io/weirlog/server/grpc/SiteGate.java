@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Asks [SiteCheck] before each call of a client. It runs after the login.
+/// Asks [SiteCheck] before each call of a client, and then [RehearsalGate]. It runs after the login.
 public record SiteGate(Supplier<MetadataImage> metadata) implements ServerInterceptor {
     private static final Map<String, SiteCheck.Use> USES = Map.ofEntries(
             row(QueueServiceGrpc.getTakeMethod(), NEW_WORK),
@@ -49,7 +49,9 @@ public record SiteGate(Supplier<MetadataImage> metadata) implements ServerInterc
         var refusal = Optional.ofNullable(USES.get(call.getMethodDescriptor().getFullMethodName()))
                 .flatMap(use -> SiteCheck.refusal(metadata.get(), use))
                 .filter(_ -> !isMirror(headers));
-        return refusal.isPresent() ? ServiceBuilder.refuse(call, refusal.get()) : next.startCall(call, headers);
+        return refusal.isPresent()
+                ? ServiceBuilder.refuse(call, refusal.get())
+                : new RehearsalGate(metadata).interceptCall(call, headers, next);
     }
 
     private static boolean isMirror(Metadata headers) {

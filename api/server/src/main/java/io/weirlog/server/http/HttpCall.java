@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.weirlog.server.SiteStates;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestOrigin;
 import java.util.Optional;
@@ -39,6 +40,9 @@ record HttpCall(
     Channel carriedBy(Channel services) {
         var metadata = new Metadata();
         authorization().ifPresent(shown -> metadata.put(AUTHORIZATION, shown));
+        if ("true".equals(headers.get(SiteStates.REHEARSAL_HEADER.name()))) {
+            metadata.put(SiteStates.REHEARSAL_HEADER, "true");
+        }
         return ClientInterceptors.intercept(
                 services, MetadataUtils.newAttachHeadersInterceptor(metadata), RequestOrigin.onBehalfOf(client()));
     }

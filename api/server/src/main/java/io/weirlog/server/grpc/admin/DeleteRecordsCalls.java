@@ -310,7 +310,8 @@ public final class DeleteRecordsCalls {
                         Problems.problem(
                                 Status.Code.FAILED_PRECONDITION,
                                 ErrorReason.ERROR_REASON_POLICY_VIOLATION,
-                                "topic '" + topic + "' keeps all records until the cluster's recovery has ended"));
+                                "topic '" + topic + "' keeps all records until the cluster's "
+                                        + (topics.image().isRehearsing() ? "rehearsal" : "recovery") + " has ended"));
             case DeletionResult.EndUnknown() -> refused(wanted, ServerProblems.opening(topic, id.partition()));
             case DeletionResult.NotLeader() -> {
                 var refused = refused(wanted, topics.notLeader(topic, id)).toBuilder();

@@ -1,8 +1,11 @@
 package io.weirlog.server.grpc.admin;
 
+import io.weirlog.common.TopicId;
+import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.server.SiteStates;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.AlterSiteRequest;
@@ -11,6 +14,9 @@ import io.weirlog.v1.ReportSiteRequest;
 import io.weirlog.v1.ReportSiteResponse;
 import io.weirlog.v1.SiteRole;
 import io.weirlog.v1.SiteState;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.regex.Pattern;
@@ -26,10 +32,23 @@ record SiteCalls(TopicLookup topics, MetadataRequests requests) {
     private static final long TERM_MAX = 1L << 52;
 
     CompletableFuture<AlterSiteResponse> alter(AlterSiteRequest request) {
+        var id = MetadataRequests.id(request.getRequestId());
+        var site = valid(request.getSite());
         return requests.propose(
-                new MetadataCommand.AlterSite(
-                        MetadataRequests.id(request.getRequestId()), valid(request.getSite()), false),
+                request.getSavepointCount() == 0
+                        ? new MetadataCommand.AlterSite(id, site, false)
+                        : new MetadataCommand.AlterHistory(id, new HistoryRequest.Save(site.version(), ends(request))),
                 index -> AlterSiteResponse.newBuilder().setMetadataIndex(index).build());
+    }
+
+    private static Map<TopicId, List<Long>> ends(AlterSiteRequest request) {
+        var ends = new TreeMap<TopicId, List<Long>>();
+        for (var topic : request.getSavepointList()) {
+            var id = Uuids.uuid(topic.getTopicId())
+                    .orElseThrow(() -> ProblemException.invalid("each `savepoint.topic_id` must have 16 bytes"));
+            ends.put(new TopicId(id), topic.getEndOffsetsList());
+        }
+        return ends;
     }
 
     CompletableFuture<ReportSiteResponse> report(ReportSiteRequest request) {

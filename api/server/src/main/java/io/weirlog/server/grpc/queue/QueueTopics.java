@@ -4,9 +4,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.grpc.Channel;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.Futures;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.SiteStates;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.queue.DeadTopics;
 import io.weirlog.server.request.ClientIdentity;
@@ -27,8 +30,13 @@ import java.util.function.BiConsumer;
 
 /// Creates and configures the topics of queues by calls on a client's behalf. So its rights and quotas apply, and the
 /// audit trail has the changes. Results fail with a [ProblemException].
-record QueueTopics(CompletableFuture<Channel> services, ClientIdentity client) {
+record QueueTopics(CompletableFuture<Channel> services, ClientIdentity client, boolean rehearses) {
     private static final long CALL_SECONDS_MAX = 30;
+
+    /// Must be called within the client's call.
+    QueueTopics(CompletableFuture<Channel> services, ClientIdentity client) {
+        this(services, client, SiteStates.REHEARSES.get());
+    }
 
     /// Returns whether the letters expire only by a default. A topic that is being copied keeps its source's configs.
     static boolean mustKeepLetters(TopicImage deadTopic) {
@@ -48,9 +56,13 @@ record QueueTopics(CompletableFuture<Channel> services, ClientIdentity client) {
     }
 
     private <R> CompletableFuture<R> call(BiConsumer<AdminServiceGrpc.AdminServiceStub, StreamObserver<R>> call) {
+        var headers = new Metadata();
+        headers.put(SiteStates.REHEARSAL_HEADER, Boolean.toString(rehearses));
         return services.thenCompose(channel -> ServiceBuilder.<R>responseOf(answer -> call.accept(
                         AdminServiceGrpc.newStub(channel)
-                                .withInterceptors(RequestOrigin.onBehalfOf(client))
+                                .withInterceptors(
+                                        RequestOrigin.onBehalfOf(client),
+                                        MetadataUtils.newAttachHeadersInterceptor(headers))
                                 .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS),
                         answer)))
                 .exceptionallyCompose(failure -> ProblemException.failed(problem(failure)));
