@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import io.weirlog.mirror.schemas.VersionCopy.VersionKey;
 import io.weirlog.server.config.Units;
 import io.weirlog.v1.CompatibilityLevel;
 import io.weirlog.v1.SchemaDefinition;
@@ -130,7 +131,7 @@ final class RegistryReader {
         var live = Set.copyOf(list(path, RegistryReader::number).orElse(List.of()));
         var versions = new ArrayList<SourceRegistry.Version>();
         for (int number : new TreeSet<>(all)) {
-            var key = new SourceRegistry.VersionKey(name, number);
+            var key = new VersionKey(name, number);
             var read = get(
                             path + "/" + number + "?deleted=true",
                             json -> version(key, notingGuid(json.getAsJsonObject()), !live.contains(number)))
@@ -171,7 +172,7 @@ final class RegistryReader {
         return pinned.build();
     }
 
-    private static SourceRegistry.Version version(SourceRegistry.VersionKey key, JsonObject json, boolean deleted) {
+    private static SourceRegistry.Version version(VersionKey key, JsonObject json, boolean deleted) {
         var typeName = isSet(json.get("schemaType")) ? field(json, "schemaType").getAsString() : "AVRO";
         var type = constant(SchemaType.values(), "SCHEMA_TYPE_", typeName);
         var schema = SchemaDefinition.newBuilder().setText(field(json, "schema").getAsString());

@@ -1,10 +1,11 @@
 package io.weirlog.cli.migrate;
 
 import io.weirlog.cli.migrate.SourceRegistry.Version;
-import io.weirlog.cli.migrate.SourceRegistry.VersionKey;
 import io.weirlog.cli.schema.SchemaTexts;
 import io.weirlog.client.Schemas;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.mirror.schemas.VersionCopy;
+import io.weirlog.mirror.schemas.VersionCopy.VersionKey;
 import io.weirlog.schemas.ParsedSchema;
 import io.weirlog.schemas.SchemaException;
 import io.weirlog.v1.ErrorReason;
@@ -15,30 +16,42 @@ import io.weirlog.v1.SchemaMode;
 import io.weirlog.v1.SchemaVersion;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.LongConsumer;
 
 /// Copies single versions into Weirlog, and compares their schemas with the originals.
-final class SchemaCopies {
+final class SchemaCopies implements VersionCopy.Target {
     private final SourceRegistry source;
     private final Schemas target;
     private final boolean dryRun;
+    private final Map<String, SubjectMove> subjects;
+    private final LongConsumer progress;
     private final Map<VersionKey, SchemaVersion> before;
     private final Set<Integer> idsBefore = new HashSet<>();
+    /// The versions that have an equal copy, or would have one after a real run.
     private final Set<VersionKey> copies = new HashSet<>();
     /// The subjects in which a version has different ids in the two registries.
     private final Set<String> diverged = new HashSet<>();
 
-    SchemaCopies(SourceRegistry source, Schemas target, boolean dryRun) {
+    /// @param progress receives the number of versions done
+    SchemaCopies(
+            SourceRegistry source,
+            Schemas target,
+            boolean dryRun,
+            Map<String, SubjectMove> subjects,
+            LongConsumer progress) {
+        this.subjects = subjects;
+        this.progress = progress;
         this.source = source;
         this.target = target;
         this.dryRun = dryRun;
         this.before = list(target);
         before.values().forEach(version -> idsBefore.add(version.getId()));
-        for (var version : source.versions()) {
+        for (var version : source.originals()) {
             var existing = before.get(version.key());
             if (existing != null && existing.getId() != version.id()) {
                 diverged.add(version.key().subject());
@@ -52,7 +65,7 @@ final class SchemaCopies {
         target.versions(ListSchemaVersionsRequest.newBuilder()
                         .setIncludeDeleted(true)
                         .build())
-                .forEach(version -> versions.put(new VersionKey(version.getSubject(), version.getVersion()), version));
+                .forEach(version -> versions.put(VersionKey.of(version), version));
         return versions;
     }
 
@@ -61,18 +74,21 @@ final class SchemaCopies {
         return before;
     }
 
-    /// Returns whether the version has an equal copy, or would have one after a real run.
-    boolean has(VersionKey key) {
-        return copies.contains(key);
+    @Override
+    public SchemaVersion add(SchemaVersion original) throws VersionCopy.Refused {
+        var key = VersionKey.of(original);
+        var subject = Objects.requireNonNull(subjects.get(key.subject()));
+        if (!subject.isUsable) {
+            throw new VersionCopy.Refused("Weirlog refuses its subject");
+        }
+        SubjectMove.run(() -> copy(source.original(key), subject));
+        progress.accept(copies.size());
+        return before.getOrDefault(key, original.toBuilder().setDeleted(false).build());
     }
 
-    /// Must follow the calls for the version's references.
-    void copy(Version version, SubjectMove subject) throws MigrationFailed {
+    private void copy(Version version, SubjectMove subject) throws MigrationFailed {
         var parsed = parse(version, subject);
         var existing = before.get(version.key());
-        if (existing != null && existing.getId() != version.id()) {
-            throw new MigrationFailed("Weirlog has this version with the id " + existing.getId());
-        }
         boolean isKnown = idsBefore.contains(version.id());
         if (isKnown) {
             compare(version, parsed, subject);
@@ -96,12 +112,6 @@ final class SchemaCopies {
     private Optional<ParsedSchema> parse(Version version, SubjectMove subject) throws MigrationFailed {
         if (version.obstacle().isPresent()) {
             throw new MigrationFailed(version.obstacle().get());
-        }
-        for (var reference : version.references()) {
-            if (!has(reference)) {
-                throw new MigrationFailed("it references " + reference
-                        + (source.has(reference) ? ", which is not moved" : ", which the source lacks"));
-            }
         }
         try {
             return Optional.of(SchemaTexts.parse(version.schema(), source.dependencies(version.schema())));
@@ -196,27 +206,21 @@ final class SchemaCopies {
                                 .formatted(version.key().version(), version.id(), moved.name(), moved.inText())));
     }
 
-    /// Soft-deletes a copy if its original is deleted. Must follow the calls for the version's referrers.
-    void followDeletion(Version version, SubjectMove subject) throws MigrationFailed {
-        var existing = before.get(version.key());
-        boolean isDeleted = existing != null && existing.getDeleted();
-        if (!has(version.key()) || isDeleted == version.deleted()) {
+    /// What only Weirlog has stays, because records may need it.
+    @Override
+    public void softDelete(VersionKey key) throws VersionCopy.Refused {
+        var subject = subjects.get(key.subject());
+        if (subject == null) {
             return;
         }
-        if (isDeleted || (existing != null && subject.wasOpen)) {
-            subject.differs("version " + version.key().version() + " is deleted only in "
-                    + (isDeleted ? "Weirlog" : "the source"));
-            return;
-        }
-        // A later run could not import a schema whose reference is deleted.
-        List<VersionKey> missing = source.referrers(version.key()).stream()
-                .filter(key -> !has(key))
-                .toList();
-        if (!missing.isEmpty()) {
-            throw new MigrationFailed(missing.getFirst() + " references it, and is not moved");
-        }
-        if (!dryRun) {
-            var _ = target.delete(subject.name(), OptionalInt.of(version.key().version()), false);
+        if (!source.has(key) && !subject.wasOpen) {
+            subject.problems.add("the source lacks version " + key.version() + ": delete it in Weirlog");
+        } else if (copies.contains(key) && before.containsKey(key) && subject.wasOpen) {
+            subject.differs("version " + key.version() + " is deleted only in the source");
+        } else if (copies.contains(key) && !dryRun) {
+            SubjectMove.run(() -> {
+                var _ = target.delete(key.subject(), OptionalInt.of(key.version()), false);
+            });
         }
     }
 }

@@ -1,12 +1,13 @@
 package io.weirlog.cli.migrate;
 
 import io.weirlog.cli.migrate.SourceRegistry.Version;
-import io.weirlog.cli.migrate.SourceRegistry.VersionKey;
 import io.weirlog.cli.schema.SchemaTexts;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.client.Schemas;
 import io.weirlog.common.ShellCommand;
 import io.weirlog.mirror.schemas.IdGap;
+import io.weirlog.mirror.schemas.VersionCopy;
+import io.weirlog.mirror.schemas.VersionCopy.VersionKey;
 import io.weirlog.v1.CompatibilityLevel;
 import io.weirlog.v1.SchemaMode;
 import io.weirlog.v1.SchemaSettings;
@@ -70,27 +71,15 @@ final class SchemaMigration {
 
     /// @param progress receives the number of versions done
     Result run(LongConsumer progress) {
-        int nextIdMin =
-                IdGap.nextIdMin(source.versions().stream().mapToInt(Version::id).reduce(0, Math::max));
+        int nextIdMin = IdGap.nextIdMin(
+                source.originals().stream().mapToInt(Version::id).reduce(0, Math::max));
         if (!options.dryRun()) {
             target.reserveIdsBelow(nextIdMin);
         }
-        var copies = new SchemaCopies(source, target, options.dryRun());
+        var copies = new SchemaCopies(source, target, options.dryRun(), subjects, progress);
         var present = copies.before().keySet().stream().map(VersionKey::subject).collect(Collectors.toSet());
         subjects.values().forEach(subject -> prepare(subject, present.contains(subject.name())));
-        var order = source.inOrder().stream()
-                .filter(version -> subjectOf(version).isUsable)
-                .toList();
-        long done = 0;
-        for (var version : order) {
-            var subject = subjectOf(version);
-            subject.attempt(name(version) + " is not moved: ", () -> copies.copy(version, subject));
-            progress.accept(++done);
-        }
-        for (var version : order.reversed()) {
-            var subject = subjectOf(version);
-            subject.attempt(name(version) + " is not deleted: ", () -> copies.followDeletion(version, subject));
-        }
+        new VersionCopy(source, copies, copies.before()).run().forEach(stop -> report(stop, copies.before()));
         var after = options.dryRun() ? copies.before() : SchemaCopies.list(target);
         findSurplus(after, nextIdMin);
         findAbandoned(after, nextIdMin);
@@ -112,8 +101,22 @@ final class SchemaMigration {
         return !lacking.isEmpty();
     }
 
-    private SubjectMove subjectOf(Version version) {
-        return Objects.requireNonNull(subjects.get(version.key().subject()));
+    private void report(VersionCopy.Stop stop, Map<VersionKey, SchemaVersion> before) {
+        var key = stop.key();
+        var subject = subjects.get(key.subject());
+        if (subject == null || !subject.isUsable || !source.has(key)) {
+            return;
+        }
+        var name = name(source.original(key));
+        switch (stop.cause()) {
+            case OTHER_ID ->
+                subject.problems.add(name + " is not moved: Weirlog has this version with the id "
+                        + Objects.requireNonNull(before.get(key)).getId());
+            case NOT_ADDED -> subject.problems.add(name + " is not moved: " + stop.refusal());
+            case DELETED_ONLY_IN_TARGET -> subject.differs("version " + key.version() + " is deleted only in Weirlog");
+            case NOT_DELETED -> subject.problems.add(name + " is not deleted: " + stop.refusal());
+            case NEEDED -> subject.problems.add(name + " is not deleted: a version that references it is not moved");
+        }
     }
 
     private static String name(Version version) {
@@ -157,13 +160,7 @@ final class SchemaMigration {
 
     /// Names what only Weirlog has. It stays, because records may need it.
     private void findSurplus(Map<VersionKey, SchemaVersion> after, int nextIdMin) {
-        after.forEach((key, version) -> {
-            var subject = subjects.get(key.subject());
-            if (subject != null && !subject.wasOpen && !source.has(key) && !version.getDeleted()) {
-                subject.problems.add("the source lacks version " + key.version() + ": delete it in Weirlog");
-            }
-        });
-        var ids = source.versions().stream().map(Version::id).collect(Collectors.toSet());
+        var ids = source.originals().stream().map(Version::id).collect(Collectors.toSet());
         var own = after.entrySet().stream()
                 .filter(entry -> entry.getValue().getId() < nextIdMin
                         && !ids.contains(entry.getValue().getId()))

@@ -1,43 +1,33 @@
 package io.weirlog.cli.migrate;
 
-import io.weirlog.cli.schema.SchemaTexts;
+import com.google.common.collect.Maps;
+import io.weirlog.mirror.schemas.VersionCopy;
+import io.weirlog.mirror.schemas.VersionCopy.VersionKey;
 import io.weirlog.schemas.SchemaException;
 import io.weirlog.schemas.SchemaLimits;
+import io.weirlog.v1.GetSchemaVersionResponse;
 import io.weirlog.v1.SchemaDefinition;
 import io.weirlog.v1.SchemaDependency;
 import io.weirlog.v1.SchemaReference;
 import io.weirlog.v1.SchemaSettings;
-import java.util.ArrayDeque;
+import io.weirlog.v1.SchemaVersion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /// The content of the registry that is being moved.
-final class SourceRegistry {
+final class SourceRegistry implements VersionCopy.Source {
     private final Settings settings;
     private final List<Subject> subjects;
     private final Set<String> guids;
     private final Map<VersionKey, Version> versions = new LinkedHashMap<>();
-    private final Map<VersionKey, List<VersionKey>> referrers = new HashMap<>();
-
-    record VersionKey(String subject, int version) {
-        static VersionKey of(SchemaReference reference) {
-            return new VersionKey(reference.getSubject(), reference.getVersion());
-        }
-
-        @Override
-        public String toString() {
-            return SchemaTexts.name(subject, version);
-        }
-    }
 
     /// @param schema has a version number in each reference to a subject that exists
     /// @param obstacle why Weirlog cannot hold this version, whatever its text
@@ -48,11 +38,13 @@ final class SourceRegistry {
             boolean deleted,
             boolean hasSensitiveMetadata,
             Optional<String> obstacle) {
-        List<VersionKey> references() {
-            return schema.getReferencesList().stream()
-                    .map(VersionKey::of)
-                    .distinct()
-                    .toList();
+        SchemaVersion listed() {
+            return SchemaVersion.newBuilder()
+                    .setSubject(key.subject())
+                    .setVersion(key.version())
+                    .setId(id)
+                    .setDeleted(deleted)
+                    .build();
         }
     }
 
@@ -67,12 +59,6 @@ final class SourceRegistry {
         this.settings = settings;
         this.subjects = subjects;
         subjects.forEach(subject -> subject.versions().forEach(version -> versions.put(version.key(), version)));
-        for (var version : versions.values()) {
-            version.references()
-                    .forEach(target -> referrers
-                            .computeIfAbsent(target, _ -> new ArrayList<>())
-                            .add(version.key()));
-        }
     }
 
     Settings settings() {
@@ -88,7 +74,7 @@ final class SourceRegistry {
         return guids;
     }
 
-    Collection<Version> versions() {
+    Collection<Version> originals() {
         return versions.values();
     }
 
@@ -96,35 +82,25 @@ final class SourceRegistry {
         return versions.containsKey(key);
     }
 
-    List<VersionKey> referrers(VersionKey key) {
-        return referrers.getOrDefault(key, List.of());
-    }
-
-    private Version version(VersionKey key) {
+    Version original(VersionKey key) {
         return Optional.ofNullable(versions.get(key)).orElseThrow();
     }
 
-    /// Returns all versions, each after those that it references. Those with a missing or cyclic reference come last.
-    List<Version> inOrder() {
-        var awaited = new HashMap<VersionKey, Integer>();
-        var ready = new ArrayDeque<VersionKey>();
-        for (var version : versions.values()) {
-            awaited.put(version.key(), version.references().size());
-            if (version.references().isEmpty()) {
-                ready.add(version.key());
+    @Override
+    public Map<VersionKey, SchemaVersion> versions() {
+        return Maps.transformValues(versions, Version::listed);
+    }
+
+    @Override
+    public Optional<GetSchemaVersionResponse> version(VersionKey key) {
+        return Optional.ofNullable(versions.get(key)).map(version -> {
+            var found = GetSchemaVersionResponse.newBuilder().setVersion(version.listed());
+            for (var reference : version.schema().getReferencesList()) {
+                var named = versions.get(VersionKey.of(reference));
+                found.addDependenciesBuilder().setReference(reference).setId(named == null ? 0 : named.id());
             }
-        }
-        var order = new LinkedHashSet<VersionKey>();
-        while (!ready.isEmpty()) {
-            order.add(ready.remove());
-            for (var referrer : referrers(order.getLast())) {
-                if (awaited.merge(referrer, -1, Integer::sum) == 0) {
-                    ready.add(referrer);
-                }
-            }
-        }
-        order.addAll(versions.keySet());
-        return order.stream().map(this::version).toList();
+            return found.build();
+        });
     }
 
     /// Returns all that a schema references, which must exist. A name means the same as at a broker: the schema's own
@@ -152,7 +128,7 @@ final class SourceRegistry {
                     throw new SchemaException("it has more than " + SchemaLimits.REFERENCES_MAX + " references");
                 }
                 var reference = direct.getOrDefault(given.getName(), given);
-                var target = version(VersionKey.of(reference)).schema();
+                var target = original(VersionKey.of(reference)).schema();
                 collect(target, direct, names, found);
                 found.add(SchemaDependency.newBuilder()
                         .setReference(reference)

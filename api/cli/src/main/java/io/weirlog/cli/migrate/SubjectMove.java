@@ -2,6 +2,7 @@ package io.weirlog.cli.migrate;
 
 import io.grpc.Status;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.mirror.schemas.VersionCopy;
 import io.weirlog.server.schema.Subjects;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.SchemaMode;
@@ -51,22 +52,30 @@ final class SubjectMove {
     /// Records a refusal as a problem of this subject, and returns whether there was none.
     ///
     /// @param context begins the problem's text
-    /// @throws WeirlogException for any other failure, which would only repeat for each subject
     boolean attempt(String context, Step step) {
         try {
-            step.run();
+            run(step);
             return true;
-        } catch (MigrationFailed e) {
+        } catch (VersionCopy.Refused e) {
             problems.add(context + e.getMessage());
+            return false;
+        }
+    }
+
+    /// @throws WeirlogException for a failure that is no refusal, and would only repeat for each subject
+    static void run(Step step) throws VersionCopy.Refused {
+        try {
+            step.run();
+        } catch (MigrationFailed e) {
+            throw new VersionCopy.Refused(String.valueOf(e.getMessage()));
         } catch (WeirlogException e) {
             if (e.reason() != ErrorReason.ERROR_REASON_SCHEMA_REFUSED
                     && e.reason() != ErrorReason.ERROR_REASON_UNKNOWN_SCHEMA
                     && e.code() != Status.Code.PERMISSION_DENIED) {
                 throw e;
             }
-            problems.add(context + e.getMessage());
+            throw new VersionCopy.Refused(String.valueOf(e.getMessage()));
         }
-        return false;
     }
 
     /// Records a difference from the source, which an open subject may have.

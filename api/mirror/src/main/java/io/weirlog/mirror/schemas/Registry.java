@@ -1,13 +1,14 @@
 package io.weirlog.mirror.schemas;
 
 import io.grpc.Channel;
-import io.weirlog.coordinator.schemas.VersionKey;
+import io.weirlog.mirror.schemas.VersionCopy.VersionKey;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.backup.ServiceCalls;
 import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.schema.SchemaProblems;
 import io.weirlog.v1.AlterSchemaSettingsRequest;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.DeleteSchemasRequest;
@@ -32,7 +33,7 @@ import java.util.UUID;
 import java.util.stream.Gatherers;
 
 /// The calls to a cluster's schema registry. They block, and its coordinator answers each with the newest state.
-final class Registry {
+final class Registry implements VersionCopy.Source, VersionCopy.Target {
     /// The name that stands for the whole registry in its settings.
     static final String WHOLE = "";
 
@@ -85,13 +86,13 @@ final class Registry {
                 .map(_ -> new Registry(calls));
     }
 
-    /// Returns all versions without their texts, also the soft-deleted ones.
-    SortedMap<VersionKey, SchemaVersion> versions() {
+    @Override
+    public SortedMap<VersionKey, SchemaVersion> versions() {
         var versions = new TreeMap<VersionKey, SchemaVersion>();
         var request = ListSchemaVersionsRequest.newBuilder().setIncludeDeleted(true);
         calls.pages(SchemaServiceGrpc.getListSchemaVersionsMethod(), request.build())
                 .flatMap(page -> page.getVersionsList().stream())
-                .forEach(version -> versions.put(new VersionKey(version.getSubject(), version.getVersion()), version));
+                .forEach(version -> versions.put(VersionKey.of(version), version));
         return versions;
     }
 
@@ -99,8 +100,8 @@ final class Registry {
         return versions().values().stream().mapToInt(SchemaVersion::getId).reduce(0, Math::max);
     }
 
-    /// Returns a version with its text and dependencies; empty if it is permanently deleted.
-    Optional<GetSchemaVersionResponse> version(VersionKey key) {
+    @Override
+    public Optional<GetSchemaVersionResponse> version(VersionKey key) {
         var request = GetSchemaVersionRequest.newBuilder()
                 .setSubject(key.subject())
                 .setVersion(key.version())
@@ -112,27 +113,44 @@ final class Registry {
                 Set.of(ErrorReason.ERROR_REASON_UNKNOWN_SCHEMA));
     }
 
-    /// Imports a version, unless the registry has the same one.
-    SchemaVersion add(SchemaVersion version) {
+    @Override
+    public SchemaVersion add(SchemaVersion version) throws VersionCopy.Refused {
         var request = RegisterSchemaRequest.newBuilder()
                 .setSubject(version.getSubject())
                 .setVersion(version.getVersion())
                 .setId(version.getId())
                 .setTransitiveByDefault(version.getTransitiveByDefault())
                 .setSchema(version.getSchema());
-        return calls.call(SchemaServiceGrpc.getRegisterSchemaMethod(), request.build())
-                .getVersion();
+        try {
+            return calls.call(SchemaServiceGrpc.getRegisterSchemaMethod(), request.build())
+                    .getVersion();
+        } catch (ProblemException e) {
+            throw new VersionCopy.Refused(refusal(e));
+        }
     }
 
-    void softDelete(VersionKey key) {
+    @Override
+    public void softDelete(VersionKey key) throws VersionCopy.Refused {
         var request = DeleteSchemasRequest.newBuilder()
                 .setSubject(key.subject())
                 .setVersion(key.version())
                 .setRequestId(Uuids.bytes(UUID.randomUUID()));
-        var _ = calls.find(
-                SchemaServiceGrpc.getDeleteSchemasMethod(),
-                request.build(),
-                Set.of(ErrorReason.ERROR_REASON_UNKNOWN_SCHEMA));
+        try {
+            var _ = calls.find(
+                    SchemaServiceGrpc.getDeleteSchemasMethod(),
+                    request.build(),
+                    Set.of(ErrorReason.ERROR_REASON_UNKNOWN_SCHEMA));
+        } catch (ProblemException e) {
+            throw new VersionCopy.Refused(refusal(e));
+        }
+    }
+
+    /// Returns the message of a refusal that concerns one subject, and throws any other failure.
+    static String refusal(ProblemException failure) {
+        if (!SchemaProblems.isOwn(failure)) {
+            throw failure;
+        }
+        return failure.problem().getMessage();
     }
 
     /// Returns the own settings of all subjects with versions, and of [#WHOLE], which it reads last.

@@ -1,6 +1,7 @@
 package io.weirlog.mirror.schemas;
 
-import io.weirlog.coordinator.schemas.VersionKey;
+import io.weirlog.common.ShellCommand;
+import io.weirlog.mirror.schemas.VersionCopy.VersionKey;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
@@ -13,6 +14,7 @@ import io.weirlog.v1.SchemaMode;
 import io.weirlog.v1.SchemaSettings;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
@@ -32,12 +34,13 @@ public final class SchemaMirror {
     private final Semaphore versionsTurn = new Semaphore(1, true);
     private final Semaphore settingsTurn = new Semaphore(1, true);
 
-    private volatile Versions versions = new Versions(RegistryLog.End.ABSENT, VersionCopy.Result.NOTHING, true);
+    private volatile Versions versions = new Versions(RegistryLog.End.ABSENT, 0, Map.of(), true);
     private Settings settings = new Settings(List.of(), Map.of(), Map.of());
 
     /// @param end the source's, before its versions were listed
+    /// @param stopped the reasons, by subject
     /// @param isSettled false if another pass may do more although no registry has changed
-    private record Versions(RegistryLog.End end, VersionCopy.Result result, boolean isSettled) {}
+    private record Versions(RegistryLog.End end, int highestId, Map<String, String> stopped, boolean isSettled) {}
 
     /// @param ends those of both registries, before their settings were read
     private record Settings(List<RegistryLog.End> ends, Map<String, SchemaMode> modes, Map<String, String> stopped) {}
@@ -90,10 +93,9 @@ public final class SchemaMirror {
                 settings = copySettings(ends);
             }
             var stopped = new TreeMap<>(settings.stopped());
-            stopped.putAll(copied.result().stopped());
-            var entry = MirrorSchemas.newBuilder()
-                    .setHighestId(copied.result().highestId())
-                    .putAllModes(primaryModes(sourceState));
+            stopped.putAll(copied.stopped());
+            var entry =
+                    MirrorSchemas.newBuilder().setHighestId(copied.highestId()).putAllModes(primaryModes(sourceState));
             stopped.entrySet().stream()
                     .limit(STOPPED_SUBJECTS_MAX)
                     .forEach(one -> entry.putStoppedSubjects(one.getKey(), one.getValue()));
@@ -104,12 +106,47 @@ public final class SchemaMirror {
     private Versions copyVersions(RegistryLog.End end) {
         var original =
                 end.equals(RegistryLog.End.ABSENT) ? Optional.<Registry>empty() : Registry.ofWholeCluster(source);
-        var result = original.flatMap(from -> targetFor(from).map(to -> new VersionCopy(from, to).run()));
-        versions = new Versions(
-                end,
-                result.orElse(VersionCopy.Result.NOTHING),
-                result.filter(done -> done.stopped().isEmpty()).isPresent());
+        versions = original.flatMap(from -> targetFor(from).map(to -> copyVersions(end, from, to)))
+                .orElseGet(() -> new Versions(end, 0, Map.of(), false));
         return versions;
+    }
+
+    private static Versions copyVersions(RegistryLog.End end, Registry from, Registry to) {
+        var present = to.versions();
+        // The check follows the listing, so a late process deletes no version that is younger than a promotion (Y5).
+        requireClosed(to);
+        var copy = new VersionCopy(from, to, present);
+        var stopped = new TreeMap<String, String>();
+        for (var stop : copy.run()) {
+            var key = stop.key();
+            var why = switch (stop.cause()) {
+                case OTHER_ID ->
+                    "has another id in the source"
+                            + removal(
+                                    key,
+                                    Objects.requireNonNull(present.get(key)).getDeleted());
+                case DELETED_ONLY_IN_TARGET -> "is soft-deleted only here" + removal(key, true);
+                case NOT_ADDED -> "is refused: " + stop.refusal();
+                case NOT_DELETED -> "cannot be deleted: " + stop.refusal();
+                case NEEDED -> null; // The subject of its referrer is stopped.
+            };
+            if (why != null) {
+                stopped.putIfAbsent(key.subject(), "version " + key.version() + " " + why);
+            }
+        }
+        return new Versions(end, copy.highestId(), stopped, stopped.isEmpty());
+    }
+
+    private static String removal(VersionKey key, boolean isDeleted) {
+        var command = ShellCommand.format("weirlog schema delete %s %s", key.subject(), key.version());
+        return ": once no record needs it, run " + (isDeleted ? "" : command + " and ") + command + " --permanent";
+    }
+
+    private static void requireClosed(Registry target) {
+        if (!target.isClosed()) {
+            throw RestoreProblems.refused("the target's schema registry takes no imports: if the target is still the"
+                    + " standby, run weirlog schema mode import --force there");
+        }
     }
 
     /// Returns empty if the target has no registry, and needs none.
@@ -128,7 +165,7 @@ public final class SchemaMirror {
         var registry = wanted.isEmpty() ? Optional.<Registry>empty() : Registry.of(target);
         if (registry.isPresent()) {
             var present = registry.get().settings();
-            VersionCopy.requireClosed(registry.get());
+            requireClosed(registry.get());
             present.forEach((subject, own) -> {
                 try {
                     follow(
@@ -137,7 +174,7 @@ public final class SchemaMirror {
                             wanted.getOrDefault(subject, SchemaSettings.getDefaultInstance()),
                             own);
                 } catch (ProblemException e) {
-                    stopped.put(subject, "its settings are refused: " + VersionCopy.refusal(e));
+                    stopped.put(subject, "its settings are refused: " + Registry.refusal(e));
                 }
             });
         }

@@ -1,78 +1,128 @@
 package io.weirlog.mirror.schemas;
 
 import com.google.common.collect.Lists;
-import io.weirlog.common.ShellCommand;
-import io.weirlog.coordinator.schemas.VersionKey;
 import io.weirlog.mirror.site.Site;
-import io.weirlog.server.backup.RestoreProblems;
-import io.weirlog.server.request.ProblemException;
-import io.weirlog.server.schema.SchemaProblems;
 import io.weirlog.v1.GetSchemaVersionResponse;
-import io.weirlog.v1.SchemaDependency;
+import io.weirlog.v1.SchemaReference;
 import io.weirlog.v1.SchemaVersion;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// One pass that gives the target the source's versions and soft deletions. It reads only the texts that the target
-/// lacks. It deletes nothing permanently, because copied records may need the id.
+/// One pass that gives a registry the versions and soft deletions of another, for the mirror and for a migration. It
+/// reads only the texts that the target may lack. It deletes nothing permanently, because copied records may need the
+/// id.
 ///
-/// A version that the target refuses stops its subject. The subject's other versions are still imported, so that their
-/// records can be read.
-final class VersionCopy {
+/// A refusal stops only its version and those that reference it, so that the records of the others can be read.
+public final class VersionCopy {
     private static final int TEXTS_AT_ONCE = 16;
 
-    private final Registry source;
-    private final Registry target;
+    public record VersionKey(String subject, int version) implements Comparable<VersionKey> {
+        private static final Comparator<VersionKey> ORDER =
+                Comparator.comparing(VersionKey::subject).thenComparingInt(VersionKey::version);
+
+        public static VersionKey of(SchemaReference reference) {
+            return new VersionKey(reference.getSubject(), reference.getVersion());
+        }
+
+        public static VersionKey of(SchemaVersion version) {
+            return new VersionKey(version.getSubject(), version.getVersion());
+        }
+
+        @Override
+        public int compareTo(VersionKey that) {
+            return ORDER.compare(this, that);
+        }
+
+        @Override
+        public String toString() {
+            return "version " + version + " of " + subject;
+        }
+    }
+
+    public interface Source {
+        /// Returns all versions, also the soft-deleted ones. They need no texts.
+        Map<VersionKey, SchemaVersion> versions();
+
+        /// Returns a version with its text, and with the ids of the versions that it references. Any thread calls it.
+        Optional<GetSchemaVersionResponse> version(VersionKey key);
+    }
+
+    public interface Target {
+        /// Imports a version, or checks that the registry has the same one.
+        SchemaVersion add(SchemaVersion original) throws Refused;
+
+        void softDelete(VersionKey key) throws Refused;
+    }
+
+    /// A failure that concerns only one version.
+    public static final class Refused extends Exception {
+        private static final long serialVersionUID = 1;
+
+        public Refused(String message) {
+            super(message);
+        }
+    }
+
+    /// A version in which the registries still differ.
+    ///
+    /// @param refusal empty unless the cause is `NOT_ADDED` or `NOT_DELETED`
+    public record Stop(VersionKey key, Cause cause, String refusal) {}
+
+    public enum Cause {
+        OTHER_ID,
+        NOT_ADDED,
+        DELETED_ONLY_IN_TARGET,
+        NOT_DELETED,
+        /// A refused version references it, and a later pass could import no schema whose reference is deleted.
+        NEEDED
+    }
+
+    private final Source source;
+    private final Target target;
     private final SortedMap<VersionKey, SchemaVersion> copies;
-    private final SortedMap<String, String> stopped = new TreeMap<>();
+    private final List<Stop> stops = new ArrayList<>();
+    private final Set<VersionKey> visited = new HashSet<>();
     private final Set<VersionKey> equal = new HashSet<>();
-    private final Set<VersionKey> refused = new HashSet<>();
-    /// The references of refused versions. A later pass could import no schema whose reference is deleted.
     private final Set<VersionKey> needed = new HashSet<>();
 
     private int highestId;
 
-    /// @param stopped the reasons, by subject
-    record Result(int highestId, SortedMap<String, String> stopped) {
-        static final Result NOTHING = new Result(0, Collections.emptySortedMap());
-    }
-
-    VersionCopy(Registry source, Registry target) {
+    /// @param present the target's versions, also the soft-deleted ones
+    public VersionCopy(Source source, Target target, Map<VersionKey, SchemaVersion> present) {
         this.source = source;
         this.target = target;
-        this.copies = target.versions();
+        this.copies = new TreeMap<>(present);
     }
 
-    Result run() {
-        // The check follows the listing, so a late process deletes no version that is younger than a promotion (Y5).
-        requireClosed(target);
+    public List<Stop> run() {
         var originals = addMissing();
         var deleted = deletedIn(originals);
         if (!deleted.isEmpty()) {
             // A listing has pages, so only the next one surely has all versions that reference a deleted one.
             deleted.retainAll(deletedIn(addMissing()));
-            deleted.removeIf(key -> needed.contains(key)
-                    || (!originals.containsKey(key) && source.version(key).isPresent()));
+            deleted.removeIf(
+                    key -> !originals.containsKey(key) && source.version(key).isPresent());
+            deleted.stream().filter(needed::contains).forEach(key -> stops.add(new Stop(key, Cause.NEEDED, "")));
+            deleted.removeAll(needed);
             softDelete(deleted);
         }
-        return new Result(highestId, stopped);
+        return stops;
     }
 
-    static void requireClosed(Registry target) {
-        if (!target.isClosed()) {
-            throw RestoreProblems.refused("the target's schema registry takes no imports: if the target is still the"
-                    + " standby, run weirlog schema mode import --force there");
-        }
+    /// Returns the highest id that the pass has seen in the source.
+    int highestId() {
+        return highestId;
     }
 
     /// Returns the source's versions.
@@ -85,93 +135,75 @@ final class VersionCopy {
             if (copy != null
                     && copy.getId() == original.getId()
                     && copy.getGuid().equals(original.getGuid())) {
-                found(key, original, copy);
-            } else if (!isDecided(key)) {
+                found(original, copy);
+            } else if (!visited.contains(key)) {
                 missing.add(key);
             }
         });
         for (var some : Lists.partition(missing, TEXTS_AT_ONCE)) {
-            Site.concurrently(some, source::version).forEach(original -> original.ifPresent(this::add));
+            Site.concurrently(some, source::version).forEach(original -> original.ifPresent(this::addWithReferences));
         }
         return originals;
     }
 
-    private boolean isDecided(VersionKey key) {
-        return equal.contains(key) || refused.contains(key);
+    /// A foreign registry may have long chains and cycles of references, so this does not recurse.
+    private void addWithReferences(GetSchemaVersionResponse first) {
+        var path = new ArrayDeque<GetSchemaVersionResponse>();
+        if (visited.add(VersionKey.of(first.getVersion()))) {
+            path.push(first);
+        }
+        while (!path.isEmpty()) {
+            path.element().getDependenciesList().stream()
+                    .map(dependency -> VersionKey.of(dependency.getReference()))
+                    .filter(key -> !visited.contains(key))
+                    .findFirst()
+                    .ifPresentOrElse(
+                            key -> {
+                                visited.add(key);
+                                source.version(key).ifPresent(path::push);
+                            },
+                            () -> add(path.pop()));
+        }
     }
 
-    /// Only the target can tell whether a text with another GUID is another schema, because older versions of Weirlog
-    /// have stored some texts in other forms.
+    /// Only the target can tell whether a text with another GUID is another schema, because registries store some texts
+    /// in other forms.
     private void add(GetSchemaVersionResponse found) {
         var original = found.getVersion();
-        var key = new VersionKey(original.getSubject(), original.getVersion());
-        if (isDecided(key)) {
-            return;
-        }
+        var key = VersionKey.of(original);
         var existing = copies.get(key);
         if (existing != null && existing.getId() != original.getId()) {
-            refuse(
-                    key,
-                    found,
-                    "has the id " + original.getId() + " in the source, and " + existing.getId() + " here"
-                            + removal(key));
+            refuse(found, new Stop(key, Cause.OTHER_ID, ""));
             return;
         }
-        for (var dependency : found.getDependenciesList()) {
-            if (!isPresent(dependency)) {
-                refuse(key, found, "references " + key(dependency) + ", which is not copied");
-                return;
-            }
-        }
         try {
+            // An id keeps its first schema for ever, so it must never be bound to another reference than the source's.
+            for (var dependency : found.getDependenciesList()) {
+                var reference = VersionKey.of(dependency.getReference());
+                var copy = copies.get(reference);
+                if (!equal.contains(reference) || copy == null || copy.getId() != dependency.getId()) {
+                    throw new Refused("it references " + reference + ", which is not copied");
+                }
+            }
             var copy = target.add(original);
             copies.put(key, copy.toBuilder().clearSchema().build());
-            found(key, original, copy);
-        } catch (ProblemException e) {
-            refuse(key, found, "is refused: " + refusal(e));
+            found(original, copy);
+        } catch (Refused e) {
+            refuse(found, new Stop(key, Cause.NOT_ADDED, String.valueOf(e.getMessage())));
         }
     }
 
-    /// An id keeps its first schema for ever, so a version must never be bound to another reference than the source's.
-    private boolean isPresent(SchemaDependency dependency) {
-        var key = key(dependency);
-        if (!isDecided(key)) {
-            source.version(key).ifPresent(this::add);
-        }
-        var copy = copies.get(key);
-        return equal.contains(key) && copy != null && copy.getId() == dependency.getId();
-    }
-
-    private void found(VersionKey key, SchemaVersion original, SchemaVersion copy) {
-        equal.add(key);
-        if (copy.getDeleted() && !original.getDeleted()) {
-            stop(key, "is soft-deleted only here" + removal(key));
+    private void found(SchemaVersion original, SchemaVersion copy) {
+        var key = VersionKey.of(original);
+        visited.add(key);
+        if (equal.add(key) && copy.getDeleted() && !original.getDeleted()) {
+            stops.add(new Stop(key, Cause.DELETED_ONLY_IN_TARGET, ""));
         }
     }
 
-    private void refuse(VersionKey key, GetSchemaVersionResponse original, String why) {
-        refused.add(key);
-        original.getDependenciesList().forEach(dependency -> needed.add(key(dependency)));
-        stop(key, why);
-    }
-
-    private void stop(VersionKey key, String why) {
-        stopped.putIfAbsent(key.subject(), "version " + key.version() + " " + why);
-    }
-
-    private String removal(VersionKey key) {
-        boolean isDeleted = Objects.requireNonNull(copies.get(key)).getDeleted();
-        return ": once no record needs it, run "
-                + (isDeleted
-                        ? ""
-                        : ShellCommand.format("weirlog schema delete %s %s", key.subject(), key.version()) + " and ")
-                + ShellCommand.format("weirlog schema delete %s %s --permanent", key.subject(), key.version());
-    }
-
-    private static VersionKey key(SchemaDependency dependency) {
-        return new VersionKey(
-                dependency.getReference().getSubject(),
-                dependency.getReference().getVersion());
+    private void refuse(GetSchemaVersionResponse original, Stop stop) {
+        original.getDependenciesList().forEach(dependency -> needed.add(VersionKey.of(dependency.getReference())));
+        stops.add(stop);
     }
 
     /// Returns the live copies whose originals are deleted in either way.
@@ -196,19 +228,11 @@ final class VersionCopy {
                 try {
                     target.softDelete(key);
                     left.remove(key);
-                } catch (ProblemException e) {
-                    left.put(key, refusal(e));
+                } catch (Refused e) {
+                    left.put(key, String.valueOf(e.getMessage()));
                 }
             }
         }
-        left.forEach((key, why) -> stop(key, "cannot be deleted: " + why));
-    }
-
-    /// Returns the message of a refusal that concerns one subject, and throws any other failure.
-    static String refusal(ProblemException failure) {
-        if (!SchemaProblems.isOwn(failure)) {
-            throw failure;
-        }
-        return failure.problem().getMessage();
+        left.forEach((key, why) -> stops.add(new Stop(key, Cause.NOT_DELETED, why)));
     }
 }
