@@ -1,14 +1,17 @@
 package io.weirlog.simulation;
 
 import static io.weirlog.simulation.MirrorTrait.FAILOVER;
+import static io.weirlog.simulation.MirrorTrait.GROUP_MEMBERS;
 import static io.weirlog.simulation.MirrorTrait.HASTY_SWITCH;
 import static io.weirlog.simulation.MirrorTrait.LATE_CALLS;
 import static io.weirlog.simulation.MirrorTrait.MIRRORED_DELETIONS;
 import static io.weirlog.simulation.MirrorTrait.MIRRORED_GROUP;
+import static io.weirlog.simulation.MirrorTrait.MIRRORED_QUEUE;
 import static io.weirlog.simulation.MirrorTrait.MIRRORED_SCHEMAS;
 import static io.weirlog.simulation.MirrorTrait.MIRRORED_TRANSACTIONS;
 import static io.weirlog.simulation.MirrorTrait.SITE_LOSSES;
 import static io.weirlog.simulation.MirrorTrait.SLOW_STREAMS;
+import static io.weirlog.simulation.MirrorTrait.WAY_BACK;
 
 import com.google.common.collect.ForwardingList;
 import io.weirlog.mirror.readers.Readers;
@@ -27,6 +30,7 @@ import java.util.stream.LongStream;
 /// The known bugs of the mirror: where each is put back, which seeds may show it, and what the patched classes call.
 public final class MirrorBugs {
     private static final String MIRROR = "io.weirlog.mirror.";
+    private static final String COORDINATOR = "io.weirlog.coordinator.";
 
     /// @param invariant the one whose oracle must find the bug
     /// @param needs the ingredients without which it does not show
@@ -85,6 +89,21 @@ public final class MirrorBugs {
                                 "Y8",
                                 new Patch.Returns(MIRROR + "role.ForkGaps", "isFailover", false),
                                 Set.of(FAILOVER, SLOW_STREAMS));
+                    case QUEUE_PROGRESS_FORGOTTEN ->
+                        new Known(
+                                "Y10",
+                                new Patch.Returns(COORDINATOR + "queue.message.Progress", "isPlain", true),
+                                Set.of(MIRRORED_QUEUE, WAY_BACK));
+                    case STANDBY_ADMITS_MEMBERS ->
+                        new Known(
+                                "Y11",
+                                new Patch.Returns(COORDINATOR + "group.StandbyGroups", "isOfSource", false),
+                                Set.of(GROUP_MEMBERS, MIRRORED_GROUP));
+                    case STANDBY_GROUP_DELETED ->
+                        new Known(
+                                "Y11",
+                                new Patch.Returns(COORDINATOR + "group.GroupOrigin", "isStandbysOwn", false),
+                                Set.of(GROUP_MEMBERS));
                     case COPY_EXPIRES ->
                         new Known(
                                 "Y7",

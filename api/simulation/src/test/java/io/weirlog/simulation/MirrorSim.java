@@ -42,6 +42,7 @@ final class MirrorSim {
     final SimWorld world = run.world;
     final Random random = world.random("mirror");
     final MirrorOracle oracle = new MirrorOracle(this);
+    final MirrorQueueOracle queue = new MirrorQueueOracle(this);
     final MirrorFaults faults;
     private final Set<MirrorTrait> traits = MirrorTrait.of(world.seed);
     private final MirrorCommands commands = new MirrorCommands(this);
@@ -119,7 +120,9 @@ final class MirrorSim {
 
     void play() {
         var users = setUp();
+        var readers = new StandbyPrograms(this, second);
         work(2_000, 5_000);
+        readers.kill();
         if (has(UNDONE_DEMOTION)) {
             demoteAndUndo();
         }
@@ -205,6 +208,7 @@ final class MirrorSim {
         oracle.isForced = true;
         commands.insist(() -> commands.promote(standby, true));
         oracle.work.failedOver(standby, standby.lastCheckpoint);
+        queue.failedOver();
         world.count("mirror: failover");
         primary = standby;
         faults.promoted();

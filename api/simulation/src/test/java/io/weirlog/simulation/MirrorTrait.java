@@ -56,7 +56,9 @@ enum MirrorTrait implements Ingredient {
     /// The first site is demoted while it has clients, and the demotion is undone.
     UNDONE_DEMOTION(15),
     /// The second site has no workers while it is the primary for a time.
-    IDLE_WORKERS(25);
+    IDLE_WORKERS(25),
+    /// The primary's group has a member, and [StandbyPrograms] read in the standby.
+    GROUP_MEMBERS(45);
 
     private static final long STREAM = 0x9E3779B97F4A7C15L;
 

@@ -10,6 +10,8 @@ import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.GroupOffsets;
 import io.weirlog.v1.GroupsServiceGrpc;
+import io.weirlog.v1.HeartbeatRequest;
+import io.weirlog.v1.HeartbeatResponse;
 import io.weirlog.v1.Isolation;
 import io.weirlog.v1.Job;
 import io.weirlog.v1.JobOutcome;
@@ -49,6 +51,9 @@ final class MirrorWorkers {
     private final MirrorSite site;
     private final Random random;
 
+    /// Empty if the group commits without members.
+    private HeartbeatResponse member = HeartbeatResponse.getDefaultInstance();
+
     MirrorWorkers(MirrorSim sim, MirrorSite site, Random random) {
         this.sim = sim;
         this.site = site;
@@ -78,7 +83,11 @@ final class MirrorWorkers {
 
     /// Returns the group's offsets by their partitions, or nothing if the call fails.
     static Optional<Map<Integer, Long>> offsets(MirrorSite site) {
-        var request = FetchOffsetsRequest.newBuilder().setGroupId(GROUP).setRequireStable(true);
+        return offsets(site, GROUP);
+    }
+
+    static Optional<Map<Integer, Long>> offsets(MirrorSite site, String group) {
+        var request = FetchOffsetsRequest.newBuilder().setGroupId(group).setRequireStable(true);
         return site.call(GroupsServiceGrpc.getFetchOffsetsMethod(), request.build())
                 .map(response -> response.getOffsetsList().stream()
                         .collect(Collectors.toMap(
@@ -88,7 +97,21 @@ final class MirrorWorkers {
                                 TreeMap::new)));
     }
 
+    /// Joins as the group's only member, which takes over the partitions of its last incarnation.
+    static Optional<HeartbeatResponse> join(MirrorSite site, String group, String topic) {
+        var request = HeartbeatRequest.newBuilder().setGroupId(group).setMemberId("reader");
+        request.getSubscriptionBuilder().addTopics(topic).setSessionTimeout(millis(3_000));
+        return site.call(GroupsServiceGrpc.getHeartbeatMethod(), request.build());
+    }
+
     void readAsGroup() {
+        if (sim.has(MirrorTrait.GROUP_MEMBERS)) {
+            var joined = join(site, GROUP, INPUT);
+            if (joined.isEmpty()) {
+                return;
+            }
+            member = joined.get();
+        }
         var input = site.topic(INPUT).orElseThrow();
         offsets(site).ifPresent(offsets -> {
             for (var log : input.logs) {
@@ -121,6 +144,8 @@ final class MirrorWorkers {
                         WriteRequest.newBuilder()
                                 .setOffsets(GroupOffsets.newBuilder()
                                         .setGroupId(GROUP)
+                                        .setMemberId(member.getMemberId())
+                                        .setMemberEpoch(member.getMemberEpoch())
                                         .addOffsets(offset)))
                 : append(results) && commit(offset);
         if (isDone && sim.has(MirrorTrait.MIRRORED_DELETIONS) && random.nextBoolean()) {
@@ -129,7 +154,11 @@ final class MirrorWorkers {
     }
 
     private boolean commit(OffsetCommit.Builder offset) {
-        var request = CommitOffsetsRequest.newBuilder().setGroupId(GROUP).addOffsets(offset);
+        var request = CommitOffsetsRequest.newBuilder()
+                .setGroupId(GROUP)
+                .setMemberId(member.getMemberId())
+                .setMemberEpoch(member.getMemberEpoch())
+                .addOffsets(offset);
         return site.call(GroupsServiceGrpc.getCommitOffsetsMethod(), request.build())
                 .isPresent();
     }
@@ -140,6 +169,7 @@ final class MirrorWorkers {
         var jobs = site.call(QueueServiceGrpc.getTakeMethod(), take.build())
                 .map(TakeResponse::getJobsList)
                 .orElse(List.of());
+        sim.queue.delivered(site, jobs);
         var settle = SettleRequest.newBuilder().setQueue(QUEUE);
         var finished = new ArrayList<Job>();
         for (var job : jobs) {
@@ -152,16 +182,19 @@ final class MirrorWorkers {
         var results = resultsOf(finished.stream().map(Job::getRecord));
         var receipts = finished.stream().map(Job::getReceipt).toList();
         if (!finished.isEmpty() && isAtomic()) {
-            write(
-                    results,
-                    WriteRequest.newBuilder()
-                            .setReceipts(
-                                    JobReceipts.newBuilder().setQueue(QUEUE).addAllDone(receipts)));
+            var done = JobReceipts.newBuilder().setQueue(QUEUE).addAllDone(receipts);
+            if (write(results, WriteRequest.newBuilder().setReceipts(done))) {
+                finished.forEach(job -> sim.queue.settled(site, job, true));
+            }
         } else if (!finished.isEmpty() && append(results)) {
             settle.addAllDone(receipts);
         }
         if (settle.getDoneCount() + settle.getSettlementsCount() > 0) {
-            site.call(QueueServiceGrpc.getSettleMethod(), settle.build());
+            site.call(QueueServiceGrpc.getSettleMethod(), settle.build())
+                    .filter(response -> response.getRefusedCount() == 0)
+                    .ifPresent(_ -> jobs.stream()
+                            .filter(job -> !finished.contains(job) || settle.getDoneCount() > 0)
+                            .forEach(job -> sim.queue.settled(site, job, finished.contains(job))));
         }
     }
 

@@ -277,6 +277,12 @@ public enum Bug {
     PROMOTED_BEFORE_DEMOTION,
     /// Y8: a forced promotion continues at the offsets of the lost records.
     FAILOVER_WITHOUT_GAP,
+    /// Y10: an export has only the oldest unfinished job.
+    QUEUE_PROGRESS_FORGOTTEN,
+    /// Y11: a standby admits the programs of the source's groups.
+    STANDBY_ADMITS_MEMBERS,
+    /// Y11: the mirror deletes the offsets of the standby's own groups.
+    STANDBY_GROUP_DELETED,
     /// Y7: a copy applies its own retention.
     COPY_EXPIRES
 }

@@ -1,7 +1,7 @@
 package io.weirlog.coordinator.group;
 
-import io.weirlog.coordinator.CooldownQueue;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.CooldownQueue;
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.assignment.MemberId;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.weirlog.coordinator.group;
 
-import io.weirlog.coordinator.SiteView;
 import io.weirlog.coordinator.CooldownQueue;
 import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.MemoryShares;
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.SiteView;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;

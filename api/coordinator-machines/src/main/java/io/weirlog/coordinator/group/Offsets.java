@@ -45,7 +45,9 @@ final class Offsets {
                 .flatMap(transactional::ended)
                 .or(() -> commit.by().isPresent()
                         ? heartbeats.stranger(id, commit.by().get())
-                        : notEmpty(id, "commit as a member of it").filter(_ -> !isOfRestore(commit) && !changes.caller().isMirror()));
+                        : notEmpty(id, "commit as a member of it")
+                                .filter(_ -> !isOfRestore(commit)
+                                        && !changes.caller().isMirror()));
         var stored = commit.offsets().stream()
                 .filter(offset -> isStored(id, offset, commit.request())
                         || isPending(id, offset, commit.request(), commit.transaction()))

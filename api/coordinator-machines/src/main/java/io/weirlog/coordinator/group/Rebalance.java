@@ -1,8 +1,8 @@
 package io.weirlog.coordinator.group;
 
-import io.weirlog.coordinator.CooldownQueue;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.CooldownQueue;
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.assignment.Assignor;
 import io.weirlog.coordinator.assignment.AssignorKind;
@@ -28,7 +28,8 @@ import java.util.TreeSet;
 ///
 /// The last two arrows share one batch, unless b has not joined yet.
 ///
-/// A large group has a cooldown ("rest") after each assignment. Until its turn in the [CooldownQueue<GroupId>], new members get
+/// A large group has a cooldown ("rest") after each assignment. Until its turn in the [CooldownQueue<GroupId>], new
+/// members get
 /// no partitions, and the partitions of departed members stay unassigned.
 final class Rebalance {
     private final SubscribedTopics topics;

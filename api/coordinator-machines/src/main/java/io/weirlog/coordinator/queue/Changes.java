@@ -1,9 +1,9 @@
 package io.weirlog.coordinator.queue;
 
-import io.weirlog.coordinator.SiteView;
 import io.weirlog.coordinator.Decision;
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.SiteView;
 import io.weirlog.coordinator.queue.message.Demand;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import java.util.ArrayList;

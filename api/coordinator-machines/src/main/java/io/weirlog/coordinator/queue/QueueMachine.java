@@ -1,10 +1,10 @@
 package io.weirlog.coordinator.queue;
 
-import io.weirlog.coordinator.SiteView;
 import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.MemoryShares;
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.SiteView;
 import io.weirlog.coordinator.Timetable;
 import io.weirlog.coordinator.group.Topics;
 import io.weirlog.coordinator.queue.message.QueueError;

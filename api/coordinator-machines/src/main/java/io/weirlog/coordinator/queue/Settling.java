@@ -118,9 +118,7 @@ final class Settling {
         var outcome = outcome(settlement.claim(), slot);
         boolean isTooLate = Attempts.isHeldTooLong(slot, settlement.verdict(), changes)
                 || (isHandedOver(changes) && finishes(settlement.verdict()));
-        return outcome == Outcome.SETTLED && isTooLate
-                ? Outcome.STALE
-                : outcome;
+        return outcome == Outcome.SETTLED && isTooLate ? Outcome.STALE : outcome;
     }
 
     /// The outcome that a settlement of this slot would have.

@@ -1,7 +1,5 @@
 package io.weirlog.coordinator.queue;
 
-import io.weirlog.coordinator.queue.message.Settlement.Outcome;
-import io.weirlog.coordinator.SiteView;
 import static io.weirlog.coordinator.queue.QueueBench.QUEUE;
 import static io.weirlog.coordinator.queue.QueueBench.settings;
 import static io.weirlog.coordinator.queue.SimPartition.Kind.COMMITTED;
@@ -11,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.SiteView;
 import io.weirlog.coordinator.queue.message.Configurer;
 import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.Progress;
@@ -18,6 +17,7 @@ import io.weirlog.coordinator.queue.message.QueueError;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.QueueSettings;
+import io.weirlog.coordinator.queue.message.Settlement.Outcome;
 import io.weirlog.coordinator.queue.message.Start;
 import io.weirlog.coordinator.queue.message.Totals;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.weirlog.coordinator.queue;
 
-import io.weirlog.coordinator.SiteView;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.MovableBudget;
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.SiteView;
 import io.weirlog.coordinator.queue.message.Demand;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.QueueDescription;

@@ -1,9 +1,9 @@
 package io.weirlog.server.coordinator;
 
-import io.weirlog.coordinator.SiteView;
 import io.weirlog.common.Fork;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.SiteView;
 import io.weirlog.coordinator.TrashedTopics;
 import io.weirlog.coordinator.group.Topics;
 import io.weirlog.metadata.MetadataImage;

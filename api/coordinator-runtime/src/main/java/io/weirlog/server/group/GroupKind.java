@@ -1,7 +1,5 @@
 package io.weirlog.server.group;
 
-import io.weirlog.server.ServerProblems;
-import io.weirlog.server.MirrorProblems;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.group.ClassicRequest;
@@ -13,6 +11,8 @@ import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.memory.Holder;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.MirrorProblems;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.coordinator.CoordinatorEvent;
 import io.weirlog.server.coordinator.CoordinatorKind;
 import io.weirlog.server.coordinator.CoordinatorMachine;

@@ -1,10 +1,10 @@
 package io.weirlog.server.group;
 
-import io.weirlog.coordinator.SiteView;
 import io.weirlog.coordinator.Decision;
 import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.coordinator.KeyedRecord;
 import io.weirlog.coordinator.Moment;
+import io.weirlog.coordinator.SiteView;
 import io.weirlog.coordinator.group.ClassicRequest;
 import io.weirlog.coordinator.group.GroupError;
 import io.weirlog.coordinator.group.GroupEvent;

@@ -1,8 +1,8 @@
 package io.weirlog.server.group;
 
-import io.weirlog.server.MirrorProblems;
 import io.grpc.Status;
 import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.server.MirrorProblems;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;

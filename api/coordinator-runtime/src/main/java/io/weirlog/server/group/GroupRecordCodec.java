@@ -240,7 +240,8 @@ public final class GroupRecordCodec {
                 .setKafkaConsumer(meta.isKafkaConsumer())
                 .setSinceIndex(meta.origin().sinceIndex())
                 .setJoinIndex(meta.origin().joinIndex())
-                .setHasGivenWay(meta.origin().hasGivenWay()).setStandbysOwn(meta.origin().isStandbysOwn());
+                .setHasGivenWay(meta.origin().hasGivenWay())
+                .setStandbysOwn(meta.origin().isStandbysOwn());
         meta.generations().forEach((member, epoch) -> record.putGenerations(member.value(), epoch));
         meta.requests().forEach(request -> record.addRequestIds(Uuids.bytes(request)));
         meta.replacedMembers().forEach(member -> record.addReplacedMemberIds(member.value()));
@@ -266,7 +267,11 @@ public final class GroupRecordCodec {
                 record.getKafkaConsumer(),
                 record.getGenerationsMap().entrySet().stream()
                         .collect(Collectors.toMap(one -> new MemberId(one.getKey()), Map.Entry::getValue)),
-                new GroupOrigin(record.getSinceIndex(), record.getJoinIndex(), record.getHasGivenWay(), record.getStandbysOwn()));
+                new GroupOrigin(
+                        record.getSinceIndex(),
+                        record.getJoinIndex(),
+                        record.getHasGivenWay(),
+                        record.getStandbysOwn()));
     }
 
     private static GroupMemberRecord value(MemberMetadata metadata) {

@@ -1,11 +1,11 @@
 package io.weirlog.server.group;
 
-import io.weirlog.metadata.MetadataImage;
 import io.grpc.MethodDescriptor;
 import io.weirlog.coordinator.group.Caller;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.coordinator.CoordinatorCall;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.v1.CommitOffsetsRequest;
@@ -118,7 +118,11 @@ public final class GroupRpcs {
             CoordinatorCall.Reader<M, GroupRequest> reader,
             CoordinatorCall.Writer<M, A, GroupReply> writer) {
         return new CoordinatorCall<>(
-                rpc, group, routing, (message, image) -> fromClient(message, reader.read(message, image), image), writer);
+                rpc,
+                group,
+                routing,
+                (message, image) -> fromClient(message, reader.read(message, image), image),
+                writer);
     }
 
     /// Adds the calling user to the request. The [RequestOrigin] names that user even in a forwarded call.
@@ -132,8 +136,8 @@ public final class GroupRpcs {
                 && ((message instanceof CommitOffsetsRequest commit && commit.getIfMirrorCount() > 0)
                         || (message instanceof DeleteOffsetsRequest delete && delete.getIfMirrorCount() > 0));
         return read instanceof CoordinatorCall.Read.Request<GroupRequest>(var request)
-                ? new CoordinatorCall.Read.Request<>(
-                        new GroupRequest.From(new Caller(client.principalName(), host, anyId, false, true, isMirror), request))
+                ? new CoordinatorCall.Read.Request<>(new GroupRequest.From(
+                        new Caller(client.principalName(), host, anyId, false, true, isMirror), request))
                 : read;
     }
 }

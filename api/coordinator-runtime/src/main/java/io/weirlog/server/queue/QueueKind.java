@@ -76,8 +76,7 @@ public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply
 
     @Override
     public CoordinatorMachine<QueueRequest, QueueReply> newMachine(MemoryBudget memory) {
-        return new QueueMachineAdapter(
-                new QueueMachine(memory), topics, leaders, new OfferWindow(heapBytes));
+        return new QueueMachineAdapter(new QueueMachine(memory), topics, leaders, new OfferWindow(heapBytes));
     }
 
     @Override

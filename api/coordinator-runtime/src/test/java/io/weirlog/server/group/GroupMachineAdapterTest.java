@@ -1,6 +1,5 @@
 package io.weirlog.server.group;
 
-import io.weirlog.coordinator.SiteView;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.coordinator.Decision;
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.SiteView;
 import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.ClassicMetadata;
 import io.weirlog.coordinator.group.ClassicRequest;

@@ -1,8 +1,7 @@
 package io.weirlog.mirror.readers;
 
-import java.util.TreeSet;
-import com.google.common.collect.Sets;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.server.ProtoTimes;
@@ -29,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /// Changes the offsets that the standby's groups have in some topics. Its methods block.

@@ -1,10 +1,5 @@
 package io.weirlog.mirror.readers;
 
-import io.weirlog.v1.GroupsServiceGrpc;
-import io.weirlog.v1.ListGroupsRequest;
-import io.weirlog.v1.ListQueuesRequest;
-import java.util.concurrent.locks.LockSupport;
-import java.time.Duration;
 import com.google.common.collect.Maps;
 import io.weirlog.common.ShellCommand;
 import io.weirlog.mirror.site.Extent;
@@ -23,8 +18,12 @@ import io.weirlog.storage.v1.MirroredTopic;
 import io.weirlog.v1.ControlQueueRequest;
 import io.weirlog.v1.DeleteQueueRequest;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.GroupsServiceGrpc;
+import io.weirlog.v1.ListGroupsRequest;
+import io.weirlog.v1.ListQueuesRequest;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.QueueTopic;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -32,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /// Stops and starts the queues and groups of a cluster that changes its role. Its methods block, and may be repeated.

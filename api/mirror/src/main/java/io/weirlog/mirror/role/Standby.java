@@ -7,7 +7,6 @@ import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.TopicView;
 import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
-import io.weirlog.storage.v1.MirrorCheckpoint;
 import io.weirlog.storage.v1.MirrorEnds;
 import io.weirlog.storage.v1.MirrorPhase;
 import io.weirlog.storage.v1.MirrorProcess;

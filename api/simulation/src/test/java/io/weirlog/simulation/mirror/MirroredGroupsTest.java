@@ -1,8 +1,5 @@
 package io.weirlog.simulation.mirror;
 
-import io.weirlog.simulation.VirtualCluster;
-import io.weirlog.wire.MirrorMark;
-import io.weirlog.v1.CommitOffsetsRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -25,14 +22,17 @@ import io.weirlog.server.backup.PackedReader;
 import io.weirlog.server.backup.ReaderSurvey;
 import io.weirlog.server.backup.ServiceCalls;
 import io.weirlog.server.fixture.SomeRequests;
+import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.storage.v1.CheckpointPosition;
 import io.weirlog.storage.v1.CheckpointReader;
+import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommittedOffset;
 import io.weirlog.v1.DeleteGroupRequest;
 import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.HeartbeatRequest;
+import io.weirlog.wire.MirrorMark;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,10 +1,10 @@
 package io.weirlog.simulation.mirror;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.TestQueue.texts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
 import io.weirlog.server.ProtoTimes;
