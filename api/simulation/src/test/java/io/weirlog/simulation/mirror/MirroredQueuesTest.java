@@ -1,5 +1,6 @@
 package io.weirlog.simulation.mirror;
 
+import io.weirlog.client.PartitionRef;
 import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -140,6 +141,7 @@ class MirroredQueuesTest {
         sites.follow();
         sites.run(sites.b, sites.a);
         switchTo(sites.b, sites.a);
+        b.client().queues().seek("q", Map.of(new PartitionRef("mail", 0), 0L));
         var changed = QueueSettings.newBuilder()
                 .setOrderByKey(true)
                 .setMaxAttempts(3)

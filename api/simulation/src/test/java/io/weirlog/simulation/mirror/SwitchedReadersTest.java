@@ -1,5 +1,6 @@
 package io.weirlog.simulation.mirror;
 
+import io.weirlog.v1.ControlQueueRequest;
 import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.TestQueue.texts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -20,7 +21,6 @@ import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.KickQueueRequest;
 import io.weirlog.v1.SettleRequest;
 import io.weirlog.wire.Problems;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,7 +59,7 @@ class SwitchedReadersTest {
         retry.addSettlementsBuilder()
                 .setReceipt(east.takeOne().getReceipt())
                 .setOutcome(JobOutcome.JOB_OUTCOME_RETRY)
-                .setDuration(ProtoTimes.duration(60_000));
+                .setDuration(ProtoTimes.duration(3_600_000));
         east.stub().settle(retry.build());
         east.settle(JobOutcome.JOB_OUTCOME_BURY, east.take(1));
         east.takeOne();
@@ -81,7 +81,9 @@ class SwitchedReadersTest {
         sites.promote(sites.a, false);
 
         assertEquals(List.of(), texts(east.poll()));
-        sites.a.runFor(Duration.ofSeconds(60));
+        var wake = ControlQueueRequest.newBuilder().setQueue("mail");
+        wake.getRetryAllBuilder();
+        east.stub().controlQueue(wake.build());
         assertEquals(List.of("waits #2"), finish(east, 1));
         assertEquals(List.of(), texts(east.poll()));
         assertEquals(0, east.figures().getGone());
