@@ -2,6 +2,8 @@ package io.weirlog.simulation;
 
 import static io.weirlog.simulation.ClusterOracle.check;
 
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.LeaveRequest;
@@ -45,7 +47,8 @@ final class StandbyPrograms {
 
     /// The offsets in a copy go with it when it is deleted.
     private boolean isCopy(WatchedTopic topic) {
-        return site.isStandby() && topic.isCopy() && !topic.isDeleted;
+        var role = MetadataImage.of(site.cluster.sim.metadata.latest()).site().role();
+        return role == SiteImage.Role.STANDBY && topic.isCopy() && !topic.isDeleted;
     }
 
     private void readAsOwnGroup(WatchedTopic copy) {

@@ -1,11 +1,11 @@
 package io.weirlog.simulation.mirror;
 
-import io.weirlog.client.PartitionRef;
 import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.client.PartitionRef;
 import io.weirlog.mirror.core.MirrorOptions;
 import io.weirlog.mirror.readers.Readers;
 import io.weirlog.mirror.readers.StandbyReaders;

@@ -1,6 +1,5 @@
 package io.weirlog.simulation.mirror;
 
-import io.weirlog.v1.ControlQueueRequest;
 import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.TestQueue.texts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -14,6 +13,7 @@ import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.CommittedOffset;
+import io.weirlog.v1.ControlQueueRequest;
 import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.HeartbeatRequest;
 import io.weirlog.v1.Job;
