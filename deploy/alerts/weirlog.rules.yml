@@ -521,7 +521,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The standby has other users, roles, rules or quotas than the primary
+          summary: The standby's logins, roles, rules or quotas do not follow the primary
           description: After a failover, programs may be refused, or may have rights that you have taken away.
           explain: weirlog mirror status
           runbook: docs/runbooks/standby.md#rights-differ

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,7 +83,9 @@ class MirrorDrillsTest extends DrillBase {
 
     private void setUp() throws Exception {
         east.installOn(new int[] {EAST_NODE}, OPTIONS);
-        west.installOn(new int[] {WEST_NODE}, OPTIONS);
+        var sharing = Stream.concat(
+                Stream.of(OPTIONS), Stream.of("--authority-of", east.file("").toString()));
+        west.installOn(new int[] {WEST_NODE}, sharing.toArray(String[]::new));
         try (var client = client(east)) {
             SiteLoad.create(client);
         }
