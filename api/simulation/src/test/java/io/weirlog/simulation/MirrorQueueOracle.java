@@ -12,7 +12,7 @@ final class MirrorQueueOracle {
     private final MirrorSim sim;
     private final Map<String, Outcome> confirmed = new HashMap<>();
 
-    private record Outcome(MirrorSite site, int attempt, boolean isDone) {}
+    private record Outcome(MirrorSite site, int attempt, boolean isDone, long dueMillis) {}
 
     MirrorQueueOracle(MirrorSim sim) {
         this.sim = sim;
@@ -35,14 +35,20 @@ final class MirrorQueueOracle {
                         site,
                         last.attempt(),
                         last.site());
+                check(site.nowMillis() >= last.dueMillis(), "Y10: %s returns early in %s", place(job), site);
                 sim.world.count("mirror: job retried in " + (site.equals(last.site()) ? "its site" : "the other site"));
             }
         }
     }
 
-    /// Takes a job whose settlement the site has confirmed.
-    void settled(MirrorSite site, Job job, boolean isDone) {
-        confirmed.put(place(job), new Outcome(site, job.getAttempt(), isDone));
+    /// Takes a job whose end the site has confirmed.
+    void finished(MirrorSite site, Job job) {
+        confirmed.put(place(job), new Outcome(site, job.getAttempt(), true, 0));
+    }
+
+    /// Takes a job whose retry the site has confirmed.
+    void retried(MirrorSite site, Job job, long dueMillis) {
+        confirmed.put(place(job), new Outcome(site, job.getAttempt(), false, dueMillis));
     }
 
     void failedOver() {

@@ -163,7 +163,7 @@ final class MirrorWorkers {
                 .isPresent();
     }
 
-    /// Some jobs are retried, so that later ones finish first.
+    /// Some jobs are retried, so that later ones finish first, and a switch meets waiting ones.
     void workJobs() {
         var take = TakeRequest.newBuilder().setQueue(QUEUE).setMaxJobs(20).setMaxWait(millis(500));
         var jobs = site.call(QueueServiceGrpc.getTakeMethod(), take.build())
@@ -172,9 +172,14 @@ final class MirrorWorkers {
         sim.queue.delivered(site, jobs);
         var settle = SettleRequest.newBuilder().setQueue(QUEUE);
         var finished = new ArrayList<Job>();
+        long waitMillis = random.nextLong(100, 3_000);
+        long dueMillis = site.nowMillis() + waitMillis;
         for (var job : jobs) {
             if (random.nextInt(8) == 0) {
-                settle.addSettlementsBuilder().setReceipt(job.getReceipt()).setOutcome(JobOutcome.JOB_OUTCOME_RETRY);
+                settle.addSettlementsBuilder()
+                        .setReceipt(job.getReceipt())
+                        .setOutcome(JobOutcome.JOB_OUTCOME_RETRY)
+                        .setDuration(millis(waitMillis));
             } else {
                 finished.add(job);
             }
@@ -184,7 +189,7 @@ final class MirrorWorkers {
         if (!finished.isEmpty() && isAtomic()) {
             var done = JobReceipts.newBuilder().setQueue(QUEUE).addAllDone(receipts);
             if (write(results, WriteRequest.newBuilder().setReceipts(done))) {
-                finished.forEach(job -> sim.queue.settled(site, job, true));
+                finished.forEach(job -> sim.queue.finished(site, job));
             }
         } else if (!finished.isEmpty() && append(results)) {
             settle.addAllDone(receipts);
@@ -192,9 +197,13 @@ final class MirrorWorkers {
         if (settle.getDoneCount() + settle.getSettlementsCount() > 0) {
             site.call(QueueServiceGrpc.getSettleMethod(), settle.build())
                     .filter(response -> response.getRefusedCount() == 0)
-                    .ifPresent(_ -> jobs.stream()
-                            .filter(job -> !finished.contains(job) || settle.getDoneCount() > 0)
-                            .forEach(job -> sim.queue.settled(site, job, finished.contains(job))));
+                    .ifPresent(_ -> jobs.forEach(job -> {
+                        if (!finished.contains(job)) {
+                            sim.queue.retried(site, job, dueMillis);
+                        } else if (settle.getDoneCount() > 0) {
+                            sim.queue.finished(site, job);
+                        }
+                    }));
         }
     }
 
