@@ -23,6 +23,10 @@ public record MirrorMark(State state, int generation, Optional<Source> source, S
     /// The topic in which a mirror keeps its state.
     public static final String STATE_TOPIC = "weirlog-mirror";
 
+    /// The last record of that topic has this header in a standby. Its text is the recovery point, or else the time of
+    /// the demotion, in milliseconds since 1970.
+    public static final String RECOVERY_HEADER = "recovery-point";
+
     private static final Pattern TEXT = Pattern.compile("(?:(demoted|promoted)/(\\d{1,9}))"
             + "|(?:copy/(\\d{1,9})/([^/]{1,100})/(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})"
             + "(?:/(\\p{XDigit}{1,8}))?)");

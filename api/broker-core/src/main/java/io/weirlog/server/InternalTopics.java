@@ -1,6 +1,7 @@
 package io.weirlog.server;
 
 import io.weirlog.metadata.access.ReservedTopics;
+import io.weirlog.wire.MirrorMark;
 
 /// The topics that hold the cluster's own state. Clients may only read them.
 public final class InternalTopics {
@@ -23,5 +24,10 @@ public final class InternalTopics {
 
     public static boolean isInternal(String topic) {
         return ReservedTopics.contains(topic);
+    }
+
+    /// Includes the mirror's state. That is internal to clients, but `weirlog mirror` creates and writes it.
+    public static boolean isReadOnly(String topic) {
+        return isInternal(topic) || topic.equals(MirrorMark.STATE_TOPIC);
     }
 }

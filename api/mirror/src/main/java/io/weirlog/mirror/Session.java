@@ -101,8 +101,9 @@ final class Session implements AutoCloseable {
                     + own.get() + "'. Their ids stay taken even after a deletion, so set the target up again as an"
                     + " empty cluster. If the direction is wrong, weirlog mirror promote --force opens it again");
         }
+        // A standby refuses other names.
         var trial = CreateTopicRequest.newBuilder()
-                .setName(MirrorState.TOPIC + "-" + UUID.randomUUID())
+                .setName("weirlog-canary-" + UUID.randomUUID())
                 .putAllConfigs(options.configs())
                 .setValidateOnly(true);
         options.replicas().ifPresent(trial::setReplicationFactor);

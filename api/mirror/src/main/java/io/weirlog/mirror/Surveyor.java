@@ -12,8 +12,8 @@ import io.weirlog.mirror.site.Catalog;
 import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.site.TopicView;
-import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
+import io.weirlog.mirror.state.SiteRecord;
 import io.weirlog.mirror.state.StateLog;
 import io.weirlog.server.backup.RestoreProblems;
 import io.weirlog.server.request.ProblemException;
@@ -21,6 +21,7 @@ import io.weirlog.storage.v1.MirrorPhase;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.DescribeArchiveRequest;
 import io.weirlog.v1.DescribeClusterRequest;
+import io.weirlog.v1.DescribeClusterResponse;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
@@ -32,9 +33,6 @@ final class Surveyor {
     private final Side source;
     private final Side target;
 
-    /// Only the topics tell a standby that has lost its state from a primary. A primary's are read only once.
-    private boolean isTargetPrimary;
-
     private final class Side {
         final String name;
         /// The client tries its brokers in turn. One address for all of them keeps the log from repeating itself.
@@ -44,6 +42,7 @@ final class Surveyor {
         final StateLog log;
         final Catalog catalog;
         boolean hasArchive;
+        SiteRecord record = new SiteRecord(DescribeClusterResponse.getDefaultInstance(), MirrorState.EMPTY);
 
         Side(String name, Site site, StateLog log) {
             this.name = name;
@@ -59,9 +58,18 @@ final class Surveyor {
             var cluster = site.call(
                     ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance());
             boolean isRecovering = withExtents && site.hasOpenRecovery();
+            record = new SiteRecord(cluster, log.state());
             var traits = new ClusterView.Traits(
-                    cluster.getClusterIdentity(), cluster.getFeatureLevel(), isRecovering, hasArchive);
+                    cluster.getClusterIdentity(),
+                    cluster.getFeatureLevel(),
+                    isRecovering,
+                    hasArchive,
+                    record.seenFromOutside());
             return new ClusterView(traits, log.state(), topics, extents);
+        }
+
+        void learn(Side other) {
+            var _ = ask(() -> record.learn(site, other.record));
         }
 
         /// Names the cluster in a failure.
@@ -88,16 +96,18 @@ final class Surveyor {
         try {
             var state = target.ask(target.log::read);
             // The process in the primary's site only waits, and needs no topics.
-            boolean withTopics = hasPhase(state) || (state.get(Kind.ROLE).isEmpty() && !isTargetPrimary);
+            boolean withTopics = state.phase() != MirrorPhase.MIRROR_PHASE_UNSPECIFIED;
             var own = target.ask(() -> target.view(withTopics, false));
             if (withTopics) {
                 // Another process may have claimed the target meanwhile. Its copies are not the target's own topics.
                 own = new ClusterView(own.traits(), target.ask(target.log::read), own.topics(), own.extents());
             }
             seen = Optional.of(own);
-            isTargetPrimary = !hasPhase(own.state()) && !own.hasLostState();
+            publish();
             var _ = source.ask(source.log::read);
-            return new Event.Looked(new Survey.Sites(source.ask(() -> source.view(withTopics, false)), own));
+            var other = source.ask(() -> source.view(withTopics, false));
+            introduce();
+            return new Event.Looked(new Survey.Sites(other, own));
         } catch (ProblemException e) {
             return Session.isDenied(e.problem())
                     ? new Event.Refused(e.problem().getMessage())
@@ -105,8 +115,18 @@ final class Surveyor {
         }
     }
 
-    private static boolean hasPhase(MirrorState state) {
-        return state.phase() != MirrorPhase.MIRROR_PHASE_UNSPECIFIED;
+    /// Reads the state again, because this process may have missed a promotion.
+    private void publish() {
+        if (target.record.lags()) {
+            var _ = target.ask(
+                    () -> SiteRecord.read(target.site, target.log.state()).publish(target.site));
+        }
+    }
+
+    /// Tells each site of the other, so that the mirror of either site closes a former primary (Y12).
+    private void introduce() {
+        target.learn(source);
+        source.learn(target);
     }
 
     /// The order of the calls to the source is the proof of Y3.
@@ -133,6 +153,8 @@ final class Surveyor {
             target.hasArchive = target.hasArchive || (hasTieredTopic(original) && hasArchive(target.site));
             return target.view(true, true);
         });
+        publish();
+        introduce();
         return new Survey(begunMillis, begunOffset, demotion, positions, problem, new Survey.Sites(original, copy));
     }
 

@@ -5,6 +5,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.RebalanceImage;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.server.MeterSet;
 import io.weirlog.wire.MirrorMark;
 import java.util.function.Supplier;
@@ -61,6 +62,10 @@ public final class ClusterMeters implements AutoCloseable {
                 "1 if the cluster is demoted or a standby",
                 () -> isStandby(image.get()) ? 1 : 0);
         meters.gauge(
+                "weirlog.cluster.term",
+                "The term of the cluster's pair of sites",
+                () -> image.get().site().term());
+        meters.gauge(
                 "weirlog.cluster.feature.level",
                 "The cluster's feature level",
                 () -> image.get().featureLevel());
@@ -83,8 +88,12 @@ public final class ClusterMeters implements AutoCloseable {
                 progress -> progress.slowedBytesPerSecond().isPresent() ? 1 : 0);
     }
 
-    /// A promotion may leave orphaned copies closed, but it marks the topics that it opens.
-    private static boolean isStandby(MetadataImage image) {
+    /// Until the metadata have a role, the marks tell it. A promotion may leave orphaned copies closed, but it marks
+    /// the topics that it opens.
+    public static boolean isStandby(MetadataImage image) {
+        if (image.site().version() > 0) {
+            return image.site().isClosed() || image.site().role() == SiteImage.Role.REHEARSING;
+        }
         boolean hasClosedTopic = false;
         for (var topic : image.topics()) {
             var mark = TopicConfigs.mirrorMark(topic.configs());

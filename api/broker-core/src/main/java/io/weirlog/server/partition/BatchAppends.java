@@ -9,7 +9,6 @@ import io.weirlog.log.ProducerIdLayout;
 import io.weirlog.log.TimestampBounds;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.MetadataFeed;
-import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
@@ -26,6 +25,7 @@ import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.security.Authorizer;
 import io.weirlog.v1.Problem;
+import io.weirlog.wire.MirrorMark;
 import io.weirlog.wire.ReceivedPayload;
 import java.util.List;
 import java.util.Optional;
@@ -148,11 +148,14 @@ public final class BatchAppends {
         return peer.flatMap(client -> authorizer.producerNameRefusal(client, name));
     }
 
-    /// Returns false for internal topics, except that brokers write to `__delayed`.
+    /// Returns false for internal topics, except that brokers write to `__delayed`, and a mirror to its state. Each
+    /// write of a mirror names its offset.
     ///
     /// @param peer empty if a broker writes, or has validated its client's append
-    public static boolean mayWrite(Optional<ClientIdentity> peer, String topic, MetadataImage image) {
-        return !InternalTopics.isInternal(topic) || (peer.isEmpty() && topic.equals(InternalTopics.DELAYED));
+    public static boolean mayWrite(Optional<ClientIdentity> peer, String topic, boolean namesOffset) {
+        return !InternalTopics.isReadOnly(topic)
+                || (peer.isEmpty() && topic.equals(InternalTopics.DELAYED))
+                || (namesOffset && topic.equals(MirrorMark.STATE_TOPIC));
     }
 
     /// Returns the limits of an append. A broker's transactions may exceed `max.message.bytes` by the headers of a dead
@@ -209,7 +212,10 @@ public final class BatchAppends {
             var image = metadata.image();
             return image.topic(append.id().topicId())
                     .filter(topic -> topic.partition(append.id().partition()).isPresent())
-                    .map(topic -> !mayWrite(append.peer(), topic.name(), image)
+                    .map(topic -> !mayWrite(
+                                    append.peer(),
+                                    topic.name(),
+                                    append.expectedBaseOffset().isPresent())
                             ? new Admission.Refused(new AppendRefusal.InternalTopic())
                             : check(append, topic, share, shortage))
                     .orElseGet(() -> new Admission.Refused(new AppendRefusal.UnknownPartition()));

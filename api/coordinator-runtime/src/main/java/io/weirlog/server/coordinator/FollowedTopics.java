@@ -117,7 +117,7 @@ public final class FollowedTopics {
             var now = new Topics.Topic(
                     topic.id(),
                     topic.partitions().size(),
-                    InternalTopics.isInternal(topic.name()),
+                    InternalTopics.isReadOnly(topic.name()),
                     SafeDefaults.growths(topic),
                     forks(topic),
                     RestoredTopics.isImporting(topic),

@@ -134,7 +134,7 @@ final class DeadLetterCopy {
     /// Returns the target partition, or postpones the jobs. Copies from one partition stay together.
     private Optional<TopicPartition> target(String name, int origin, Optional<Problem> full, Settlement later) {
         var topic = image.topic(name);
-        if (topic.isEmpty() || InternalTopics.isInternal(name)) {
+        if (topic.isEmpty() || InternalTopics.isReadOnly(name)) {
             postpone(
                     later,
                     Kind.UNAVAILABLE,

@@ -118,7 +118,7 @@ public final class WritePlans {
     }
 
     private Optional<Problem> collect(TopicRecords records, Map<TopicPartition, Collected> parts) {
-        if (InternalTopics.isInternal(records.getTopic())) {
+        if (InternalTopics.isReadOnly(records.getTopic())) {
             return Optional.of(ServerProblems.internalTopic(records.getTopic()));
         }
         return switch (topics.find(records.getTopic(), records.getTopicId(), partition(records))) {

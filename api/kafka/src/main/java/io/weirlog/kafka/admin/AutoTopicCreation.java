@@ -52,7 +52,7 @@ final class AutoTopicCreation {
                 // Kafka's internal topics would stay empty, because the cluster keeps groups and transactions
                 // elsewhere.
                 && !Topic.isInternal(name)
-                && !InternalTopics.isInternal(name);
+                && !InternalTopics.isReadOnly(name);
     }
 
     /// Returns once the topic exists or the attempt has failed.

@@ -120,7 +120,7 @@ public final class DescribeTopicPartitionsHandler
         image.topic(name)
                 .ifPresentOrElse(
                         found -> topic.setTopicId(ClusterView.uuid(found.id()))
-                                .setIsInternal(InternalTopics.isInternal(name))
+                                .setIsInternal(InternalTopics.isReadOnly(name))
                                 .setPartitions(partitions.stream()
                                         .map(partition -> describe(image, partition))
                                         .toList()),

@@ -239,7 +239,7 @@ public final class MetadataHandler extends BrokerHandler<MetadataRequestData, Me
         return ResponseEntries.metadata()
                 .setName(topic.name())
                 .setTopicId(ClusterView.uuid(topic.id()))
-                .setIsInternal(InternalTopics.isInternal(topic.name()))
+                .setIsInternal(InternalTopics.isReadOnly(topic.name()))
                 .setPartitions(topic.partitions().stream()
                         .map(partition -> cluster.partition(image, partition, version))
                         .toList());

@@ -10,7 +10,7 @@ import java.util.List;
 ///
 /// | Target | Source | Result |
 /// |---|---|---|
-/// | primary, changing its role, or without its state | any | wait |
+/// | primary, changing its role, or closed by itself | any | wait |
 /// | any | standby, or being promoted | wait |
 /// | standby of this source | primary or demoted | follow |
 /// | demoted, or standby of another | demoted | wait |
@@ -33,9 +33,8 @@ sealed interface Admission {
                         + FeatureRange.FLOOR + ": run weirlog cluster upgrade there");
             }
         }
-        if (target.hasLostState()) {
-            return new Wait("the content of the target's " + MirrorState.TOPIC
-                    + " is lost, and its topics are closed: run weirlog mirror status there");
+        if (target.site().isClosed() && target.state().phase() == MirrorPhase.MIRROR_PHASE_UNSPECIFIED) {
+            return new Wait("the target is closed, but was not demoted: run weirlog mirror status there");
         }
         if (!mayFollow(target.state())) {
             return new Wait(
@@ -51,7 +50,7 @@ sealed interface Admission {
         if (follows(target, source)) {
             return new Follow();
         }
-        if (phase != MirrorPhase.MIRROR_PHASE_UNSPECIFIED) {
+        if (source.site().isClosed()) {
             return new Wait("neither cluster is a primary. weirlog mirror promote --force undoes a demotion");
         }
         return target.topics().isEmpty() || areRelated(source, target)

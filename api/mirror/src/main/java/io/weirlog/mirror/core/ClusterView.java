@@ -1,8 +1,8 @@
 package io.weirlog.mirror.core;
 
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.TopicView;
-import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
 import java.util.Map;
 import java.util.Optional;
@@ -15,14 +15,11 @@ import java.util.SortedMap;
 public record ClusterView(
         Traits traits, MirrorState state, SortedMap<String, TopicView> topics, Map<String, Extent> extents) {
 
-    public record Traits(String identity, int featureLevel, boolean isRecovering, boolean hasArchive) {}
+    /// @param site has the cluster's own addresses as `primary`
+    public record Traits(String identity, int featureLevel, boolean isRecovering, boolean hasArchive, SiteImage site) {}
 
-    /// Returns whether a mirror has closed topics here although the state has no role, as after a deletion or a
-    /// restore. Such a cluster is no primary.
-    public boolean hasLostState() {
-        return state.get(Kind.ROLE).isEmpty()
-                && topics.values().stream()
-                        .anyMatch(topic -> topic.isClosed() && topic.mark().isPresent());
+    SiteImage site() {
+        return traits.site();
     }
 
     String identity() {

@@ -34,7 +34,7 @@ public final class MirrorMachine {
     private MirrorState targetState = MirrorState.EMPTY;
     private long stateChangedMillis;
     private boolean hasSeenTarget;
-    private boolean hasTargetLostState;
+    private boolean isTargetClosed;
     private boolean isConnected;
 
     /// @param id differs for each process
@@ -109,7 +109,7 @@ public final class MirrorMachine {
             stateChangedMillis = now.millis();
         }
         targetState = target.state();
-        hasTargetLostState = target.hasLostState();
+        isTargetClosed = target.site().isClosed();
         hasSeenTarget = true;
     }
 
@@ -134,6 +134,10 @@ public final class MirrorMachine {
     }
 
     private Effect claim(ClusterView source, ClusterView target, Time now) {
+        var primary = source.site();
+        // A pair's term never falls. The primary takes a higher one from its standby.
+        long ownTerm =
+                target.site().pair().equals(primary.pair()) ? target.site().term() : 0;
         var changes = Admission.follows(target, source)
                 ? new Changes()
                 : target.state().discardingCheckpoints();
@@ -145,6 +149,9 @@ public final class MirrorMachine {
                 target.state().role().toBuilder()
                         .setPhase(MirrorPhase.MIRROR_PHASE_STANDBY)
                         .setSourceIdentity(source.identity())
+                        .setPair(primary.pair())
+                        .setTerm(Math.max(primary.term(), ownTerm))
+                        .setPrimary(primary.primary())
                         .build());
         return new Effect.Claim(changes, source.topics().keySet(), !Admission.areRelated(source, target));
     }
@@ -190,7 +197,7 @@ public final class MirrorMachine {
         if (following != null) {
             return following.progress();
         }
-        boolean isStandby = Admission.mayFollow(targetState) || hasTargetLostState;
+        boolean isStandby = isTargetClosed;
         return Progress.waiting(
                 waitReason, isStandby, isStandby ? Following.recoveryMillis(targetState) : OptionalLong.empty());
     }

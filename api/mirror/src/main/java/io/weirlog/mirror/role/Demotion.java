@@ -4,12 +4,14 @@ import static io.weirlog.server.explain.text.FindingTexts.count;
 import static io.weirlog.server.explain.text.FindingTexts.names;
 
 import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.mirror.readers.StandbyReaders;
 import io.weirlog.mirror.schemas.StandbySubjects;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.site.TopicView;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.storage.v1.MirrorPhase;
+import io.weirlog.storage.v1.MirrorRole;
 import io.weirlog.wire.MirrorMark;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,14 +85,12 @@ public final class Demotion {
         }
         change.createState();
         boolean hasWork = change.claim(state -> hasWork(change, state)
-                ? Optional.of(state.role().toBuilder()
-                        .setPhase(MirrorPhase.MIRROR_PHASE_DEMOTING)
-                        .clearDemotion())
+                ? Optional.of(demoting(state, change.record().current()))
                 : Optional.empty());
         if (!hasWork) {
             return;
         }
-        // Clients may create topics meanwhile.
+        // Below the feature level of the role's record, clients may create topics meanwhile.
         long beganNanos = System.nanoTime();
         while (!closeAll(change)) {
             if (System.nanoTime() - beganNanos > timeout.toNanos()) {
@@ -99,6 +99,16 @@ public final class Demotion {
         }
         var demotion = UUID.randomUUID().toString();
         change.end(role -> role.setPhase(MirrorPhase.MIRROR_PHASE_DEMOTED).setDemotion(demotion));
+    }
+
+    /// Only a primary owns the record's term. In any other cluster, the undoing of this demotion must begin a new one.
+    private static MirrorRole.Builder demoting(MirrorState state, SiteImage site) {
+        var role = state.role().toBuilder()
+                .setPhase(MirrorPhase.MIRROR_PHASE_DEMOTING)
+                .clearDemotion()
+                .setDemotedMillis(System.currentTimeMillis())
+                .setPair(site.pair());
+        return site.isClosed() ? role : role.setTerm(site.term());
     }
 
     /// Returns whether no open topic has appeared meanwhile.
@@ -134,8 +144,13 @@ public final class Demotion {
             case MIRROR_PHASE_UNSPECIFIED, MIRROR_PHASE_DEMOTING -> true;
             case MIRROR_PHASE_DEMOTED -> topics.stream().anyMatch(Demotion::needsClosing);
             case MIRROR_PHASE_STANDBY -> false;
-            case MIRROR_PHASE_PROMOTING, UNRECOGNIZED ->
-                throw new RoleChangeFailed(RoleChange.unfinished(state.phase()).orElseThrow());
+            case MIRROR_PHASE_PROMOTING, UNRECOGNIZED -> {
+                if (!change.record().isSuperseded()) {
+                    throw new RoleChangeFailed(
+                            RoleChange.unfinished(state.phase()).orElseThrow());
+                }
+                yield true;
+            }
         };
         if (hasWork && change.site.hasOpenRecovery()) {
             throw new RoleChangeFailed("the cluster has an open recovery, so its topics may still change:"

@@ -9,6 +9,7 @@ import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.site.TopicView;
 import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
+import io.weirlog.mirror.state.SiteRecord;
 import io.weirlog.mirror.state.StateLog;
 import io.weirlog.server.config.Units;
 import io.weirlog.storage.v1.MirrorPhase;
@@ -36,9 +37,15 @@ public record MirrorStatus(
     ///
     /// @throws io.weirlog.server.request.ProblemException if the cluster does not answer
     public static MirrorStatus read(Site site, Duration lagMax) {
-        var standby = new Standby(new StateLog(site).read());
+        var state = new StateLog(site).read();
+        var record = new SiteRecord(site.cluster(0), state);
+        if (record.isSuperseded() && state.phase() != MirrorPhase.MIRROR_PHASE_DEMOTED) {
+            return new MirrorStatus(
+                    "demoted", Optional.empty(), List.of(), List.of(RoleChange.superseded(record)), List.of());
+        }
+        var standby = new Standby(state);
         return switch (standby.state().phase()) {
-            case MIRROR_PHASE_STANDBY -> ofStandby(standby, lagMax);
+            case MIRROR_PHASE_STANDBY -> ofStandby(standby, ownTopics(site, state), lagMax);
             case MIRROR_PHASE_DEMOTED,
                     MIRROR_PHASE_UNSPECIFIED,
                     MIRROR_PHASE_DEMOTING,
@@ -48,6 +55,18 @@ public record MirrorStatus(
                         standby,
                         new Catalog(site, TopicView::isMirrorable).topics().values());
         };
+    }
+
+    /// Returns the open topics of a standby: those that are skipped, restored, or were created under 0.6.0.
+    private static List<String> ownTopics(Site site, MirrorState state) {
+        var catalog = new Catalog(
+                site,
+                name -> TopicView.isMirrorable(name)
+                        && state.get(Kind.TOPIC, name).isEmpty());
+        return catalog.topics().values().stream()
+                .filter(topic -> !topic.isClosed())
+                .map(TopicView::name)
+                .toList();
     }
 
     private static MirrorStatus ofOwnTopics(Standby standby, Collection<TopicView> topics) {
@@ -83,7 +102,7 @@ public record MirrorStatus(
         return new MirrorStatus(isDemoted ? "demoted" : "primary", Optional.empty(), orphans, problems, List.of());
     }
 
-    private static MirrorStatus ofStandby(Standby standby, Duration lagMax) {
+    private static MirrorStatus ofStandby(Standby standby, List<String> own, Duration lagMax) {
         var state = standby.state();
         var problems = new ArrayList<String>();
         var notes = new ArrayList<String>();
@@ -111,6 +130,9 @@ public record MirrorStatus(
                         "these users have a login that was made here, and that the source cannot change or revoke: "
                                 + String.join(", ", process.getOwnUsersList())));
         standby.refusedGroups().ifPresent(groups -> problems.add("this cluster refuses the offsets of " + groups));
+        if (!own.isEmpty()) {
+            notes.add("these topics take records here, which the primary never gets: " + names(own));
+        }
         var topics = state.all(Kind.TOPIC).entrySet().stream()
                 .map(one -> topic(one.getKey(), one.getValue()))
                 .toList();

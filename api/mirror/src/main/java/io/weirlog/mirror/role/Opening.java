@@ -115,6 +115,7 @@ final class Opening {
         var _ = change.await(() -> barrier.look(topic -> isSealed(topic) && !isPrepared(topic))
                 .filter(_ -> !isHurried || change.waited().compareTo(TOGETHER_MAX) < 0));
         change.step(this::prepare);
+        change.serve();
         if (isHurried) {
             openSubjects();
         }

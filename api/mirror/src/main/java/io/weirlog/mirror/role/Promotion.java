@@ -1,15 +1,19 @@
 package io.weirlog.mirror.role;
 
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.server.explain.text.FindingTexts;
 import io.weirlog.storage.v1.MirrorPhase;
+import io.weirlog.storage.v1.MirrorRole;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /// The steps of `weirlog mirror promote`. Its methods block, and may be repeated after a kill.
@@ -65,6 +69,8 @@ public final class Promotion {
         if (!isForced) {
             finalCheckpoint.await();
         }
+        var before = new AtomicReference<>(SiteImage.NONE);
+        change.step(() -> before.set(change.record().current()));
         boolean hasWork = change.claim(state -> {
             if (!hasWork(change, state)) {
                 return Optional.empty();
@@ -72,7 +78,7 @@ public final class Promotion {
             if (state.phase() == MirrorPhase.MIRROR_PHASE_PROMOTING) {
                 return Optional.of(state.role().toBuilder());
             }
-            return Optional.of(state.role().toBuilder()
+            return Optional.of(inItsTerm(state, Objects.requireNonNull(before.get()))
                     .setPhase(MirrorPhase.MIRROR_PHASE_PROMOTING)
                     .setPromotion(UUID.randomUUID().toString())
                     .setSourceDemotion(isForced ? "" : finalCheckpoint.confirm(state))
@@ -93,9 +99,25 @@ public final class Promotion {
         }
     }
 
+    /// An undone demotion keeps its term, so it closes again if the other site was promoted meanwhile (Y12).
+    private static MirrorRole.Builder inItsTerm(MirrorState state, SiteImage site) {
+        var role = state.role();
+        boolean takesOver = state.phase() == MirrorPhase.MIRROR_PHASE_STANDBY
+                || site.role() == SiteImage.Role.STANDBY
+                || (site.isClosed() && site.term() > role.getTerm());
+        return role.toBuilder()
+                .setTerm(Math.max(role.getTerm(), site.term()) + (takesOver ? 1 : 0))
+                .setPair(role.getPair().isEmpty() ? site.pair() : role.getPair())
+                .clearPrimary()
+                .clearServes();
+    }
+
     private boolean hasWork(RoleChange change, MirrorState state) throws RoleChangeFailed {
         return switch (state.phase()) {
-            case MIRROR_PHASE_PROMOTING -> true;
+            case MIRROR_PHASE_PROMOTING -> {
+                RoleChange.refuseSuperseded(change.record());
+                yield true;
+            }
             case MIRROR_PHASE_STANDBY -> {
                 if (!isForced) {
                     FinalCheckpoint.refuseDivergence(state);
@@ -104,8 +126,13 @@ public final class Promotion {
             }
             case MIRROR_PHASE_DEMOTING, MIRROR_PHASE_DEMOTED -> mayUndo();
             // A demotion that was overtaken by its undoing may have closed topics afterwards, or the state was deleted.
-            case MIRROR_PHASE_UNSPECIFIED ->
-                change.catalog.topics().values().stream().anyMatch(new Standby(state)::isLeftClosed) && mayUndo();
+            case MIRROR_PHASE_UNSPECIFIED -> {
+                var record = change.record();
+                RoleChange.refuseSuperseded(record);
+                yield (record.current().isClosed()
+                                || change.catalog.topics().values().stream().anyMatch(new Standby(state)::isLeftClosed))
+                        && mayUndo();
+            }
             case UNRECOGNIZED ->
                 throw new RoleChangeFailed(RoleChange.unfinished(state.phase()).orElseThrow());
         };

@@ -46,7 +46,10 @@ final class PromotionPlan {
             }
             case MIRROR_PHASE_PROMOTING -> plan.sentences.add("An unfinished promotion goes on.");
             case MIRROR_PHASE_UNSPECIFIED, MIRROR_PHASE_DEMOTING, MIRROR_PHASE_DEMOTED, UNRECOGNIZED ->
-                plan.sentences.add("Undoes the demotion. If the other site has been promoted, both will take records.");
+                plan.sentences.add(
+                        change.record().isSuperseded()
+                                ? "Takes over from the other site, which was promoted. The records that only it has are missing here."
+                                : "Undoes the demotion. If the other site has been promoted, both take records until a mirror reaches them.");
         }
         plan.add("These topics take the delayed jobs of the source's topics with their names", remedies.namesakes());
         if (remedies.acceptsLoss()) {
@@ -65,7 +68,7 @@ final class PromotionPlan {
                         + " their positions."));
         sentences.add(
                 isForced
-                        ? "The source's later records may be missing here. Keep all clients away from the source."
+                        ? "The source's later records may be missing here. The source closes itself once a mirror reaches it."
                         : "Waits until this cluster has all that the demoted source has.");
     }
 

@@ -10,6 +10,7 @@ import io.weirlog.mirror.site.TopicView;
 import io.weirlog.mirror.state.Changes;
 import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
+import io.weirlog.mirror.state.SiteRecord;
 import io.weirlog.mirror.state.StateConflict;
 import io.weirlog.mirror.state.StateLog;
 import io.weirlog.server.backup.RestoreProblems;
@@ -21,11 +22,13 @@ import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.DescribeClusterResponse;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -94,6 +97,41 @@ final class RoleChange {
         return site.call(ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance());
     }
 
+    SiteRecord record() {
+        return SiteRecord.read(site, log.state());
+    }
+
+    /// Lets the brokers know the role that the state has now.
+    private SiteRecord publish() throws RoleChangeFailed {
+        var published = new AtomicReference<SiteRecord>();
+        require(() -> {
+            var record = record();
+            published.set(record);
+            return record.publish(site) ? Optional.empty() : Optional.of("the cluster's role to stop changing");
+        });
+        return Objects.requireNonNull(published.get());
+    }
+
+    /// Makes the cluster the primary for its clients. No topic may open before this.
+    void serve() throws RoleChangeFailed {
+        step(() -> write(new Changes(), role -> role.setServes(true)));
+        refuseSuperseded(publish());
+    }
+
+    static void refuseSuperseded(SiteRecord record) throws RoleChangeFailed {
+        if (record.isSuperseded()) {
+            throw new RoleChangeFailed(
+                    superseded(record)
+                            + ". If that site is lost too, run `weirlog mirror demote` and then `weirlog mirror promote --force`");
+        }
+    }
+
+    static String superseded(SiteRecord record) {
+        return "the site at " + record.current().primary() + " has taken over in term "
+                + record.current().term()
+                + ", so this cluster has closed itself. To make it the standby, run `weirlog mirror demote`";
+    }
+
     void requireRights() throws RoleChangeFailed {
         var missing = Rights.missingToChangeRole(site);
         if (!missing.isEmpty()) {
@@ -144,6 +182,9 @@ final class RoleChange {
         claimed = Optional.of(role())
                 .filter(role -> role.getCommand().equals(name))
                 .map(MirrorRole::getPhase);
+        if (claimed.isPresent()) {
+            var _ = publish();
+        }
         if (takesOver.get()) {
             LockSupport.parkNanos(2 * LEASE.toNanos());
         }
@@ -172,6 +213,7 @@ final class RoleChange {
             }
             requireName();
         });
+        var _ = publish();
     }
 
     /// Writes the changes and then the role. Call it within a step.

@@ -3,7 +3,7 @@ package io.weirlog.mirror.site;
 import com.google.protobuf.ByteString;
 import io.weirlog.common.OffsetGaps;
 import io.weirlog.metadata.core.TopicConfigs;
-import io.weirlog.server.InternalTopics;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.v1.Leader;
 import io.weirlog.wire.MirrorMark;
 import java.util.List;
@@ -21,9 +21,7 @@ public record TopicView(
 
     /// Returns whether a mirror copies and closes such a topic. The others belong to one cluster.
     public static boolean isMirrorable(String name) {
-        return !InternalTopics.isInternal(name)
-                && !name.equals(MirrorMark.STATE_TOPIC)
-                && !name.contains("weirlog-canary");
+        return SiteImage.isShared(name);
     }
 
     public int partitions() {

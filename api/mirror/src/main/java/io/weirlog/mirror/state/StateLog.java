@@ -10,7 +10,9 @@ import io.weirlog.server.backup.RestoreProblems;
 import io.weirlog.server.delay.DelayedTopic;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.CopiedParcel;
+import io.weirlog.storage.v1.MirrorCheckpoint;
 import io.weirlog.storage.v1.MirrorEntry;
+import io.weirlog.storage.v1.MirrorPhase;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ConsumedRecord;
@@ -24,6 +26,7 @@ import io.weirlog.v1.Header;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.Record;
 import io.weirlog.v1.RecordList;
+import io.weirlog.wire.MirrorMark;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -135,7 +138,11 @@ public final class StateLog {
         }
         var next = state;
         for (var record : page.getRecords().getRecordsList()) {
-            next = next.with(record.getOffset(), record.getKey().toStringUtf8(), entry(record));
+            var entry = entry(record);
+            // A client of 0.6.0 could write anything here.
+            if (entry.isPresent() || !record.hasValue()) {
+                next = next.with(record.getOffset(), record.getKey().toStringUtf8(), entry);
+            }
         }
         state = next.endingAt(Math.max(next.end(), page.getNextOffset()));
         leaderEpoch = page.hasLastLeaderEpoch() ? OptionalInt.of(page.getLastLeaderEpoch()) : leaderEpoch;
@@ -194,6 +201,15 @@ public final class StateLog {
                 .setValue(Uuids.bytes(UUID.randomUUID()))
                 .build();
         batch.getRecordsBuilder(0).addHeaders(header);
+        if (next.phase() != MirrorPhase.MIRROR_PHASE_UNSPECIFIED) {
+            long millis = next.get(Kind.CHECKPOINT)
+                    .map(MirrorCheckpoint::getRecoveryMillis)
+                    .orElse(next.role().getDemotedMillis());
+            batch.getRecordsBuilder(batch.getRecordsCount() - 1)
+                    .addHeadersBuilder()
+                    .setKey(MirrorMark.RECOVERY_HEADER)
+                    .setValue(ByteString.copyFromUtf8(Long.toString(millis)));
+        }
         var request = AppendRequest.newBuilder()
                 .setTopic(MirrorState.TOPIC)
                 .setPartition(0)
@@ -262,10 +278,12 @@ public final class StateLog {
 
     private static Optional<MirrorEntry> entry(ConsumedRecord record) {
         try {
-            return record.hasValue() ? Optional.of(MirrorEntry.parseFrom(record.getValue())) : Optional.empty();
+            return record.hasValue()
+                    ? Optional.of(MirrorEntry.parseFrom(record.getValue()))
+                            .filter(entry -> entry.getEntryCase() != MirrorEntry.EntryCase.ENTRY_NOT_SET)
+                    : Optional.empty();
         } catch (InvalidProtocolBufferException _) {
-            throw RestoreProblems.refused(
-                    "the record at offset " + record.getOffset() + " of " + MirrorState.TOPIC + " is not a mirror's");
+            return Optional.empty();
         }
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.TopicView;
 import io.weirlog.mirror.state.Changes;
@@ -128,7 +129,7 @@ class FollowedTopicTest implements FollowedTopic.Context {
         var leader = Leader.newBuilder().setLeaderEpoch(epoch).build();
         var view = new TopicView("orders", Uuids.bytes(ID), configs, configs.keySet(), List.of(leader));
         return new ClusterView(
-                new ClusterView.Traits(name, 6, false, false),
+                new ClusterView.Traits(name, 6, false, false, SiteImage.NONE),
                 MirrorState.EMPTY,
                 new TreeMap<>(Map.of("orders", view)),
                 Map.of("orders", EXTENT));
@@ -137,7 +138,10 @@ class FollowedTopicTest implements FollowedTopic.Context {
     @Test
     void aSourceOfAnEarlierReleaseBelowTheFloorIsRefused() {
         var old = new ClusterView(
-                new ClusterView.Traits("east", 5, false, false), MirrorState.EMPTY, new TreeMap<>(), Map.of());
+                new ClusterView.Traits("east", 5, false, false, SiteImage.NONE),
+                MirrorState.EMPTY,
+                new TreeMap<>(),
+                Map.of());
         assertEquals(
                 new Admission.Refuse(
                         "the source has feature level 5, and a mirror needs 6: run weirlog cluster upgrade there"),

@@ -4,6 +4,7 @@ import io.grpc.Channel;
 import io.weirlog.common.SafeText;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.schema.SchemaCache;
+import io.weirlog.wire.MirrorMark;
 
 /// Chooses the view for one request. Every route that returns records gets it here, so no parameter avoids the masks.
 ///
@@ -19,8 +20,9 @@ record RecordViews(Channel services, Masks masks, SchemaCache schemas, HttpMemor
                 throw HttpRefusal.of("'decode' must be none, json or full, not "
                         + SafeText.quoted(query.text("decode").orElseThrow()));
         };
-        // The values of this topic enclose the records of other topics.
-        return topic.equals(InternalTopics.DELAYED) && !masks.fields().isEmpty()
+        // The values of these topics enclose the records of other topics.
+        return (topic.equals(InternalTopics.DELAYED) || topic.equals(MirrorMark.STATE_TOPIC))
+                        && !masks.fields().isEmpty()
                 ? stored -> new ShownRecord(
                         stored.toBuilder().setValue(Masks.MASK_BYTES).build())
                 : view;

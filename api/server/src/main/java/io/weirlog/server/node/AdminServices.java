@@ -76,6 +76,7 @@ final class AdminServices implements BrokerPart {
                 new AccessApi(topics, metadata.requests(), propagation, broker.access, capacity, executor)
                         .definition());
         var local = connect(broker, Stream.concat(others.stream(), own.stream()).toList());
+        status.recoveryPoint.readThrough(local);
         var archive = startCheckpoints(broker, local, delays);
         var backups = new BackupApi(archive, executor);
         // A restore checks its creation against the image, which must show the room that deletions have freed.

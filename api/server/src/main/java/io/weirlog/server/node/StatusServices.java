@@ -18,6 +18,7 @@ import io.weirlog.server.grpc.queue.QueueApi;
 import io.weirlog.server.health.ClusterStateCollector;
 import io.weirlog.server.health.FlappingReplicas;
 import io.weirlog.server.health.HoldChecks;
+import io.weirlog.server.health.RecoveryPointWatch;
 import io.weirlog.server.health.SeparateClusters;
 import io.weirlog.server.memory.Pool;
 import io.weirlog.server.metrics.TopicRates;
@@ -47,6 +48,7 @@ import io.weirlog.server.status.UploadFlushes;
 import io.weirlog.server.status.VitalsReader;
 import io.weirlog.server.topic.ExpiringRecords;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /// Wires a broker's measurements, the quotas that rest on them, and its reports about itself and the cluster.
@@ -58,6 +60,7 @@ final class StatusServices implements BrokerPart {
     final UploadFlushes flushes;
     final ReplicaDownloads downloads;
     final ExpiringRecords expiring;
+    final RecoveryPointWatch recoveryPoint;
     private final FlappingReplicas flapping = new FlappingReplicas(System::nanoTime);
     private final TroubleTimes times;
     private final BrokerLinks links;
@@ -111,16 +114,24 @@ final class StatusServices implements BrokerPart {
                 new QueueApi.Delays(coordinators.movers.puts()::put, observations::delayedCensus));
         var ports = OpenPorts.notices(broker.config);
         var holds = new HoldChecks(coordinators.queues.queues(), collector);
+        recoveryPoint = new RecoveryPointWatch(broker.topics::image, broker.clock, broker.executor);
+        broker.resources
+                .opened(new MeterSet(broker.registry))
+                .gauge(
+                        "weirlog.cluster.recovery.point.age.seconds",
+                        "The age of a standby's recovery point; 0 in a primary",
+                        recoveryPoint::ageSeconds);
         var cluster = new ClusterApi(
                 broker.facts,
                 metadata.requests(),
                 collector,
-                () -> queues.notices()
-                        .thenCombine(
-                                holds.notices(),
-                                (some, more) -> Stream.of(ports, some, more)
-                                        .flatMap(List::stream)
-                                        .toList()),
+                () -> Stream.of(queues.notices(), holds.notices(), recoveryPoint.notices())
+                        .reduce(
+                                CompletableFuture.completedFuture(ports),
+                                (some, more) -> some.thenCombine(
+                                        more,
+                                        (first, second) -> Stream.concat(first.stream(), second.stream())
+                                                .toList())),
                 observations,
                 broker.executor);
         var explain = new ExplainApi(

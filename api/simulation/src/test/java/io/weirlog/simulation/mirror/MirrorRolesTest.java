@@ -221,13 +221,25 @@ class MirrorRolesTest {
         long beganNanos = System.nanoTime();
         assertFails("8s of waiting for the source's demotion", this::promoteBriefly);
         assertTrue(System.nanoTime() - beganNanos < SHORT.plusSeconds(1).toNanos());
-        sites.demote(sites.a);
-        sites.a.createTopic("late", 1);
-        assertFails("the source to close late", this::promoteBriefly);
-
         assertEquals(role, state(sites.b).role());
         assertFalse(isOpen(sites.b, JOBS));
         assertEquals(List.of(), sites.status(sites.b).problems());
+        sites.demote(sites.a);
+        promoteBriefly();
+        assertTrue(isOpen(sites.b, JOBS));
+    }
+
+    @Test
+    void aSwitchWaitsForATopicThatADemotedSiteOfTheFormerLevelHasCreated() throws Exception {
+        sites.close();
+        sites = new TwoSites(new VirtualCluster(1, 1).withFeatureLevel(6), new VirtualCluster(1, 1));
+        sites.awaitCheckpoint(sites.follow());
+        sites.demote(sites.a);
+        sites.a.createTopic("late", 1);
+
+        assertSays("still take records: late", sites.status(sites.a).problems());
+        assertFails("the source to close late", this::promoteBriefly);
+
         sites.demote(sites.a);
         promoteBriefly();
         assertTrue(isOpen(sites.b, "late"));
@@ -478,8 +490,6 @@ class MirrorRolesTest {
     void aDemotionIsUndoneWithoutItsState() throws Exception {
         sites.a.createTopic(JOBS, 1);
         sites.demote(sites.a);
-        sites.a.createTopic("late", 1);
-        assertSays("still take records: late", sites.status(sites.a).problems());
         sites.a.node(1).deleteTopic(MirrorState.TOPIC);
 
         sites.promote(sites.a, true);

@@ -40,7 +40,7 @@ public final class SettingsMessages {
             throw ProblemException.invalid("a queue has at most " + QueueLimits.TOPICS_MAX + " topics");
         }
         namedTopics(change).stream()
-                .filter(topic -> InternalTopics.isInternal(topic))
+                .filter(topic -> InternalTopics.isReadOnly(topic))
                 .findFirst()
                 .ifPresent(topic -> {
                     throw new ProblemException(ServerProblems.internalTopic(topic));

@@ -158,7 +158,7 @@ public final class AdminApi {
         var fixed = request.getName().equals(InternalTopics.DELAYED)
                 ? Sets.union(KEEPING_CONFIGS, DelayedTopic.FIXED_CONFIGS.keySet())
                 : KEEPING_CONFIGS;
-        if (InternalTopics.isInternal(request.getName()) && fixed.stream().anyMatch(key -> names(request, key))) {
+        if (InternalTopics.isReadOnly(request.getName()) && fixed.stream().anyMatch(key -> names(request, key))) {
             throw new ProblemException(ServerProblems.internalTopic(request.getName()));
         }
         if (removesHolds(request)) {
@@ -193,7 +193,7 @@ public final class AdminApi {
     }
 
     private CompletableFuture<CreatePartitionsResponse> createPartitions(CreatePartitionsRequest request) {
-        if (InternalTopics.isInternal(request.getName())) {
+        if (InternalTopics.isReadOnly(request.getName())) {
             // The partition count maps groups and transactional ids to partitions, so a change would misplace them.
             throw new ProblemException(ServerProblems.internalTopic(request.getName()));
         }

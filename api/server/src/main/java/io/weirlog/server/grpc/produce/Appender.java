@@ -146,7 +146,8 @@ final class Appender {
 
     private Optional<Problem> closedTopic(ClientAppend order) {
         var client = peer.get();
-        if (!BatchAppends.mayWrite(client, order.topic(), topics.image())) {
+        if (!BatchAppends.mayWrite(
+                client, order.topic(), order.expectedBaseOffset().isPresent())) {
             return Optional.of(ServerProblems.internalTopic(order.topic()));
         }
         return client.isPresent() && StorageQuotas.isCheckedAtOrigin(order.transactionalId())
