@@ -526,19 +526,14 @@ groups:
           explain: weirlog mirror status
           runbook: docs/runbooks/standby.md#rights-differ
 
-      # A standby's nodes raise this while its mirror is gone, unless a mirror has read the role of a primary. A mirror
-      # that Prometheus does not know may be healthy, so it raises only the next alert.
+      # The brokers read the recovery point themselves, so this fires whatever has become of the mirror.
       - alert: WeirlogMirrorBehind
-        expr: >-
-          max by (cluster) (weirlog_mirror_standby == 1 or (weirlog_cluster_standby == 1
-          and on (cluster) (up{job="mirror"} or weirlog_target_expected{job="mirror"} or last_over_time(weirlog_mirror_standby[24h]))
-          unless on (cluster) (weirlog_mirror_connected == 1 and weirlog_mirror_standby == 0)))
-          unless on (cluster) (weirlog_mirror_recovery_point_age_seconds <= 60 and weirlog_mirror_standby == 1)
+        expr: max by (cluster) (weirlog_cluster_recovery_point_age_seconds) > 60
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: The standby has no recent recovery point
-          description: Its mirror is behind or gone. A failover would lose more than a minute of records.
+          description: Its mirror is behind or gone, or it follows no primary. A failover would lose more than a minute of records.
           explain: weirlog mirror status
           runbook: docs/runbooks/standby.md#the-recovery-point-is-old
 

@@ -737,6 +737,8 @@ tests:
     input_series:
       - {series: 'weirlog_cluster_standby{cluster="west",instance="i1"}', values: '1x40'}
       - {series: 'weirlog_cluster_standby{cluster="east",instance="i2"}', values: '0x40'}
+      - {series: 'weirlog_cluster_recovery_point_age_seconds{cluster="west",instance="i1"}', values: '7x40'}
+      - {series: 'weirlog_cluster_recovery_point_age_seconds{cluster="east",instance="i2"}', values: '0x40'}
       - {series: 'weirlog_mirror_standby{cluster="west",instance="m1"}', values: '1x40'}
       - {series: 'weirlog_mirror_connected{cluster="west",instance="m1"}', values: '1x40'}
       - {series: 'weirlog_mirror_recovery_point_age_seconds{cluster="west",instance="m1"}', values: '7x40'}
@@ -797,11 +799,10 @@ tests:
       - expr: 'count(ALERTS{alertname="WeirlogMirrorRightsDiffer",alertstate="firing"})'
         eval_time: 21m
         exp_samples: [{labels: '{}', value: 1}]
-  # The recovery point stands still, until the standby is promoted.
+  # The recovery point stands still, and no mirror reports, until the standby is promoted.
   - interval: 1m
     input_series:
-      - {series: 'weirlog_mirror_standby{cluster="west",instance="m1"}', values: '1x19 0x5'}
-      - {series: 'weirlog_mirror_recovery_point_age_seconds{cluster="west",instance="m1"}', values: '7x4 67+60x20'}
+      - {series: 'weirlog_cluster_recovery_point_age_seconds{cluster="west",instance="i1"}', values: '7x4 67+60x14 0x5'}
     promql_expr_test:
       - expr: 'count(ALERTS{alertname="WeirlogMirrorBehind",alertstate="firing"})'
         eval_time: 9m
@@ -812,65 +813,17 @@ tests:
       - expr: 'count(ALERTS{alertname="WeirlogMirrorBehind",alertstate="firing"})'
         eval_time: 21m
         exp_samples: []
-  # A cluster is demoted, and its mirror never finds a primary.
+  # A broker restarts meanwhile, and has not read the recovery point yet.
   - interval: 1m
     input_series:
-      - {series: 'weirlog_mirror_standby{cluster="west",instance="m1"}', values: '0x4 1x10'}
-      - {series: 'weirlog_mirror_copying{cluster="west",instance="m1"}', values: '0x15'}
-    promql_expr_test:
-      - expr: 'count(ALERTS{alertname="WeirlogMirrorBehind",alertstate="firing"})'
-        eval_time: 9m
-        exp_samples: []
-      - expr: 'count(ALERTS{alertname="WeirlogMirrorBehind",alertstate="firing"})'
-        eval_time: 11m
-        exp_samples: [{labels: '{}', value: 1}]
-  # A first copy never ends, and a second mirror waits.
-  - interval: 1m
-    input_series:
-      - {series: 'weirlog_mirror_standby{cluster="west",instance="m1"}', values: '1x7'}
-      - {series: 'weirlog_mirror_recovery_point_age_seconds{cluster="west",instance="m1"}', values: '+Inf +Inf +Inf +Inf +Inf +Inf +Inf +Inf'}
-      - {series: 'weirlog_mirror_standby{cluster="west",instance="spare"}', values: '1x7'}
-      - {series: 'weirlog_mirror_recovery_point_age_seconds{cluster="west",instance="spare"}', values: '+Inf +Inf +Inf +Inf +Inf +Inf +Inf +Inf'}
-    promql_expr_test:
-      - expr: 'count(ALERTS{alertname="WeirlogMirrorBehind",alertstate="firing"})'
-        eval_time: 4m
-        exp_samples: []
-      - expr: 'count(ALERTS{alertname="WeirlogMirrorBehind",alertstate="firing"})'
-        eval_time: 6m
-        exp_samples: [{labels: '{}', value: 1}]
-  # The standby's mirror stops, answers one scrape between two refusals, and returns.
-  - interval: 1m
-    input_series:
-      - {series: 'weirlog_cluster_standby{cluster="west",instance="i1"}', values: '1x40'}
-      - {series: 'weirlog_mirror_standby{cluster="west",instance="m1"}', values: '1x9 stale _x9 0 stale _x8 1x10'}
-      - {series: 'weirlog_mirror_connected{cluster="west",instance="m1"}', values: '1x9 stale _x9 0 stale _x8 1x10'}
-      - {series: 'weirlog_mirror_recovery_point_age_seconds{cluster="west",instance="m1"}', values: '7x9 stale _x9 0 stale _x8 7x10'}
-    promql_expr_test:
-      - expr: 'count(ALERTS{alertname="WeirlogMirrorBehind",alertstate="firing"})'
-        eval_time: 14m
-        exp_samples: []
-      - expr: 'count(ALERTS{alertname="WeirlogMirrorBehind",alertstate="firing"})'
-        eval_time: 16m
-        exp_samples: [{labels: '{}', value: 1}]
-      - expr: 'count(ALERTS{alertname="WeirlogMirrorBehind",alertstate="firing"})'
-        eval_time: 20m
-        exp_samples: [{labels: '{}', value: 1}]
-      - expr: 'count(ALERTS{alertname="WeirlogMirrorBehind",alertstate="firing"})'
-        eval_time: 22m
-        exp_samples: [{labels: '{}', value: 1}]
-      - expr: 'count(ALERTS{alertname="WeirlogMirrorBehind",alertstate="firing"})'
-        eval_time: 35m
-        exp_samples: []
-  # A restarted mirror cannot reach the standby.
-  - interval: 1m
-    input_series:
-      - {series: 'weirlog_cluster_standby{cluster="west",instance="i1"}', values: '1x10'}
-      - {series: 'weirlog_mirror_standby{cluster="west",instance="m1"}', values: 'NaN NaN NaN NaN NaN NaN NaN NaN'}
-      - {series: 'weirlog_mirror_connected{cluster="west",instance="m1"}', values: '0x7'}
-      - {series: 'weirlog_mirror_recovery_point_age_seconds{cluster="west",instance="m1"}', values: '0x7'}
+      - {series: 'weirlog_cluster_recovery_point_age_seconds{cluster="west",instance="i1"}', values: '67+60x10'}
+      - {series: 'weirlog_cluster_recovery_point_age_seconds{cluster="west",instance="i2"}', values: '67+60x2 stale _ 0 427+60x4'}
     promql_expr_test:
       - expr: 'count(ALERTS{alertname="WeirlogMirrorBehind",alertstate="firing"})'
         eval_time: 6m
+        exp_samples: [{labels: '{}', value: 1}]
+      - expr: 'count(ALERTS{alertname="WeirlogMirrorBehind",alertstate="firing"})'
+        eval_time: 8m
         exp_samples: [{labels: '{}', value: 1}]
   # The mirror copies, but Prometheus does not read it, or reads it with another label than the nodes.
   - interval: 1m
@@ -883,24 +836,12 @@ tests:
       - expr: 'count by (alertname, cluster) (ALERTS{alertname=~"WeirlogMirror.*",alertstate="firing"})'
         eval_time: 16m
         exp_samples: [{labels: '{alertname="WeirlogMirrorDisconnected",cluster="production"}', value: 1}]
-  # The mirrors of both sites have the same label. The one that waits hides nothing.
+  # The nodes of both sites have the same label. The primary hides nothing.
   - interval: 1m
     input_series:
-      - {series: 'weirlog_mirror_standby{instance="m1"}', values: '1x10'}
-      - {series: 'weirlog_mirror_recovery_point_age_seconds{instance="m1"}', values: '67+60x10'}
-      - {series: 'weirlog_mirror_standby{instance="m2"}', values: '0x10'}
-      - {series: 'weirlog_mirror_connected{instance="m2"}', values: '1x10'}
+      - {series: 'weirlog_cluster_recovery_point_age_seconds{instance="i1"}', values: '67+60x10'}
+      - {series: 'weirlog_cluster_recovery_point_age_seconds{instance="i2"}', values: '0x10'}
     promql_expr_test:
       - expr: 'count(ALERTS{alertname="WeirlogMirrorBehind",alertstate="firing"})'
         eval_time: 6m
         exp_samples: [{labels: '{}', value: 1}]
-  # All topics that a promotion has opened are deleted, and only orphaned copies are left.
-  - interval: 1m
-    input_series:
-      - {series: 'weirlog_cluster_standby{cluster="west",instance="i1"}', values: '1x10'}
-      - {series: 'weirlog_mirror_standby{cluster="west",instance="m1"}', values: '0x10'}
-      - {series: 'weirlog_mirror_connected{cluster="west",instance="m1"}', values: '1x10'}
-    promql_expr_test:
-      - expr: 'count(ALERTS{alertname="WeirlogMirrorBehind",alertstate="firing"})'
-        eval_time: 10m
-        exp_samples: []

@@ -93,11 +93,13 @@ class MirrorAlertsTest implements Watched {
     @Fires("WeirlogMirrorBehind")
     void thePrimaryDies() throws Exception {
         primary.kill();
+        prometheus().watchInstead(standby.targets());
     }
 
     @Fires("WeirlogMirrorBehind")
-    void theStateIsDeleted() {
+    void theStateIsDeleted() throws Exception {
         succeed(target, "topic delete weirlog-mirror --yes");
+        prometheus().watchInstead(standby.targets());
     }
 
     @Fires("WeirlogMirrorDisconnected")

@@ -50,7 +50,11 @@ class LostExportersTest {
             new Loss(NODES, false, Map.of(), Set.of()),
             new Loss("canary", false, Map.of(), Set.of("WeirlogCanaryAbsent")),
             new Loss("mirror", false, Map.of(), Set.of("WeirlogMirrorDisconnected")),
-            new Loss("mirror", true, Map.of(), Set.of("WeirlogMirrorDisconnected", "WeirlogMirrorBehind")));
+            new Loss(
+                    "mirror",
+                    true,
+                    Map.of("weirlog_cluster_recovery_point_age_seconds", 90),
+                    Set.of("WeirlogMirrorDisconnected", "WeirlogMirrorBehind")));
 
     @TempDir
     private Path folder;

@@ -79,6 +79,7 @@ class HelmQuotaTest extends OnKubernetes {
 
         remove("deployment/weirlog-canary", "app.kubernetes.io/name=weirlog-canary");
         remove("deployment/weirlog-mirror", "app.kubernetes.io/name=weirlog-mirror");
+        awaitSample("weirlog-0:7180", "weirlog_cluster_recovery_point_age_seconds.* [7-9][0-9][.]");
         var alerts = Set.of("WeirlogCanaryAbsent", "WeirlogMirrorDisconnected", "WeirlogMirrorBehind");
         outages.add(new Outage("no canary and no mirror", healthy, scrape(rules), alerts));
 
