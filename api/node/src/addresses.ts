@@ -5,7 +5,7 @@ import type { ClientOptions } from './options';
 /** How long requests avoid a failed broker. The others forward them meanwhile. */
 const AVOID_MS = 30_000;
 
-/** The configured id, and the random identity, which a starting broker may not know yet. */
+/** The configured id, which is empty after a move, and the random identity, which a starting broker may not know yet. */
 export type ClusterName = Pick<DescribeClusterResponse, 'clusterId' | 'clusterIdentity'>;
 
 /** The cluster's verdict on the brokers at an address. */
@@ -19,7 +19,7 @@ interface Listener {
 }
 
 const isSame = (known: ClusterName, found: ClusterName) =>
-  known.clusterId === found.clusterId && ['', found.clusterIdentity].includes(known.clusterIdentity);
+  ['', found.clusterId].includes(known.clusterId) && ['', found.clusterIdentity].includes(known.clusterIdentity);
 
 /**
  * Knows which addresses lead to the client's cluster. The given addresses define that cluster.
@@ -34,6 +34,8 @@ export class Addresses {
   /** Counts the changes of the cluster. */
   generation = 0;
   #cluster?: ClusterName;
+  #elsewhere: string[] = [];
+  #learned: string[] = [];
   #known = new Map<string, { failedAt: number; foreign: boolean }>();
 
   constructor(
@@ -107,6 +109,20 @@ export class Addresses {
     if (state) state.foreign = false;
   }
 
+  /** Leaves out the given addresses that lead to the other site. */
+  avoidSite(addresses: string[]): void {
+    this.#elsewhere = addresses.length < this.given.length ? addresses : [];
+    this.#keep(this.#learned);
+  }
+
+  /** Starts over with the pair's other site. */
+  moveTo(clusterIdentity: string): void {
+    this.generation++;
+    this.#cluster = { clusterId: '', clusterIdentity };
+    this.#learned = [];
+    this.#known.clear();
+  }
+
   /** Notes that another cluster answers at this address, and returns the attempt's error. */
   mismatch(address: string): WeirlogError {
     const message = `${address} leads to another cluster`;
@@ -147,7 +163,8 @@ export class Addresses {
 
   #keep(learned: string[]): void {
     const before = this.#known;
-    this.#known = new Map([...this.given, ...learned]
+    this.#learned = learned;
+    this.#known = new Map([...this.given.filter((address) => !this.#elsewhere.includes(address)), ...learned]
       .map((address) => [address, before.get(address) ?? { failedAt: -Infinity, foreign: false }]));
     for (const address of before.keys()) {
       if (!this.#known.has(address)) this.listener.forgot(address);

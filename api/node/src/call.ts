@@ -4,6 +4,8 @@ import { failure, type WeirlogError } from './errors';
 export const SLOW_MS = 1000;
 /** A shunned broker gets this long for an answer, before the client asks another. */
 const MOVE_MS = 2000;
+/** A former site gets this long to answer a call, so that its outcome is known. */
+const LEAVE_MS = 3000;
 
 /** One of the program's calls or streams, from before its connection is ready. */
 export class Call {
@@ -32,6 +34,10 @@ export class Call {
       this.wasMoved = true;
       this.end(failure('OVERLOADED', `the broker at ${address} is slow or cut off, so the client uses another`));
     });
+  }
+
+  leaveSite(): void {
+    this.atAge(LEAVE_MS, () => this.end(failure('UNREACHABLE', 'the client has moved to another site')));
   }
 
   /** Runs an action at once if the call is old enough, and otherwise when it would be. */

@@ -4,7 +4,7 @@ import { Groups, Topics } from './admin';
 import { Cluster } from './cluster';
 import { Consumer } from './consumer';
 import type { ConsumerOptions } from './consumer-options';
-import { closed } from './errors';
+import { asFailure, closed, failure } from './errors';
 import type { Metrics } from './metrics';
 import { type ClientOptions, demand, long, noOthers, whole } from './options';
 import { append } from './partitions';
@@ -43,6 +43,9 @@ export interface FetchOptions {
   /** Hides the records of open and aborted transactions. Default: true. */
   committedOnly?: boolean;
 }
+
+const lostWithSite = () =>
+  failure('PARTITION_NOT_OWNED', "this member's site is no longer the primary: keep reading, the records come again");
 
 function toRuns(records: Parameters<Client['write']>[0]) {
   demand(records?.length !== undefined, 'write takes a list of records');
@@ -104,15 +107,19 @@ export class Client {
     { consumer, job, ...rest }: WriteOptions = {},
   ): Promise<Written[]> {
     noOthers(rest);
+    const cluster = this.#cluster;
     const offsets = consumer?.groupOffsets();
     try {
       const runs = toRuns(records);
-      const written = await this.#cluster.writing(runs, () => this.#cluster.call('TransactionService/Write', {
-        requestId: randomBytes(16),
-        records: runs,
-        offsets,
-        receipts: job && { queue: job.queue, done: [job.receipt] },
-      }));
+      const receipts = job && { queue: job.queue, done: [job.receipt] };
+      const request = { requestId: randomBytes(16), records: runs, offsets, receipts };
+      // A member's offsets are valid only in its site, so such a write waits for no other primary.
+      const written = await cluster.writing(runs, () => cluster.retry((broker, limits) => {
+        if (offsets && offsets.site !== broker.site) throw lostWithSite();
+        return broker.call('TransactionService/Write', request, limits).catch((error) => {
+          throw offsets && cluster.sites.awaitsPrimary(asFailure(error)) ? lostWithSite() : error;
+        });
+      }, { writes: true }));
       return written.records.map(({ topic, partition, baseOffset, recordCount }) =>
         ({ topic, partition, offset: baseOffset, count: recordCount }));
     } catch (error) {

@@ -7,6 +7,7 @@ import { AccessError, amended, asFailure, closed, failure, type Reason, type Wei
 import { Counters } from './metrics';
 import { type ClientOptions, demand, noOthers, parseAddresses, whole } from './options';
 import { backoffMs, isTransient } from './problems';
+import { SiteFollower, siteLeft } from './site-follower';
 import { type Outgoing, Tracing } from './tracing';
 import { lastInterruption, lifetime, pause } from './waiting';
 import type { Method, Request, Response } from './wire';
@@ -38,6 +39,10 @@ export interface RetryOptions extends Partial<Limits> {
   waitMs?: number;
   /** The request is not idempotent, so an unknown outcome is final. */
   once?: boolean;
+  /** The request stores records, so only the site of an attempt with an unknown outcome can recognize a repetition. */
+  writes?: boolean;
+  /** The request is valid only in this site. */
+  site?: number;
 }
 
 /** The brokers of one cluster. It chooses one for each attempt, and retries transient failures. */
@@ -48,6 +53,7 @@ export class Cluster {
   readonly bootstrapOnly: boolean;
   readonly counters = new Counters();
   readonly tracing?: Tracing;
+  readonly sites: SiteFollower;
   readonly #options: ClientOptions;
   readonly #addresses: Addresses;
   readonly #connections: Connections;
@@ -57,28 +63,38 @@ export class Cluster {
   constructor(addresses: string | readonly string[], options: ClientOptions) {
     const {
       clientId = 'weirlog-node', timeoutMs = 30_000, metadataMaxAgeMs = 60_000, tls, token, user, password, onWarning,
-      bootstrapOnly = false, sameCluster, tracing, traceBaggage = false, ...rest
+      bootstrapOnly = false, sameCluster, rehearsal = false, tracing, traceBaggage = false, ...rest
     } = options;
     noOthers(rest);
     demand(/^[ -~]+$/.test(clientId), 'clientId must be printable ASCII');
     demand((user === undefined) === (password === undefined), 'give user and password together');
     demand(user === undefined || token === undefined, 'give either a token or a user');
     demand(typeof traceBaggage === 'boolean', 'traceBaggage must be true or false');
+    demand(typeof rehearsal === 'boolean', 'rehearsal must be true or false');
     demand(!onWarning || typeof onWarning === 'function', 'onWarning must be a function');
     validateTls(tls);
     this.clientId = clientId;
     this.timeoutMs = whole('timeoutMs', timeoutMs, 1);
     this.metadataMaxAgeMs = whole('metadataMaxAgeMs', metadataMaxAgeMs, 1);
-    this.#options = { clientId, tls, token, user, password, onWarning };
+    this.#options = { clientId, tls, token, user, password, onWarning, rehearsal };
     this.bootstrapOnly = bootstrapOnly;
     this.tracing = tracing ? new Tracing(clientId, traceBaggage) : undefined;
-    this.#addresses = new Addresses(parseAddresses(addresses), { bootstrapOnly, sameCluster }, {
+    const given = parseAddresses(addresses);
+    this.#addresses = new Addresses(given, { bootstrapOnly, sameCluster }, {
       warn: (context, error) => this.warn(context, error),
       forgot: (address) => this.#connections.retire(address),
       standing: (address) => this.#connections.standing(address),
       followed: () => this.#connections.clusterChanged(),
     });
-    this.#connections = new Connections(this.#options, this.#life.signal, this.#addresses);
+    this.sites = new SiteFollower(given, { sameCluster, rehearsal }, this.#life.signal, {
+      scout: (address) => this.#connections.scout(address),
+      changed: ({ own, elsewhere }, hasMoved) => {
+        if (hasMoved) this.#connections.leaveSite();
+        if (hasMoved) this.#addresses.moveTo(own.cluster);
+        this.#addresses.avoidSite(elsewhere);
+      },
+    });
+    this.#connections = new Connections(this.#options, this.#life.signal, this.#addresses, this.sites);
   }
 
   /** Rises when the client follows a given address to another cluster. */
@@ -114,8 +130,11 @@ export class Cluster {
     const { waitMs = 0, deadline = began + this.timeoutMs + waitMs, signal = this.#life.signal, once } = options;
     let attemptMs = once ? Infinity : ATTEMPT_MS + waitMs;
     let uncertain = false;
-    let prefer = options.prefer ?? '';
+    let { prefer = '', site } = options;
     for (let failures = 1; ; failures++) {
+      if (site !== undefined && site !== this.sites.site) {
+        throw amended(siteLeft(), { outcome: uncertain ? 'UNKNOWN' : 'NOT_APPENDED' });
+      }
       const address = this.#addresses.choose(prefer, performance.now());
       let connection;
       try {
@@ -125,12 +144,13 @@ export class Cluster {
         const limits = { deadline: Math.min(deadline, performance.now() + attemptMs), signal, pinned };
         return await attempt(connection, limits);
       } catch (thrown) {
-        let error = asFailure(thrown);
+        let error = this.sites.advised(asFailure(thrown));
         // A stranger at an advertised address must not turn an outage into a final failure.
         if (error.reason === 'TLS_FAILED' && !this.#addresses.isGiven(address)) error = amended(error, { retryAfterMs: 0 });
         const now = performance.now();
         const delayMs = backoffMs(failures, error);
         uncertain ||= error.outcome === 'UNKNOWN';
+        if (uncertain && options.writes) site ??= connection?.site;
         if (error.reason === 'TIMED_OUT') attemptMs *= 2;
         if (connection) this.failed(connection, error);
         if (OF_STALE_BROKER.has(error.reason) && failures >= STALE_REFUSALS_MAX) prefer = this.#addresses.after(address, now);
@@ -181,6 +201,7 @@ export class Cluster {
   #lookUp(topic: string, options: RetryOptions): Promise<TopicLeaders> {
     return this.retry(async (broker, limits) => {
       const cluster = await broker.call('ClusterService/DescribeCluster', { topics: [topic] }, limits);
+      broker.checkSite();
       this.#addresses.learn(broker.address, cluster);
       if (cluster.topics.length > 0) return cluster.topics[0];
       const message = `topic ${topic} does not exist, or this user may not see it: create it, or check the rights`;

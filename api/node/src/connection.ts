@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import * as grpc from '@grpc/grpc-js';
 import type { Addresses, ClusterName } from './addresses';
 import { Call, SLOW_MS } from './call';
@@ -8,6 +9,8 @@ import { amended, asFailure, failure, type WeirlogError } from './errors';
 import type { ClientOptions } from './options';
 import { fromStatus } from './problems';
 import { scram } from './scram';
+import type { SiteFollower } from './site-follower';
+import { type SiteReport, toReport } from './sites';
 import { Stream } from './stream';
 import type { Verdict } from './verdict';
 import { lifetime, onAbort, within } from './waiting';
@@ -18,6 +21,9 @@ const DEADLINE_SLACK_MS = 50;
 /** It needs no login, and a broker of another cluster refuses it like any call that names a cluster. */
 const HEALTH_CHECK = ['/grpc.health.v1.Health/Check', () => Buffer.alloc(0), () => ({})] as const;
 const WATCH = 'ClusterService/WatchBrokers';
+
+const reportOf = (headers: grpc.Metadata) =>
+  toReport(headers.get('weirlog-cluster-identity').at(0)?.toString(), headers.get('weirlog-site').at(0)?.toString());
 
 /** The limits of one attempt. `deadline` is a time of `performance.now()`. */
 export interface Limits {
@@ -32,6 +38,7 @@ export interface Owner {
   readonly options: ClientOptions;
   readonly life: AbortSignal;
   readonly addresses: Addresses;
+  readonly sites: SiteFollower;
   callBegan(): void;
   closed(connection: Connection): void;
 }
@@ -42,6 +49,8 @@ export interface Owner {
  */
 export class Connection {
   readonly seen = new Set<number>();
+  /** The client's site when the connection was created. It takes no calls after a move. */
+  readonly site: number;
   answered = false;
   /** Only a watch uses the connection. */
   isSpare = true;
@@ -51,6 +60,8 @@ export class Connection {
   #channel?: Channel;
   /** The cluster at the channel's other end, once it is accepted. */
   #cluster?: ClusterName;
+  /** What the last answer has said about its site. */
+  #report = toReport();
   #opening?: Promise<void>;
   #connecting?: Promise<void>;
   #session?: string;
@@ -60,6 +71,7 @@ export class Connection {
   /** The connection continues the login of its predecessor. */
   constructor(readonly address: string, owner: Owner, predecessor?: Connection) {
     this.#owner = owner;
+    this.site = owner.sites.site;
     this.#session = predecessor && predecessor.#session;
   }
 
@@ -120,6 +132,25 @@ export class Connection {
     throw this.#explain(end, WATCH);
   }
 
+  /** Asks for the broker's site, without a login. */
+  async probe(): Promise<SiteReport> {
+    this.#channel ??= await Channel.open(this.address, this.#owner.options.tls, this.#life.signal);
+    if (this.#life.signal.aborted) this.#channel.close();
+    const end = await this.#checkHealth(new grpc.Metadata());
+    if (end.code !== grpc.status.OK) throw fromStatus(end, this.address);
+    return this.#report;
+  }
+
+  /** Throws if the client has moved since it chose this connection. */
+  checkSite(): void {
+    if (this.site !== this.#owner.sites.site) throw failure('UNREACHABLE', 'the client has just moved to another site');
+  }
+
+  leaveSite(): void {
+    for (const call of this.#calls) call.leaveSite();
+    this.retire();
+  }
+
   /** Closes the channel after the last of the program's calls. */
   retire(): void {
     this.#retired = true;
@@ -171,6 +202,7 @@ export class Connection {
       if (this.#connecting) await this.#within(this.#connecting, limits);
       const headers = await this.#headers(this.#cluster, limits);
       limits.signal.throwIfAborted();
+      this.checkSite();
       if (!this.#isReady) throw this.#lost();
       return headers;
     } catch (error) {
@@ -185,6 +217,8 @@ export class Connection {
       await this.#open();
       const headers = await this.#headers(addresses.expectedAt(this.address), this.#step);
       const found = await this.#unary('ClusterService/DescribeCluster', {}, headers, this.#step);
+      await this.#owner.sites.admit(this.address, this.#report);
+      this.checkSite();
       addresses.learn(this.address, found);
       this.#cluster = found;
       this.#channel!.established = true;
@@ -219,13 +253,8 @@ export class Connection {
   /** Makes sure that an advertised address leads to the cluster, before it gets a token. */
   async #checkCluster(cluster: ClusterName | undefined): Promise<void> {
     if (!cluster) throw failure('UNREACHABLE', `${this.address} is not used before a given address has answered`);
-    const call = this.#client.makeUnaryRequest(...HEALTH_CHECK, {}, this.#naming(cluster), { deadline: Date.now() + CONNECT_MS }, () => {});
-    let identity: unknown;
-    call.on('metadata', (headers: grpc.Metadata) => ([identity] = headers.get('weirlog-cluster-identity')));
-    const forget = onAbort(this.#life.signal, () => call.cancel());
-    const end = await new Promise<grpc.StatusObject>((resolve) => call.on('status', resolve));
-    forget();
-    if (end.code === grpc.status.OK && ['', identity].includes(cluster.clusterIdentity)) return;
+    const end = await this.#checkHealth(this.#naming(cluster));
+    if (end.code === grpc.status.OK && ['', this.#report.cluster].includes(cluster.clusterIdentity)) return;
     const error = fromStatus(end, this.address);
     if (end.code === grpc.status.OK || ['CLUSTER_MISMATCH', 'UNSUPPORTED'].includes(error.reason)) {
       throw this.#owner.addresses.mismatch(this.address);
@@ -234,9 +263,17 @@ export class Connection {
     throw failure('UNREACHABLE', `${this.address} did not name its cluster: ${error.message}`);
   }
 
+  async #checkHealth(headers: grpc.Metadata): Promise<grpc.StatusObject> {
+    const call = this.#client.makeUnaryRequest(...HEALTH_CHECK, {}, headers, { deadline: Date.now() + CONNECT_MS }, () => {});
+    call.on('metadata', (answer: grpc.Metadata) => (this.#report = reportOf(answer)));
+    const forget = onAbort(this.#life.signal, () => call.cancel());
+    return new Promise<grpc.StatusObject>((resolve) => call.on('status', resolve)).finally(forget);
+  }
+
   #naming(cluster: ClusterName | undefined): grpc.Metadata {
     const headers = new grpc.Metadata();
     headers.set('weirlog-client-id', this.#owner.options.clientId ?? '');
+    if (this.#owner.options.rehearsal) headers.set('weirlog-rehearsal', 'true');
     if (cluster?.clusterIdentity) headers.set('weirlog-cluster-identity', cluster.clusterIdentity);
     // HTTP/2 forbids spaces at the ends of a header.
     if (cluster && /^(?! )[ -~]+(?<! )$/.test(cluster.clusterId)) headers.set('weirlog-cluster-id', cluster.clusterId);
@@ -273,11 +310,14 @@ export class Connection {
     return new Stream<M, Connection>(this, call, duplex, (end) => this.#explain(end, method));
   }
 
-  /** Notes which broker answers. */
+  /** Notes which broker and site answer. */
   #noting<T extends NodeJS.EventEmitter>(source: T, call?: Call): T {
     return source.once('metadata', (headers: grpc.Metadata) => {
       const id = Number.parseInt(String(headers.get('weirlog-broker-id')[0]));
+      const before = this.#report;
       this.answered = true;
+      this.#report = reportOf(headers);
+      if (!isDeepStrictEqual(before, this.#report)) this.#owner.sites.meet(this.address, this.#report);
       if (Number.isNaN(id)) return;
       this.seen.add(id);
       if (call) call.at = id;
@@ -285,8 +325,8 @@ export class Connection {
   }
 
   #explain(end: grpc.StatusObject, method: Method): WeirlogError {
-    const { options, addresses } = this.#owner;
-    const error = fromStatus(end, this.address);
+    const { options, addresses, sites } = this.#owner;
+    const error = sites.advised(fromStatus(end, this.address));
     if (error.reason === 'CLUSTER_MISMATCH' && method !== WATCH && !this.isSpare) {
       // Behind a proxy the cluster can change while the connection stays.
       this.#cluster = undefined;

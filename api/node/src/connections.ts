@@ -2,6 +2,7 @@ import type { Addresses, Standing } from './addresses';
 import { BrokerWatch } from './broker-watch';
 import { Connection, type Owner } from './connection';
 import type { ClientOptions } from './options';
+import type { Scout, SiteFollower } from './site-follower';
 import type { Verdict } from './verdict';
 
 /**
@@ -19,7 +20,7 @@ export class Connections {
   readonly #watch: BrokerWatch;
   readonly #owner: Owner;
 
-  constructor(options: ClientOptions, life: AbortSignal, private readonly addresses: Addresses) {
+  constructor(options: ClientOptions, life: AbortSignal, private readonly addresses: Addresses, sites: SiteFollower) {
     this.#watch = new BrokerWatch({
       addresses: (advertised) => addresses.allowed(advertised),
       inUse: () => [...this.#inUse.values()].filter(({ isLost }) => !isLost).sort((a, b) => a.oldestCallAt - b.oldestCallAt || 0),
@@ -28,7 +29,7 @@ export class Connections {
       judged: (before, byMessage) => this.#apply(before, byMessage),
     });
     const callBegan = () => this.#watch.callBegan();
-    this.#owner = { options, life, addresses, callBegan, closed: (connection) => this.#open.delete(connection) };
+    this.#owner = { options, life, addresses, sites, callBegan, closed: (connection) => this.#open.delete(connection) };
   }
 
   get(address: string): Connection {
@@ -67,6 +68,17 @@ export class Connections {
   /** Forgets the verdict, which was that of another cluster. */
   clusterChanged(): void {
     this.#watch.reset();
+  }
+
+  /** Gives up all connections, because the client has moved to another site. */
+  leaveSite(): void {
+    this.#watch.reset();
+    this.#inUse.clear();
+    for (const connection of [...this.#open]) connection.leaveSite();
+  }
+
+  scout(address: string): Scout {
+    return new Connection(address, this.#owner);
   }
 
   close(): void {

@@ -5,6 +5,7 @@ import type { Cluster } from './cluster';
 import type { InitProducerResponse } from './contract';
 import { amended, asFailure, failure, type Reason, type WeirlogError } from './errors';
 import { append } from './partitions';
+import { isNotPrimary } from './site-follower';
 import { Condition } from './waiting';
 
 /** A batch has the deadline of its last record, so it holds only records that were sent within this time. */
@@ -37,12 +38,20 @@ export interface Sending {
   release(records: Pending[]): void;
 }
 
-export interface Target {
-  topic: string;
-  topicId: Buffer;
-  partition: number;
+/** The ids that the lanes of a topic share in one site. */
+export interface Ids {
+  readonly site: number;
+  /** Unknown from a move until the next lookup. */
+  topicId?: Buffer;
   /** Returns a producer id and epoch that are newer than `spent`. */
   identity(spent: InitProducerResponse | undefined, deadline: number): Promise<InitProducerResponse>;
+}
+
+export interface Target {
+  topic: string;
+  partition: number;
+  /** Returns the ids in the client's present site. */
+  ids(): Ids;
   /** Reports that the topic was deleted or replaced. */
   invalidate(): void;
 }
@@ -61,6 +70,7 @@ export function fail(sending: Sending, records: Pending[], error: WeirlogError):
  * | appended | the following sequence |
  * | `NOT_APPENDED` | the same sequence |
  * | `UNKNOWN`, or the leader has lost the sequence | a new epoch, which fences copies still in flight (KIP-360) |
+ * | in a site that the client leaves | a producer id of the new site |
  */
 export class Lane {
   leader?: string;
@@ -68,6 +78,7 @@ export class Lane {
   readonly #queue: Batch<Pending>[] = [];
   readonly #due = new Condition();
   #batchBytes: number;
+  #site?: number;
   #identity?: InitProducerResponse;
   #spent = false;
   #sequence = 0;
@@ -123,6 +134,7 @@ export class Lane {
       const error = asFailure(thrown);
       const certain = error.outcome === 'NOT_APPENDED';
       this.#spent ||= !certain || OF_SEQUENCE.has(error.reason);
+      if (certain && isNotPrimary(error) && this.#site !== this.sending.cluster.sites.site) return this.#deliver(batch);
       if (certain && OF_SEQUENCE.has(error.reason) && this.#sequence > 0) return this.#deliver(batch);
       if (certain && OF_ONE_RECORD.has(error.reason) && records.length > 1) {
         // A little more than half lets both halves through.
@@ -142,14 +154,18 @@ export class Lane {
   async #append(unsealed: Batch<Pending>): Promise<number> {
     const records = unsealed.entries;
     const { cluster, signal, compress } = this.sending;
-    const { topic, topicId, partition } = this.target;
+    const { topic, partition } = this.target;
+    const ids = this.target.ids();
+    const { site, topicId } = ids;
+    if (site !== this.#site) this.#identity = undefined;
+    this.#site = site;
     const { deadline } = records[records.length - 1];
     signal.throwIfAborted();
     if (performance.now() >= deadline) {
       throw failure('TIMED_OUT', `the record waited for ${topic}-${partition} until deliveryTimeoutMs: check its leader`);
     }
     if (!this.#identity || this.#spent) {
-      this.#identity = await this.target.identity(this.#identity, deadline).catch((error) => {
+      this.#identity = await ids.identity(this.#identity, deadline).catch((error) => {
         throw amended(error, { outcome: 'NOT_APPENDED' });
       });
       this.#spent = false;
@@ -157,7 +173,7 @@ export class Lane {
     }
     const batch = await unsealed.seal(this.#identity, this.#sequence, compress);
     const { offset, leader } =
-      await append(cluster, { topic, topicId, partition, batch }, { deadline, signal, prefer: this.leader });
+      await append(cluster, { topic, topicId, partition, batch }, { deadline, signal, site, prefer: this.leader });
     this.#sequence = (this.#sequence + records.length) % 2 ** 31;
     this.leader = leader;
     // A leader remembers the offsets of a producer's last five batches, and this is the last one.

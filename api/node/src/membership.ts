@@ -148,7 +148,8 @@ export class Membership {
     for (const reading of readings) reading.committed = undefined;
     const offsets = readings.map(({ place, topicId, processed, processedEpoch, processedEpochReadFrom }) =>
       ({ ...place, topicId, nextOffset: processed, leaderEpoch: processedEpoch, epochReadFrom: processedEpochReadFrom }));
-    return { groupId: this.settings.group, memberId: this.#memberId, memberEpoch: this.#memberEpoch, offsets };
+    const site = this.#routes?.call.connection.site ?? this.cluster.sites.site;
+    return { groupId: this.settings.group, memberId: this.#memberId, memberEpoch: this.#memberEpoch, offsets, site };
   }
 
   /** The write's error tells the program that all its uncommitted records come again. */

@@ -26,8 +26,10 @@ export interface ClientOptions {
   metadataMaxAgeMs?: number;
   /** Connects only to the given addresses, as a tunnel or a load balancer needs. Their brokers forward. */
   bootstrapOnly?: boolean;
-  /** Reports `CLUSTER_MISMATCH` if a given address leads to a new cluster. By default the client warns and follows. */
+  /** Reports `CLUSTER_MISMATCH` if a given address leads to a new cluster, and follows no switch. */
   sameCluster?: boolean;
+  /** Uses only a standby that is in a rehearsal, whose end discards all that was written. */
+  rehearsal?: boolean;
   /** Creates spans, and carries their context in the records' headers. It needs `@opentelemetry/api`. */
   tracing?: boolean;
   /** With `tracing`, lets the global propagator store the caller's baggage in the records too. Default: false. */

@@ -14,7 +14,7 @@ export function append(cluster: Cluster, request: Request<'ProducerService/Appen
     if (appended) return { offset: appended.baseOffset, repeated: appended.repeated, leader: leader?.address };
     const certain = failure?.outcome === 'APPEND_OUTCOME_NOT_APPENDED';
     throw fromProblem(failure?.problem ?? null, certain ? 'NOT_APPENDED' : 'UNKNOWN');
-  }, options);
+  }, { ...options, writes: true });
 }
 
 type LookupOptions = RetryOptions & { committedOnly?: boolean };

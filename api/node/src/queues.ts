@@ -158,7 +158,7 @@ export class Queues {
       delay: fromMillis(long('delayMs', delayMs)),
       requestId: randomBytes(16),
     };
-    await this.#cluster.writing([request], () => this.#cluster.call('QueueService/Put', request));
+    await this.#cluster.writing([request], () => this.#cluster.call('QueueService/Put', request, { writes: true }));
   }
 
   /** Leases jobs, or returns none after `waitMs`. Nothing extends these leases automatically. */

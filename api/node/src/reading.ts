@@ -52,7 +52,7 @@ export class Reading {
   #batchEpoch?: number;
 
   /** @param position the next offset to return; `undefined` until the broker has sent something */
-  constructor(readonly place: TopicPartition, readonly topicId: Buffer, public position?: number) {
+  constructor(readonly place: TopicPartition, public topicId: Buffer | undefined, public position?: number) {
     this.#proven = position === undefined;
   }
 
@@ -129,6 +129,11 @@ export class Reading {
     this.uncommittedEnd &&= Math.min(this.uncommittedEnd, offset);
     this.#proven = false;
     this.#end = Infinity;
+  }
+
+  /** Keeps the offsets, which a copy shares with its original. Its id and its leader epochs differ. */
+  changeSite(): void {
+    this.topicId = this.epoch = this.epochReadFrom = this.processedEpoch = this.processedEpochReadFrom = undefined;
   }
 
   /** Forgets the unread records, which the next stream sends again. */

@@ -117,7 +117,7 @@ export class Routes {
     if (!this.settings.group) {
       for (const partition of assigned?.partitions ?? []) {
         const route = this.#routes.get(keyOf(partition));
-        if (route) route.reading.startOffset = partition.startOffset;
+        if (route) Object.assign(route.reading, { startOffset: partition.startOffset, topicId: partition.topicId });
         if (stream === this.#home) this.setLeader(partition, partition.leader);
       }
       const reading = preferred && stream.readingOf(preferred.assignment);

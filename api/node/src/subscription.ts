@@ -28,12 +28,15 @@ export class Subscription {
   #current?: Reading;
   #opening?: Promise<void>;
   #openingError?: WeirlogError;
+  /** The site to which the partitions' ids and epochs belong. */
+  #site: number;
   #losses = 0;
   /** The reason why the end is out of reach, until an unfinished partition moves or the program has heard of it. */
   #stall?: WeirlogError;
   #notice?: string;
 
   constructor(private readonly cluster: Cluster, readonly settings: Settings) {
+    this.#site = cluster.sites.site;
     if (settings.group) {
       const membership = (this.membership = new Membership(cluster, settings, this.assignment));
       this.#repeat(COMMIT_INTERVAL_MS, () => membership.autoCommit());
@@ -153,12 +156,15 @@ export class Subscription {
     const { signal } = this.#life;
     await pause(delayMs, signal);
     if (!membership && assignment.readings.length === 0) await this.#discover(settings.from);
-    const initial = {
-      ...toInitial(cluster.clientId, settings),
-      ...(membership?.request() ?? { partitions: { partitions: assignment.readings.map(toRequest) } }),
-    };
-    const [call, answer] =
-      await cluster.retry((broker, limits) => broker.open('ConsumerService/Consume', { initial }, limits), { signal });
+    const [call, answer] = await cluster.retry((broker, limits) => {
+      if (broker.site !== this.#site) assignment.readings.forEach((reading) => reading.changeSite());
+      this.#site = broker.site;
+      const initial = {
+        ...toInitial(cluster.clientId, settings),
+        ...(membership?.request() ?? { partitions: { partitions: assignment.readings.map(toRequest) } }),
+      };
+      return broker.open('ConsumerService/Consume', { initial }, limits);
+    }, { signal });
     const routes = (this.#routes = new Routes(cluster, settings, call, answer.initial?.brokerId, this.changed));
     this.#stall = undefined;
     membership?.joined(routes, answer.initial?.memberId ?? '');

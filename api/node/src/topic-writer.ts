@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import { type Body, encodeBody } from './batch';
 import type { InitProducerResponse, TopicLeaders } from './contract';
 import { amended, asFailure, failure } from './errors';
-import { fail, Lane, type Pending, type Sending, type Target } from './lane';
+import { fail, type Ids, Lane, type Pending, type Sending } from './lane';
 import { isTransient } from './problems';
 import type { CheckedRecord } from './records';
 import { within } from './waiting';
@@ -11,10 +11,10 @@ import { within } from './waiting';
 const DEADLINE_SPAN_MS = 1000;
 
 /** Returns the source of one producer id and its epochs. Lanes that ask at the same time share a request. */
-function identities({ cluster, signal }: Sending): Target['identity'] {
+function identities({ cluster, signal }: Sending, site: number): Ids['identity'] {
   let newest: InitProducerResponse | undefined;
   let asking: { answer: Promise<InitProducerResponse>; deadline: number } | undefined;
-  const ask = (deadline: number) => cluster.call('ProducerService/InitProducer', { ...newest }, { deadline, signal })
+  const ask = (deadline: number) => cluster.call('ProducerService/InitProducer', { ...newest }, { deadline, signal, site })
     .then((next) => (newest = next))
     .finally(() => (asking = undefined));
   return async (spent, deadline) => {
@@ -30,10 +30,20 @@ function identities({ cluster, signal }: Sending): Target['identity'] {
   };
 }
 
+/** Returns the source of a topic's ids, which begin anew in each site. */
+function idsBySite(sending: Sending): () => Ids {
+  let ids: Ids | undefined;
+  return () => {
+    const { site } = sending.cluster.sites;
+    if (ids?.site !== site) ids = { site, identity: identities(sending, site) };
+    return ids;
+  };
+}
+
 /** Chooses the partitions for a producer's records of one topic, in the order in which they were sent. */
 export class TopicWriter {
   #lanes: Lane[] = [];
-  #known?: Pick<Target, 'topicId' | 'identity'>;
+  #ids?: () => Ids;
   #valid = false;
   #clusterGeneration = 0;
   #refreshAt = 0;
@@ -80,13 +90,15 @@ export class TopicWriter {
 
   #learn({ topicId, partitions }: TopicLeaders): void {
     // Another topic id may mean another cluster, in which the producer id belongs to somebody else.
-    if (!this.#known?.topicId.equals(topicId)) {
-      this.#known = { topicId, identity: identities(this.sending) };
+    // After a move the lanes stay, so that no record overtakes those that wait in them.
+    if (!this.#ids || this.#ids().topicId?.equals(topicId) === false) {
+      this.#ids = idsBySite(this.sending);
       this.#lanes = [];
     }
+    this.#ids().topicId = topicId;
     const invalidate = () => (this.#valid = false);
     for (const { partition, leader } of partitions) {
-      this.#lanes[partition] ??= new Lane(this.sending, { ...this.#known, topic: this.topic, partition, invalidate });
+      this.#lanes[partition] ??= new Lane(this.sending, { ids: this.#ids, topic: this.topic, partition, invalidate });
       this.#lanes[partition].leader = leader?.address;
     }
     this.#valid = true;

@@ -44,6 +44,9 @@ export class FakeBroker {
   address = '';
   clusterId = 'test';
   identity = String(randomUUID());
+  /** The header that names the role of a site. */
+  site = '';
+  rehearsalCalls = 0;
   advertised = '';
   /** @type {Set<string>} */
   forbidden = new Set();
@@ -119,6 +122,7 @@ export class FakeBroker {
   /** @type {(stream: http2.ServerHttp2Stream, headers: http2.IncomingHttpHeaders, body: Buffer) => void} */
   #serve(stream, headers, body) {
     if (headers.authorization) this.tokensSeen++;
+    if (headers['weirlog-rehearsal']) this.rehearsalCalls++;
     const { 'weirlog-cluster-identity': identity = this.identity, 'weirlog-cluster-id': id = this.clusterId } = headers;
     if (identity !== this.identity || id !== this.clusterId) {
       return refuse(stream, { code: 9, reason: 'CLUSTER_MISMATCH' });
@@ -135,7 +139,7 @@ export class FakeBroker {
   #answer(stream, message) {
     const frame = Buffer.concat([Buffer.alloc(PREFIX_BYTES), message]);
     frame.writeUInt32BE(frame.length - PREFIX_BYTES, 1);
-    stream.respond({ ...GRPC, 'weirlog-cluster-identity': this.identity }, { waitForTrailers: true });
+    stream.respond({ ...GRPC, 'weirlog-cluster-identity': this.identity, 'weirlog-site': this.site }, { waitForTrailers: true });
     stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': 0 })).end(frame);
   }
 }

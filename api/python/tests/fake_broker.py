@@ -40,6 +40,9 @@ class FakeBroker:
         self.name, self.identity = name, identity
         self.address, self.advertised = "127.0.0.1:0", ""
         self.token = ""
+        # The header that names the role of a site.
+        self.site = ""
+        self.rehearsal_calls = 0
         self.forbidden: set[str] = set()
         self.calls: list[str] = []
         self.tokens_seen = 0
@@ -82,6 +85,7 @@ class FakeBroker:
     def service(self, details: grpc.HandlerCallDetails) -> grpc.RpcMethodHandler | None:
         method, headers = details.method.rpartition("/")[2], dict(details.invocation_metadata)
         self.tokens_seen += "authorization" in headers
+        self.rehearsal_calls += "weirlog-rehearsal" in headers
         answers: dict[str, Callable[[bytes], Any]] = {
             "DescribeCluster": self._describe,
             "DescribeTopic": lambda _: admin_pb2.DescribeTopicResponse(),
@@ -99,8 +103,9 @@ class FakeBroker:
             own = {"weirlog-cluster-id": self.name, "weirlog-cluster-identity": self.identity}
             if any(headers.get(key, text) != text for key, text in own.items()):
                 refuse(call, "FAILED_PRECONDITION", "CLUSTER_MISMATCH")
+            if method == "Check" or self.site:
+                call.send_initial_metadata([("weirlog-cluster-identity", self.identity), ("weirlog-site", self.site)])
             if method == "Check":
-                call.send_initial_metadata([("weirlog-cluster-identity", self.identity)])
                 return
             if self.token and headers.get("authorization") != f"Bearer {self.token}":
                 refuse(call, "UNAUTHENTICATED", "LOGIN_REFUSED")

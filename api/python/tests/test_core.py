@@ -6,6 +6,7 @@ import json
 import pickle
 import random
 import time
+import types
 import unittest
 from datetime import UTC, datetime
 from pathlib import Path
@@ -82,6 +83,7 @@ class FaultyLeader:
     """Stands for the cluster. It numbers records as a leader does, and fails at random."""
 
     address = "leader"
+    follower = types.SimpleNamespace(site=0)
 
     def __init__(self, chance):
         self.chance, self.log, self.next_sequence = chance, [], {}
@@ -118,7 +120,7 @@ class LaneTest(unittest.TestCase):
         asyncio.run(self.play(random.Random(1)))
 
     async def play(self, chance):
-        leader, lane = FaultyLeader(chance), Lane(producer_pb2.AppendRequest(), "", 1000)
+        leader, lane = FaultyLeader(chance), Lane(producer_pb2.AppendRequest(), "", 1000, 0)
         for batch in range(300):
             values = [b"bad" if chance.random() < 0.1 else b"%03d-%d" % (batch, index) for index in range(5)]
             for count, result in await lane.deliver(leader, list(map(entry, values)), time.monotonic() + 60):

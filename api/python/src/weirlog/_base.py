@@ -53,6 +53,7 @@ class BaseClient:
         timeout: float = 30,
         bootstrap_only: bool = False,
         same_cluster: bool = False,
+        rehearsal: bool = False,
         proxy: str | bool = True,
         tracing: bool | TracerProvider = False,
     ) -> None:
@@ -60,7 +61,7 @@ class BaseClient:
         check_fork()
         check_positive(timeout=timeout)
         addresses = parse_addresses(addresses)
-        login, transport = Login(token, user, password), Transport(tls, proxy, client_id)
+        login, transport = Login(token, user, password), Transport(tls, proxy, client_id, rehearsal=rehearsal)
         cluster = Cluster(
             addresses, transport, login, timeout, bootstrap_only=bootstrap_only, same_cluster=same_cluster
         )

@@ -10,6 +10,8 @@ from ._failure import Failure
 SLOW_SECONDS = 1.0
 # A shunned broker gets this long for an answer, before the client asks another.
 MOVE_SECONDS = 2.0
+# A former site gets this long to answer a call, so that its outcome is known.
+_LEAVE_SECONDS = 3.0
 
 
 class Call:
@@ -53,6 +55,10 @@ class Call:
         if not self.pinned:
             self.pinned = True
             self._at_age(MOVE_SECONDS, move)
+
+    def on_site_left(self) -> None:
+        failure = Failure("UNAVAILABLE", "the client has moved to another site", uncertain=True)
+        self._at_age(_LEAVE_SECONDS, lambda: self.end(failure))
 
     def _at_age(self, seconds: float, action: Callable[[], object]) -> None:
         asyncio.get_running_loop().call_later(self.began + seconds - monotonic(), action)

@@ -22,6 +22,7 @@ from ._login import Login
 from ._metrics import Counters
 from ._proto import admin_pb2, cluster_pb2
 from ._runtime import T, wait_for
+from ._site_follower import SiteFollower, left
 from ._tracing import Tracing
 from ._transport import Transport
 
@@ -65,6 +66,10 @@ class Cluster:
         self._login = login
         self._pool = Connections(addresses, transport, login, bootstrap_only=bootstrap_only)
         self.usable, self.avoid = self._pool.usable, self._pool.avoid
+        follows = not (same_cluster or transport.rehearsal)
+        self.follower = SiteFollower(addresses, transport, self._on_sites, follows=follows)
+        self._pool.on_report = self.follower.meet
+        self._advertised: list[str] = []
         self._foreign_at: dict[str, float] = {}
         self._closed = asyncio.Event()
 
@@ -83,16 +88,19 @@ class Cluster:
         prefer: str = "",
         writes: Writes = None,
         expected: str | None = None,
+        site: int | None = None,
     ) -> T:
         """Repeats an attempt as long as that may help, and raises a WeirlogError otherwise.
 
-        A failure with the `expected` reason is raised at once.
+        A failure with the `expected` reason is raised at once. The attempts end when the client leaves `site`.
         """
         started = monotonic()
         deadline = deadline or started + self.timeout
         limit = self.timeout if writes == "once" else _ATTEMPT_SECONDS
         attempts, maybe_stored = 0, False
         while not self._closed.is_set():
+            if site not in (None, chosen_in := self.follower.site):
+                raise left().error(maybe_stored=maybe_stored)
             self.counters.retries += attempts > 0
             attempts += 1
             connection = self._connection(prefer)
@@ -101,6 +109,8 @@ class Cluster:
             except Failure as caught:
                 failure = caught
             maybe_stored |= failure.uncertain and writes is not None
+            if maybe_stored:
+                site = chosen_in  # Only that site can recognize a repetition.
             if failure.reason == "DEADLINE_EXCEEDED":
                 limit *= 2  # A slow network or a quota may need longer.
             if failure.reason in _OF_STALE_BROKER and attempts >= _STALE_REFUSALS_MAX:
@@ -147,6 +157,7 @@ class Cluster:
 
     def close(self) -> None:
         self._closed.set()
+        self.follower.close()
         self._login.close()
         self._pool.close()
 
@@ -204,6 +215,7 @@ class Cluster:
         return result
 
     def _on_failure(self, to: Connection, failure: Failure) -> None:
+        self.follower.advise(failure)
         if failure.reason == "CLUSTER_MISMATCH":
             self._on_mismatch(to, failure)
         elif failure.reason in ("UNAVAILABLE", "TLS_FAILED"):
@@ -235,16 +247,29 @@ class Cluster:
         return to.address in self._bootstrap and not self._same_cluster
 
     async def _describe(self, to: Connection, topics: list[str], timeout: float) -> cluster_pb2.DescribeClusterResponse:
-        request = cluster_pb2.DescribeClusterRequest(topics=topics)
+        request, site = cluster_pb2.DescribeClusterRequest(topics=topics), self.follower.site
         found = await to.call("ClusterService/DescribeCluster", request, cluster_pb2.DescribeClusterResponse, timeout)
+        await self.follower.admit(to, site)
         self._verify(to, Identity(found.cluster_id, found.cluster_identity))
         if not self.bootstrap_only:
-            self._pool.addresses = list(dict.fromkeys(self._bootstrap + [broker.address for broker in found.brokers]))
+            self._advertised = [broker.address for broker in found.brokers]
+            self._on_sites(False)
         for gone in self._pool.in_use.keys() - {to.address, *self._pool.addresses}:
             self._pool.retire(gone)
             self._pool.failed_at.pop(gone, None)
             self._foreign_at.pop(gone, None)
         return found
+
+    def _on_sites(self, has_moved: bool) -> None:
+        """Leaves out the given addresses that lead to the other site."""
+        sites = self.follower.sites
+        if has_moved:
+            self._advertised = []
+            self._foreign_at.clear()
+            self._pool.leave_site(sites.own.cluster)
+        elsewhere = sites.elsewhere
+        given = [one for one in self._bootstrap if one not in elsewhere] or self._bootstrap
+        self._pool.addresses = list(dict.fromkeys(given + self._advertised))
 
     def _verify(self, to: Connection, found: Identity) -> None:
         if self._pool.identity and not self._pool.identity.admits(found):

@@ -21,6 +21,7 @@ from ._failure import Failure, of_call
 from ._identity import Identity
 from ._proto import cluster_pb2
 from ._runtime import from_any_thread, under_gevent
+from ._sites import SiteReport, report_of
 from ._transport import Transport
 
 R = TypeVar("R", bound=Message)
@@ -123,6 +124,9 @@ class Connection:
         # The brokers that have named themselves in an answer. Behind a load balancer there may be several.
         self.seen: set[int] = set()
         self.answered = False
+        # What the last answer has said about its site, and who learns of a change.
+        self.report = SiteReport()
+        self.on_report: Callable[[str, SiteReport], None] | None = None
         # Only a watch uses a spare connection.
         self.is_spare = True
         self.retired = False
@@ -180,6 +184,11 @@ class Connection:
             raise Failure("CLUSTER_MISMATCH", f"{self.address} does not belong to the cluster {expected}")
         self._checked = expected
 
+    async def probe(self, timeout: float) -> SiteReport:
+        """Asks for the broker's site, without a login."""
+        await self._unary(_HEALTH_CHECK, b"", [], timeout)
+        return self.report
+
     async def _unary(
         self, path: str, request: bytes, headers: Headers, timeout: float, *, gzip: bool = False, pinned: bool = False
     ) -> Any:
@@ -234,6 +243,9 @@ class Connection:
         if (broker := dict(headers).get("weirlog-broker-id", "")).isdecimal():
             call.at = int(broker)
             self.seen.add(call.at)
+        before, self.report = self.report, report_of(headers)
+        if self.on_report and self.report != before:
+            self.on_report(self.address, self.report)
 
     def end_call(self, call: Call, failure: Failure | None) -> None:
         call.ended()
@@ -268,6 +280,11 @@ class Connection:
         """Retires the connection, and ends the calls at a fenced broker as if that had been killed."""
         for call in (*self._calls, *self._watches):
             call.on_fenced(broker, self.route, is_only_peer)
+        self.retire()
+
+    def leave_site(self) -> None:
+        for call in self._calls:
+            call.on_site_left()
         self.retire()
 
     def move_calls(self, shunned: set[int]) -> None:
@@ -307,6 +324,8 @@ class Connection:
 
     def _headers(self, cluster: Identity | None) -> Headers:
         headers = [("weirlog-client-id", self.transport.client_id), *(cluster.headers() if cluster else ())]
+        if self.transport.rehearsal:
+            headers.append(("weirlog-rehearsal", "true"))
         return [*headers, ("authorization", f"Bearer {self.token}")] if self.token else headers
 
     def _check_open(self) -> None:

@@ -5,13 +5,14 @@ fenced             end as if it had been killed                    go there only
 shunned            move to a sound broker, if that can serve them  go there for what it leads
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from math import inf
 from time import monotonic
 
 from ._connection import Connection
 from ._identity import Identity
 from ._login import Login
+from ._sites import SiteReport
 from ._transport import Transport
 from ._verdict import Verdict
 from ._watch import BrokerWatch
@@ -28,6 +29,7 @@ class Connections:
         self.identity: Identity | None = None
         self.in_use: dict[str, Connection] = {}
         self.failed_at: dict[str, float] = {}
+        self.on_report: Callable[[str, SiteReport], None] | None = None
         self.watch = BrokerWatch(self, login)
         self._transport = transport
         self._bootstrap_only = bootstrap_only
@@ -68,6 +70,15 @@ class Connections:
         if connection := self.in_use.pop(address, None):
             connection.retire()
 
+    def leave_site(self, cluster: str) -> None:
+        """Starts over with the cluster of this identity."""
+        self.identity = Identity("", cluster)
+        self.watch.reset()
+        self.failed_at.clear()
+        self.in_use.clear()
+        for connection in list(self._open):
+            connection.leave_site()
+
     def close(self) -> None:
         for connection in list(self._open):
             connection.close()
@@ -83,6 +94,7 @@ class Connections:
     def open_spare(self, address: str) -> Connection:
         connection = Connection(address, self._transport, self.watch.call_began, self._open.discard)
         connection.expected, connection.is_learned = self.identity, address not in self._given
+        connection.on_report = self.on_report
         self._open.add(connection)
         return connection
 

@@ -121,6 +121,13 @@ class Cursor:
         start = self.epoch_starts.get(mark[1], mark[0])
         return start if start < mark[0] else None
 
+    def change_site(self) -> None:
+        """Keeps the offsets, which a copy shares with its original. Its id and its leader epochs differ."""
+        self.topic_id, self.source, self.epoch_starts = b"", "", {}
+        self.received, self.given, self.done = (
+            one and (one[0], None) for one in (self.received, self.given, self.done)
+        )
+
     def failed(self, now: float) -> float:
         """Notes a problem, and returns for how long the partition has had problems."""
         if self.failing_since is None or now - self.failed_at > _RECOVERED_SECONDS:
@@ -132,7 +139,7 @@ class Cursor:
         offset, epoch = self.received or (None, None)
         return pb.ExplicitPartition(
             topic=self.name.topic,
-            topic_id=self.topic_id,
+            topic_id=self.topic_id or None,
             partition=self.name.partition,
             start=start_position("earliest" if offset is None else offset),
             last_leader_epoch=epoch,

@@ -4,7 +4,7 @@ from typing import NamedTuple
 
 
 class Identity(NamedTuple):
-    """`name` is the configured cluster id. `unique` is random, and a starting broker may not know it yet."""
+    """`name` is the configured cluster id, and empty after a move. A starting broker may not know `unique` yet."""
 
     name: str
     unique: str
@@ -13,7 +13,7 @@ class Identity(NamedTuple):
         return f"{self.name!r} ({self.unique})" if self.unique else repr(self.name)
 
     def admits(self, found: "Identity") -> bool:
-        return self.name == found.name and self.unique in ("", found.unique)
+        return self.name in ("", found.name) and self.unique in ("", found.unique)
 
     def is_named_in(self, answer: list[tuple[str, str]]) -> bool:
         return self.unique in ("", dict(answer).get("weirlog-cluster-identity"))

@@ -8,6 +8,7 @@ overtake records. The next batch grows meanwhile.
     refused                 reuses the numbers; halves go alone if one record may be the cause
     writer is forgotten     has the same records under a new name
     unknown                 has a new name, or the broker could take it for a repetition
+    site is left            has the same records under a new name, unless they may be stored
 """
 
 import asyncio
@@ -43,7 +44,7 @@ class Batch:
 
 
 class Lane:
-    def __init__(self, template: producer_pb2.AppendRequest, leader: str, batch_bytes: int) -> None:
+    def __init__(self, template: producer_pb2.AppendRequest, leader: str, batch_bytes: int, site: int) -> None:
         self.template = template
         self.batch_bytes = batch_bytes
         # The first batch stays here until it has its results. Only the open one takes records.
@@ -52,6 +53,7 @@ class Lane:
         self.draining = False
         self.hurry = asyncio.Event()
         self._leader = leader
+        self._site = site
         self._name = str(uuid.uuid4())
         self._sequence = 0
         self._sending: asyncio.Task[object] | None = None
@@ -72,6 +74,8 @@ class Lane:
             error = OutcomeUnknownError("INTERNAL", f"the records may be stored: the client failed with {cause!r}")
         if isinstance(error, OutcomeUnknownError):
             self._rename()
+        elif "not_primary" in error.metadata and self._site != cluster.follower.site:
+            return await self.deliver(cluster, records, deadline)
         elif error.reason in ("UNKNOWN_PRODUCER", "OUT_OF_ORDER_SEQUENCE") and self._sequence:
             self._rename()
             return await self.deliver(cluster, records, deadline)
@@ -87,12 +91,17 @@ class Lane:
             raise unsent()
         if monotonic() >= deadline:
             raise UnavailableError("TIMED_OUT", "the record was not sent within delivery_timeout: check the brokers")
+        if self._site != cluster.follower.site:
+            # The topic's copy has another id, which the next lookup brings.
+            self._site, self._leader = cluster.follower.site, ""
+            self.template.ClearField("topic_id")
+            self._rename()
         request = producer_pb2.AppendRequest()
         request.CopyFrom(self.template)
         request.producer.client_id, request.producer.base_sequence = self._name, self._sequence
         append, self._sending = Append(request, records), asyncio.current_task()
         try:
-            written, self._leader = await append.send(cluster, deadline, self._leader)
+            written, self._leader = await append.send(cluster, deadline, self._leader, self._site)
         except asyncio.CancelledError:
             message = "the records may be stored: the producer was closed before a broker answered"
             raise (OutcomeUnknownError("CLOSED", message) if append.maybe_stored else unsent()) from None
@@ -107,8 +116,8 @@ class Lane:
 
 
 class Topic:
-    def __init__(self, topic_id: bytes) -> None:
-        self.id = topic_id
+    def __init__(self, topic_id: bytes, site: int) -> None:
+        self.id, self.site = topic_id, site
         self.lanes: list[Lane] = []
         self.looked_up = monotonic()
         self.doubted = False

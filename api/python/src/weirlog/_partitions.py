@@ -41,11 +41,13 @@ class Append:
         # A caller that cancels `send` learns the outcome here.
         self.maybe_stored = False
 
-    async def send(self, cluster: Cluster, deadline: float | None = None, leader: str = "") -> tuple[Written, str]:
+    async def send(
+        self, cluster: Cluster, deadline: float | None = None, leader: str = "", site: int | None = None
+    ) -> tuple[Written, str]:
         """Returns where the records are, and the leader's address."""
         self._leader = leader
         writes: Writes = "repeatable" if self._head.HasField("producer") else "once"
-        return await cluster.retry(self._attempt, deadline=deadline, prefer=leader, writes=writes)
+        return await cluster.retry(self._attempt, deadline=deadline, prefer=leader, writes=writes, site=site)
 
     async def _attempt(self, to: Connection, timeout: float) -> tuple[Written, str]:
         before, self.maybe_stored = self.maybe_stored, True

@@ -296,12 +296,15 @@ class ProducerCore:
             for known, idle in list(self._topics.items()):
                 if now - idle.looked_up > _IDLE_TOPIC_SECONDS and self._busy.isdisjoint(idle.lanes):
                     del self._topics[known]
-            topic = self._topics.get(name)
-            if not topic or topic.id != found.topic_id:
-                topic = self._topics[name] = Topic(found.topic_id)
-            topic.looked_up, topic.doubted = now, False
+            topic, site = self._topics.get(name), self._session.cluster.follower.site
+            # After a move the lanes stay, so that no record overtakes those that wait in them.
+            if not topic or (topic.id != found.topic_id and topic.site == site):
+                topic = self._topics[name] = Topic(found.topic_id, site)
+            topic.id, topic.site, topic.looked_up, topic.doubted = found.topic_id, site, now, False
+            for lane in topic.lanes:
+                lane.template.topic_id = topic.id
             for added in found.partitions[len(topic.lanes) :]:
                 template = producer_pb2.AppendRequest(
                     topic=name, topic_id=topic.id, partition=added.partition, compression=self._compression
                 )
-                topic.lanes.append(Lane(template, added.leader.address, self._batch_bytes))
+                topic.lanes.append(Lane(template, added.leader.address, self._batch_bytes, site))

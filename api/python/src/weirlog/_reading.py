@@ -200,6 +200,7 @@ class Reading:
             self.add(one.topic, one.partition, one.topic_id, None)
         cursor = self.routes.main.by_number[one.assignment] = self.cursors[one.topic, one.partition]
         cursor.number, cursor.start_offset, cursor.revoking = one.assignment, one.start_offset, self._draining
+        cursor.topic_id = one.topic_id
         if one.HasField("last_leader_epoch"):
             cursor.begin(one.start_offset, one.last_leader_epoch)
         if one.HasField("epoch_read_from"):

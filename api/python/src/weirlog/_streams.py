@@ -8,7 +8,7 @@ from time import monotonic
 
 from ._cluster import METADATA_MAX_AGE
 from ._columns import decode_batch
-from ._connection import Stream
+from ._connection import Connection, Stream
 from ._cursor import Cursor, Link
 from ._errors import PartitionLostError, WeirlogError, is_outage
 from ._failure import Failure, of_problem
@@ -21,7 +21,7 @@ from ._recovery import RETRY_SECONDS, Recovery
 from ._routes import Routes
 from ._runtime import Work
 from ._session import Session
-from ._subscription import Subscription
+from ._subscription import Opened, Subscription
 
 _COMMIT_SECONDS = 5.0
 _REFRESH_SECONDS = 5.0
@@ -38,6 +38,8 @@ class Streams:
         # Guards `reading`, which the program's thread changes too.
         self.lock = threading.Lock()
         self.member_id = ""
+        # The site to which the member and the partitions' ids belong.
+        self.site = self._cluster.follower.site
         self.main: Stream[pb.ConsumeResponse] | None = None
         self.commits: dict[int, asyncio.Future[WeirlogError | None]] = {}
         self.news = asyncio.Event()
@@ -105,9 +107,17 @@ class Streams:
             self._cluster.counters.retries += 1
             await asyncio.sleep(RETRY_SECONDS)
 
+    async def _open_main(self, to: Connection, timeout: float) -> Opened:
+        with self.lock:
+            if self.site != self._cluster.follower.site:
+                self.site, self.member_id = self._cluster.follower.site, ""
+                for cursor in self.reading.cursors.values():
+                    cursor.change_site()
+            partitions = [cursor.explicit() for cursor in self.reading.cursors.values()]
+        return await self._subscription.open_main(self._cluster, partitions, self.member_id)(to, timeout)
+
     async def _read_main(self) -> None:
-        partitions = [cursor.explicit() for cursor in self.reading.cursors.values()]
-        stream, initial = await self._subscription.open_main(self._cluster, partitions, self.member_id)
+        stream, initial = await self._cluster.retry(self._open_main)
         self.main, self.member_id, self.outage = stream, initial.member_id, None
         self._routes.main.send, self.reading.broker_id = stream.send, initial.broker_id
         self.opened.set()
@@ -121,6 +131,7 @@ class Streams:
         try:
             await self._receive(self._routes.main, stream, initial)
         except Failure as failure:
+            self._cluster.follower.advise(failure)
             if not failure.transient:
                 self._cluster.counters.failures += 1
                 raise failure.error() from None

@@ -8,7 +8,7 @@ from dataclasses import KW_ONLY, dataclass
 from functools import partial
 from typing import Literal
 
-from ._cluster import Cluster
+from ._cluster import Attempt, Cluster
 from ._connection import Connection, Stream
 from ._cursor import Assignment
 from ._partitions import find_offset
@@ -148,7 +148,9 @@ class Subscription:
             topics += found.topics
         return topics
 
-    async def open_main(self, cluster: Cluster, partitions: Iterable[pb.ExplicitPartition], member_id: str) -> Opened:
+    def open_main(
+        self, cluster: Cluster, partitions: Iterable[pb.ExplicitPartition], member_id: str
+    ) -> Attempt[Opened]:
         initial = self._initial(cluster)
         if self.group:
             initial.start.CopyFrom(start_position(self.start))
@@ -156,7 +158,7 @@ class Subscription:
             initial.group.direct_reads = not cluster.bootstrap_only
         else:
             initial.partitions.partitions.extend(partitions)
-        return await cluster.retry(partial(_open, initial))
+        return partial(_open, initial)
 
     async def open_direct(self, cluster: Cluster, address: str, first: pb.ExplicitPartition) -> Opened:
         """Makes one attempt, and raises its Failure."""

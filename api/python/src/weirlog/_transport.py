@@ -41,12 +41,13 @@ class Tls:
 
 
 class Transport:
-    def __init__(self, tls: Tls | None, proxy: str | bool, client_id: str) -> None:
+    def __init__(self, tls: Tls | None, proxy: str | bool, client_id: str, *, rehearsal: bool = False) -> None:
         if not (client_id.isascii() and client_id.isprintable()):
             raise ValueError("client_id must be one line of ASCII text")
         if not (isinstance(proxy, bool) or re.fullmatch(r"http://[^/\s]+/?", str(proxy))):
             raise ValueError("proxy must be True, False or a URL such as http://proxy:3128")
         self.client_id = client_id
+        self.rehearsal = rehearsal
         self._proxy = proxy
         # The program may change its directory before the files are read again.
         self._tls = tls and Tls(*(path and os.path.abspath(path) for path in (tls.ca, tls.certificate, tls.key)))

@@ -69,6 +69,7 @@ class WorkLane:
             stream.cancel()
             self.ledger.stream_ended()
             self._on_change()
+        self._cluster.follower.advise(failure)
         if not (failure.transient or failure.reason in _OF_LOGIN):
             raise failure.error()
         if failure.of_broker:

@@ -5,8 +5,10 @@ from collections.abc import Mapping, Sequence
 
 from ._base_consumer import BaseConsumer
 from ._cluster import Cluster
+from ._errors import WeirlogError
 from ._proto import transactions_pb2 as pb
 from ._queues import Job
+from ._reading import lost
 from ._records import Data, NewRecord, Written, encode_all
 from ._tracing import send_spans
 
@@ -47,7 +49,7 @@ async def write(
             return []
         # A broker refuses a repeated request id whose headers differ, so such records carry no trace context.
         with send_spans(cluster.tracing, {one.topic: [] if request_id else one.records for one in request.records}):
-            answer = await cluster.call("TransactionService/Write", request, pb.WriteResponse, writes="repeatable")
+            answer = await _send(cluster, request, consumer.streams.site if consumer and offsets else None)
         cluster.counters.records_sent += sum(one.record_count for one in answer.records)
     except BaseException:
         if consumer:
@@ -58,6 +60,21 @@ async def write(
     return [
         Written(one.topic, one.partition, one.base_offset, one.record_count, answer.repeated) for one in answer.records
     ]
+
+
+async def _send(cluster: Cluster, request: pb.WriteRequest, site: int | None) -> pb.WriteResponse:
+    """A member's offsets are valid only in its `site`, so such a write waits for no other primary."""
+    try:
+        return await cluster.retry(
+            lambda to, timeout: to.call("TransactionService/Write", request, pb.WriteResponse, timeout),
+            writes="repeatable",
+            expected=None if site is None else "POLICY_VIOLATION",
+            site=site,
+        )
+    except WeirlogError as error:
+        if site is not None and error.outcome == "NOT_APPENDED" and cluster.follower.awaits_primary(error.metadata):
+            raise lost() from error
+        raise
 
 
 def _request(

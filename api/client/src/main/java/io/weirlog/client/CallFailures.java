@@ -32,6 +32,7 @@ final class CallFailures {
                 WeirlogException.of(
                         WeirlogException.tlsFailure(e).isPresent()
                                         || BrokerVerdict.of(e).isPresent()
+                                        || SiteGuard.hasRefused(e)
                                 ? address.toString()
                                 : "cannot reach " + address + ": " + likelyCause(e),
                         e);
@@ -69,6 +70,7 @@ final class CallFailures {
     static boolean isLocal(Throwable failure) {
         return TlsContext.needsJdk(failure)
                 || BrokerVerdict.of(failure).isPresent()
+                || SiteGuard.hasMoved(failure)
                 || "Channel shutdown invoked"
                         .equals(Status.fromThrowable(failure).getDescription());
     }

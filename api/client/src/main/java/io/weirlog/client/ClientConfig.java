@@ -9,6 +9,7 @@ import java.util.Optional;
 /// @param bootstrap brokers to ask first; never empty
 /// @param bootstrapOnly whether the addresses that brokers advertise stay unused
 /// @param sameCluster whether another cluster is refused even at a bootstrap address
+/// @param rehearsal whether only a standby in a rehearsal is used
 /// @param metadataMaxAge how often to look for partitions that were added
 /// @param maxMessageBytes the largest message taken from a broker
 /// @param tls absent for plaintext connections
@@ -17,6 +18,7 @@ record ClientConfig(
         List<Address> bootstrap,
         boolean bootstrapOnly,
         boolean sameCluster,
+        boolean rehearsal,
         String clientId,
         Duration requestTimeout,
         Duration metadataMaxAge,

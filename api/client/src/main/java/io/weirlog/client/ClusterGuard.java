@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// name their cluster in a header, for which a broker of another cluster refuses them. By then it would have seen their
 /// token, so each connection to a learned address is first probed with a health check, which needs no login.
 final class ClusterGuard implements ClientInterceptor {
-    private static final Metadata.Key<String> IDENTITY =
+    static final Metadata.Key<String> IDENTITY =
             Metadata.Key.of("weirlog-cluster-identity", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> ID =
             Metadata.Key.of("weirlog-cluster-id", Metadata.ASCII_STRING_MARSHALLER);
@@ -72,8 +72,9 @@ final class ClusterGuard implements ClientInterceptor {
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
         // A watch follows no new cluster. But it may bring the first answer, without which no learned address is used.
-        var teaches =
-                isBootstrap && (!Connection.isWatch(method) || cluster.known().isUnknown());
+        var teaches = isBootstrap
+                && !cluster.isPaired()
+                && (!Connection.isWatch(method) || cluster.known().isUnknown());
         return new SimpleForwardingClientCall<>(next.newCall(method, isBootstrap ? options : probing(options, next))) {
             @Override
             public void start(Listener<R> listener, Metadata headers) {
@@ -104,7 +105,7 @@ final class ClusterGuard implements ClientInterceptor {
         return !expected.identity().isEmpty() && !expected.identity().equals(answer.get(IDENTITY));
     }
 
-    private static boolean isMismatch(Status status, Metadata trailers) {
+    static boolean isMismatch(Status status, Metadata trailers) {
         return status.getCode() == Status.Code.FAILED_PRECONDITION
                 && Problems.fromThrowable(status.asRuntimeException(trailers)).getReason()
                         == ErrorReason.ERROR_REASON_CLUSTER_MISMATCH;
@@ -132,6 +133,15 @@ final class ClusterGuard implements ClientInterceptor {
         return options.withCallCredentials(login == null ? gate : new CompositeCallCredentials(login, gate));
     }
 
+    static void checkHealth(Channel channel, Metadata headers, ClientCall.Listener<Empty> listener) {
+        var check = channel.newCall(
+                HEALTH_CHECK, CallOptions.DEFAULT.withDeadlineAfter(PROBE_SECONDS_MAX, TimeUnit.SECONDS));
+        check.start(listener, headers);
+        check.request(1);
+        check.sendMessage(Empty.getDefaultInstance());
+        check.halfClose();
+    }
+
     private static Status foreign() {
         return Status.UNAVAILABLE.withDescription("wrong address").withCause(new ForeignClusterException());
     }
@@ -153,14 +163,9 @@ final class ClusterGuard implements ClientInterceptor {
         }
 
         void send(Channel channel) {
-            var check = channel.newCall(
-                    HEALTH_CHECK, CallOptions.DEFAULT.withDeadlineAfter(PROBE_SECONDS_MAX, TimeUnit.SECONDS));
             var headers = new Metadata();
             name(wanted.cluster(), headers);
-            check.start(this, headers);
-            check.request(1);
-            check.sendMessage(Empty.getDefaultInstance());
-            check.halfClose();
+            checkHealth(channel, headers, this);
         }
 
         @Override
@@ -248,6 +253,8 @@ final class ClusterGuard implements ClientInterceptor {
         public void onClose(Status status, Metadata trailers) {
             if (!differs && !isMismatch(status, trailers) && !(status.getCause() instanceof ForeignClusterException)) {
                 super.onClose(status, trailers);
+            } else if (isBootstrap && cluster.isPaired()) {
+                super.onClose(foreign(), new Metadata());
             } else if (isBootstrap) {
                 var mismatch = Problems.toStatus(Problems.problem(
                         Status.Code.FAILED_PRECONDITION,

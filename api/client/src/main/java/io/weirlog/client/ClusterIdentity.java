@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 /// Remembers which cluster the client has met. [ClusterGuard] keeps calls away from others. Thread-safe.
 ///
 /// The bootstrap addresses define the cluster, so a client follows a new cluster that replaces the old one there,
-/// unless it is pinned. A cluster has a configured id and a random identity. A starting broker may not know the
-/// identity yet.
+/// unless it is pinned. Once it has met a site of a pair, [Sites] decides instead. A cluster has a configured id and a
+/// random identity. A starting broker may not know the identity yet.
 final class ClusterIdentity {
     private static final DeferredLog LOG = new DeferredLog(ClusterIdentity.class);
 
@@ -17,6 +17,7 @@ final class ClusterIdentity {
     /// The last identity that was not empty.
     private String lastIdentity = "";
     private volatile int generation;
+    private volatile boolean paired;
     private volatile CompletableFuture<Void> lookup = CompletableFuture.completedFuture(null);
 
     /// Either part is empty while it is unknown.
@@ -40,6 +41,10 @@ final class ClusterIdentity {
 
     boolean isPinned() {
         return pinned;
+    }
+
+    boolean isPaired() {
+        return paired;
     }
 
     Cluster known() {
@@ -69,9 +74,25 @@ final class ClusterIdentity {
 
     /// Adopts the cluster at a bootstrap address, unless the client is pinned to another one.
     synchronized void learn(Address address, Cluster found) {
-        if (pinned && !known.matches(found)) {
-            return;
+        if (!(pinned || paired) || known.matches(found)) {
+            adopt(address, found);
         }
+    }
+
+    /// Takes the cluster that [Sites] has chosen after an answer from this address.
+    synchronized void enter(Address address, String identity, Sites.Step step) {
+        paired = true;
+        if (step == Sites.Step.MOVE) {
+            generation++;
+            lastIdentity = identity;
+            known = new Cluster("", identity);
+            foreign.clear();
+        } else {
+            adopt(address, new Cluster("", identity));
+        }
+    }
+
+    private synchronized void adopt(Address address, Cluster found) {
         var isReplaced = differ(lastIdentity, found.identity());
         if (isReplaced || differ(known.id(), found.id())) {
             LOG.warn("{} now leads to another cluster, which this client follows: sameCluster forbids that", address);

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /// A channel that knows its open calls and the brokers that answer them, so that a [BrokerVerdict] can end the right
 /// ones.
@@ -31,6 +31,7 @@ final class Connection extends ManagedChannel {
     private static final int SEEN_MAX = 1_000;
 
     private final Address address;
+    private final int site;
     private final ManagedChannel channel;
     private final Runnable onCall;
     private final Set<Call<?, ?>> calls = ConcurrentHashMap.newKeySet();
@@ -40,19 +41,25 @@ final class Connection extends ManagedChannel {
     private volatile boolean replaced;
     private volatile long slowFrameNanos = System.nanoTime();
 
+    /// @param site see [SiteFollower#site]
     /// @param channels makes the channel, which must report the bytes of [SlowFrames]
     /// @param isSpare whether only a watch needs the connection
     /// @param onCall runs when a call has begun
     Connection(
-            Address address, BiFunction<Address, Runnable, ManagedChannel> channels, boolean isSpare, Runnable onCall) {
+            Address address, int site, Function<Runnable, ManagedChannel> channels, boolean isSpare, Runnable onCall) {
         this.spare = new AtomicBoolean(isSpare);
         this.address = address;
-        this.channel = channels.apply(address, () -> slowFrameNanos = System.nanoTime());
+        this.site = site;
+        this.channel = channels.apply(() -> slowFrameNanos = System.nanoTime());
         this.onCall = onCall;
     }
 
     Address address() {
         return address;
+    }
+
+    int site() {
+        return site;
     }
 
     /// Returns when bytes of a slow frame last arrived. The responses of all calls wait behind that frame.

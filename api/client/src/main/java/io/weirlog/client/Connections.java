@@ -4,6 +4,7 @@ import io.grpc.CallOptions;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CountDownLatch;
@@ -37,9 +39,14 @@ final class Connections implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration LEARN_TIMEOUT = Duration.ofSeconds(5);
 
+    /// A former site gets this long to answer the calls in flight, so that their outcomes are known.
+    private static final long LEAVE_MILLIS = 3_000;
+
     private final ClientConfig config;
     private static final Metadata.Key<String> CLIENT_ID =
             Metadata.Key.of("weirlog-client-id", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> REHEARSAL =
+            Metadata.Key.of("weirlog-rehearsal", Metadata.ASCII_STRING_MARSHALLER);
 
     private final ConcurrentMap<Address, Connection> channels = new ConcurrentHashMap<>();
     /// The discarded connections, whose calls may still be open.
@@ -53,6 +60,7 @@ final class Connections implements AutoCloseable {
     private final ClusterIdentity identity;
     private final Counters counters = new Counters();
     private final KnownBrokers brokers;
+    private final SiteFollower sites;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final BrokerWatcher watcher = new BrokerWatcher(this);
     private volatile Set<Address> fenced = Set.of();
@@ -62,6 +70,7 @@ final class Connections implements AutoCloseable {
         this.config = config;
         this.identity = new ClusterIdentity(config.sameCluster());
         this.brokers = new KnownBrokers(config.bootstrap(), this::isPassedOver);
+        this.sites = new SiteFollower(this);
     }
 
     ClientConfig config() {
@@ -70,6 +79,10 @@ final class Connections implements AutoCloseable {
 
     ClusterIdentity cluster() {
         return identity;
+    }
+
+    SiteFollower sites() {
+        return sites;
     }
 
     Counters counters() {
@@ -114,12 +127,18 @@ final class Connections implements AutoCloseable {
 
     private Connection open(Address address) {
         var spare = offered.remove(address);
-        return spare != null && spare.claim() ? spare : new Connection(address, this::build, false, watcher::called);
+        return spare != null && spare.claim() ? spare : create(address, false);
+    }
+
+    private Connection create(Address address, boolean isSpare) {
+        var site = sites.site();
+        return new Connection(
+                address, site, onSlowFrame -> build(address, site, onSlowFrame), isSpare, watcher::called);
     }
 
     /// Returns a new connection for a watch, which must [#release] it.
     Connection spare(Address address) {
-        var spare = new Connection(address, this::build, true, watcher::called);
+        var spare = create(address, true);
         if (!channels.containsKey(address)) {
             offered.putIfAbsent(address, spare);
         }
@@ -140,14 +159,24 @@ final class Connections implements AutoCloseable {
         }
     }
 
-    private ManagedChannel build(Address address, Runnable onSlowFrame) {
+    /// Returns a new channel that sends no login and may lead to any cluster.
+    ManagedChannel anonymous(Address address) {
+        return transport(address, () -> {}).directExecutor().build();
+    }
+
+    private NettyChannelBuilder transport(Address address, Runnable onSlowFrame) {
         return config.tls()
                 .map(secure -> secure.to(address, onSlowFrame))
                 .orElseGet(() -> TunedNegotiator.plaintext(address.channel(), onSlowFrame))
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_TIMEOUT.toMillis())
                 .withOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER)
-                .userAgent("weirlog-java")
+                .userAgent("weirlog-java");
+    }
+
+    private ManagedChannel build(Address address, int site, Runnable onSlowFrame) {
+        return transport(address, onSlowFrame)
                 .intercept(new EndedCallGuard())
+                .intercept(new SiteGuard(sites, config, address, site))
                 .intercept(
                         new ClusterGuard(identity, address, config.bootstrap().contains(address)))
                 .intercept(MetadataUtils.newAttachHeadersInterceptor(name()))
@@ -172,11 +201,18 @@ final class Connections implements AutoCloseable {
         if (config.clientId().chars().allMatch(c -> c >= ' ' && c <= '~')) {
             headers.put(CLIENT_ID, config.clientId());
         }
+        if (config.rehearsal()) {
+            headers.put(REHEARSAL, "true");
+        }
         return headers;
     }
 
     /// Takes the failure of a whole call or stream, and leaves the broker if another one may do better.
     void failed(Address address, ManagedChannel channel, Problem problem) {
+        if (isOfFormerSite(channel)) {
+            discard(address, channel);
+            return;
+        }
         if (BrokerVerdict.SHUNNED.caused(problem)) {
             return; // The broker works, and may still lead partitions.
         }
@@ -219,6 +255,38 @@ final class Connections implements AutoCloseable {
         if (isClosed()) {
             next.shutdownNow();
         }
+    }
+
+    boolean isOfFormerSite(ManagedChannel channel) {
+        return channel instanceof Connection connection && connection.site() != sites.site();
+    }
+
+    /// Chooses among the given addresses that do not lead to the other site.
+    void chooseAgain() {
+        var own = config.bootstrap().stream()
+                .filter(address -> !sites.isElsewhere(address))
+                .toList();
+        brokers.give(own.isEmpty() ? config.bootstrap() : own);
+    }
+
+    void forgetBrokers() {
+        config.bootstrap().forEach(avoided::reached);
+        fenced = Set.of();
+        shunned = Set.of();
+        brokers.forget();
+        chooseAgain();
+    }
+
+    /// Takes the connections to former sites out of use, and ends their remaining calls soon.
+    void leaveFormerSites() {
+        var former = all().stream().filter(this::isOfFormerSite).toList();
+        for (var connection : former) {
+            if (channels.remove(connection.address(), connection)) {
+                keepUntilClosed(connection);
+            }
+        }
+        CompletableFuture.delayedExecutor(LEAVE_MILLIS, TimeUnit.MILLISECONDS)
+                .execute(() -> former.forEach(Connection::shutdownNow));
     }
 
     private void keepUntilClosed(Connection connection) {
@@ -294,7 +362,10 @@ final class Connections implements AutoCloseable {
     /// Records that a broker responded. Periodically fetches the broker list from it, for failover.
     void reached(Address address) {
         avoided.reached(address);
-        if (!config.bootstrapOnly() && brokers.takeDue(System.nanoTime()) && !isClosed()) {
+        if (!config.bootstrapOnly()
+                && !sites.isElsewhere(address)
+                && brokers.takeDue(System.nanoTime())
+                && !isClosed()) {
             var call = channel(address)
                     .newCall(
                             ClusterServiceGrpc.getDescribeClusterMethod(),
@@ -304,11 +375,15 @@ final class Connections implements AutoCloseable {
     }
 
     private final class Learner implements StreamObserver<DescribeClusterResponse> {
+        private final int site = sites.site();
+
         @Override
         public void onNext(DescribeClusterResponse cluster) {
-            brokers.learn(cluster.getBrokersList().stream()
-                    .flatMap(broker -> Address.tryParse(broker.getAddress()).stream())
-                    .toList());
+            if (site == sites.site()) {
+                brokers.learn(cluster.getBrokersList().stream()
+                        .flatMap(broker -> Address.tryParse(broker.getAddress()).stream())
+                        .toList());
+            }
         }
 
         @Override
@@ -322,9 +397,11 @@ final class Connections implements AutoCloseable {
         }
     }
 
-    /// Returns false for a learned address that the options forbid, or that has recently led to another cluster.
+    /// Returns false for the other site's addresses, and for a learned one that the options forbid or that has recently
+    /// led to another cluster.
     boolean mayUse(Address address) {
-        return config.bootstrapOnly() ? config.bootstrap().contains(address) : !identity.isForeign(address);
+        return !sites.isElsewhere(address)
+                && (config.bootstrapOnly() ? config.bootstrap().contains(address) : !identity.isForeign(address));
     }
 
     boolean isWorthTrying(Address address) {

@@ -139,6 +139,9 @@ final class ConsumeSession extends ReadingSession {
         for (var partition : assigned.getPartitionsList()) {
             var ref = new PartitionRef(partition.getTopic(), partition.getPartition());
             var known = readings.get(ref);
+            if (known != null) {
+                known.identified(partition.getTopicId());
+            }
             if (known != null && !routes.isHome(known)) {
                 known.renumbered(partition.getAssignment());
                 if (known.isStartUnknown() && partition.getStartOffset() > 0) {
@@ -171,6 +174,12 @@ final class ConsumeSession extends ReadingSession {
     @Override
     public void ended() {
         readings.values().stream().filter(routes::isHome).forEach(PartitionReading::interrupted);
+    }
+
+    @Override
+    public void moved() {
+        routes.ended();
+        readings.values().forEach(PartitionReading::changedSite);
     }
 
     /// Starts reading a topic's newly added partitions from their beginning.

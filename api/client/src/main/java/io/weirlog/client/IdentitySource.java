@@ -16,4 +16,7 @@ interface IdentitySource {
     ///
     /// @return whether the cluster has changed
     boolean meet(String clusterId);
+
+    /// Forgets the identities of a site that the client has left.
+    void forget();
 }

@@ -18,7 +18,7 @@ final class KnownBrokers {
     /// The refusals after which a broker is left. Any broker gives one or two during an election.
     private static final int REFUSALS_MAX = 3;
 
-    private final List<Address> bootstrap;
+    private List<Address> bootstrap;
     private final Predicate<Address> isPassedOver;
     private volatile List<Address> all;
     private volatile List<Address> advertised = List.of();
@@ -88,6 +88,18 @@ final class KnownBrokers {
             askedNanos = nowNanos;
         }
         return due;
+    }
+
+    /// Replaces the bootstrap addresses.
+    synchronized void give(List<Address> addresses) {
+        bootstrap = addresses;
+        learn(advertised);
+    }
+
+    /// Forgets the discovered brokers, and makes their refresh due.
+    synchronized void forget() {
+        asked = false;
+        learn(List.of());
     }
 
     /// Replaces the discovered brokers, and keeps the bootstrap addresses.

@@ -116,8 +116,9 @@ final class MetadataCache {
             var remaining = Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()));
             WeirlogException failure;
             try {
+                var site = site();
                 var answer = calls.lookUp(ClusterServiceGrpc.getDescribeClusterMethod(), request(topic), remaining);
-                if (take(answer, List.of(topic))) {
+                if (take(answer, List.of(topic), site)) {
                     var found = topics.get(topic);
                     if (found != null) {
                         return found;
@@ -179,11 +180,12 @@ final class MetadataCache {
     /// network thread when the request has succeeded or failed.
     void refresh(Collection<String> names, Runnable done) {
         var request = DescribeClusterRequest.newBuilder().addAllTopics(names).build();
+        var site = site();
         calls.ask(ClusterServiceGrpc.getDescribeClusterMethod(), request, refreshTimeout(), new UnaryCalls.Done<>() {
             @Override
             public void answered(DescribeClusterResponse answer) {
                 try {
-                    take(answer, names);
+                    take(answer, names, site);
                 } finally {
                     done.run();
                 }
@@ -218,7 +220,12 @@ final class MetadataCache {
 
     /// Caches the returned topics, and evicts requested ones that are missing. Returns false, and ignores the response,
     /// if it is older than metadata seen before.
-    private boolean take(DescribeClusterResponse answer, Collection<String> names) {
+    ///
+    /// @param site the client's site before the request. After a move it is unknown which site has answered
+    private boolean take(DescribeClusterResponse answer, Collection<String> names, int site) {
+        if (site != site()) {
+            return false;
+        }
         var answering = calls.connections().cluster().incarnation(answer.getClusterId());
         if (!answering.equals(clusterId)) {
             if (!clusterId.isEmpty()) {
@@ -232,12 +239,16 @@ final class MetadataCache {
         }
         var gone = new HashSet<>(names);
         for (var topic : answer.getTopicsList()) {
-            topics.merge(topic.getTopic(), TopicMetadata.of(topic), (known, told) -> told.since(known));
+            topics.merge(topic.getTopic(), TopicMetadata.of(topic, site), (known, told) -> told.since(known));
             gone.remove(topic.getTopic());
         }
         topics.keySet().removeAll(gone);
         doubted.removeAll(names);
         return true;
+    }
+
+    private int site() {
+        return calls.connections().sites().site();
     }
 
     private static DescribeClusterRequest request(String topic) {

@@ -125,6 +125,11 @@ final class OrderedWindow<B> extends AbstractSendWindow<B, OrderedWindow.Entry<B
         // These batches carry no producer id.
     }
 
+    @Override
+    public void strand() {
+        // A batch with an unknown outcome has failed already.
+    }
+
     static final class Entry<B> extends AbstractSendWindow.Entry<B> {
         private boolean overtaken;
 

@@ -24,7 +24,8 @@ final class PartitionReading {
     private static final long TRANSACTION_NOTICE_NANOS = 1_000_000_000;
 
     private final PartitionRef partition;
-    private final ByteString topicId;
+    /// Empty from a move to another site until the next assignment.
+    private ByteString topicId;
     private int assignment;
     /// Whether `assignment` belongs to the current stream.
     private boolean named;
@@ -107,6 +108,17 @@ final class PartitionReading {
         direct = false;
         served = false;
         atEnd = false;
+    }
+
+    /// Keeps the position, because a copy has the offsets of its original. Its id and its leader epochs differ.
+    void changedSite() {
+        topicId = ByteString.EMPTY;
+        epoch = ReadEpoch.UNKNOWN;
+        rerouted();
+    }
+
+    void identified(ByteString id) {
+        topicId = id;
     }
 
     /// Records that a broker has named another leader. That broker may have been unable to look up the start.

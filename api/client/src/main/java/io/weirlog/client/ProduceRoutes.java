@@ -167,6 +167,7 @@ final class ProduceRoutes {
         if (batch.attempts() > 0) {
             connections.counters().retries.increment();
         }
+        batch.follow(route.topic());
         batch.attempted(nowNanos, route.topic(), nowNanos + timeoutNanos + ANSWER_SLACK_NANOS);
         lane.stream(route.stream());
         var append = ProduceAppend.newBuilder()
@@ -192,6 +193,12 @@ final class ProduceRoutes {
         connections.unreachable(stream.address(), stream.channel());
         delayNext(stream.address());
         retire(stream);
+    }
+
+    /// Stops routing to the streams of a former site. Batches in flight still get their responses.
+    void retireAll() {
+        List.copyOf(streams.values()).forEach(this::retire);
+        failures.clear();
     }
 
     private void retire(ProduceStream stream) {

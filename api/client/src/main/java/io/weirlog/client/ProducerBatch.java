@@ -30,7 +30,7 @@ final class ProducerBatch {
     private static final DeferredLog LOG = new DeferredLog(ProducerBatch.class);
 
     private final PartitionRef partition;
-    private final ByteString topicId;
+    private ByteString topicId;
     private final long createdNanos;
     private final Encoding encoding;
     private final RecordBatchBuilder builder;
@@ -80,6 +80,13 @@ final class ProducerBatch {
     /// Returns the id of the target topic, which guards against a topic recreated under the same name.
     ByteString topicId() {
         return topicId;
+    }
+
+    /// Addresses a shut batch to its topic's copy, if the client has moved to another site.
+    void follow(TopicMetadata topic) {
+        if (topic.continues(topicId)) {
+            topicId = topic.idBytes();
+        }
     }
 
     long createdNanos() {

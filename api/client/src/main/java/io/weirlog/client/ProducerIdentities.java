@@ -58,13 +58,20 @@ final class ProducerIdentities implements IdentitySource {
             return false;
         }
         var isAnother = !clusterId.isEmpty() && !clusterId.equals(answering);
-        clusterId = answering;
         if (isAnother) {
-            clustersBefore++;
-            asking = false;
-            newest = Optional.empty();
+            forget();
         }
+        clusterId = answering;
         return isAnother;
+    }
+
+    @Override
+    public void forget() {
+        clusterId = "";
+        clustersBefore++;
+        asking = false;
+        askAgainNanos = System.nanoTime();
+        newest = Optional.empty();
     }
 
     private static boolean isNewer(Optional<ProducerIdentity> known, ProducerIdentity other) {

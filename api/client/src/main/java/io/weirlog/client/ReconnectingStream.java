@@ -37,6 +37,8 @@ final class ReconnectingStream {
     private final DataPlane dataPlane = new DataPlane(new ReceiveBuffers());
     private volatile @Nullable ConsumeStream stream;
     private volatile boolean interrupted;
+    /// The site of the last stream.
+    private int site;
     private int losses;
     private long lostSinceNanos;
     private long openAgainNanos = System.nanoTime();
@@ -73,6 +75,9 @@ final class ReconnectingStream {
         /// Reports that the stream has ended. The next stream starts with fresh state.
         void ended();
 
+        /// Called before the first stream to another site, where only names and offsets keep their meaning.
+        default void moved() {}
+
         /// Returns whether to reconnect after an error that is normally not retriable.
         default boolean outlives(Problem problem) {
             return false;
@@ -92,6 +97,11 @@ final class ReconnectingStream {
         this.connections = connections;
         this.broker = broker;
         this.owner = owner;
+        this.site = connections.sites().site();
+    }
+
+    boolean hasMoved() {
+        return site != connections.sites().site();
     }
 
     /// The next message for the caller, who closes it. Empty if there was none in time.
@@ -108,6 +118,10 @@ final class ReconnectingStream {
                 }
                 continue;
             }
+            if (hasMoved()) {
+                over(current, "the client has moved to another site");
+                continue;
+            }
             owner.tick();
             tellReached(current);
             var event = current.take(Math.min(remainingNanos, CHECK_NANOS));
@@ -118,7 +132,7 @@ final class ReconnectingStream {
                 }
             } else if (event.get() instanceof ConsumeStream.Ended ended) {
                 if (!interrupted) {
-                    lost(current, ended.problem());
+                    lost(current, connections.sites().advised(ended.problem()));
                 }
             } else if (event.get() instanceof ConsumeStream.Arrived arrived) {
                 tookNanos = System.nanoTime();
@@ -198,7 +212,17 @@ final class ReconnectingStream {
             connections.counters().retries.increment();
         }
         var address = broker.get();
-        var opened = new ConsumeStream(address, connections.connection(address), owner.inbox());
+        var connection = connections.connection(address);
+        if (connections.isOfFormerSite(connection)) {
+            connections.discard(address, connection);
+            return true;
+        }
+        if (site != connection.site()) {
+            site = connection.site();
+            losses = 0;
+            owner.moved();
+        }
+        var opened = new ConsumeStream(address, connection, owner.inbox());
         silenceNanosMax = shortestSilenceNanos();
         tookNanos = System.nanoTime();
         reachedNanos = tookNanos;

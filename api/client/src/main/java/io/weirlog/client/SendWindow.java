@@ -76,6 +76,10 @@ sealed interface SendWindow<B> permits AbstractSendWindow {
     /// another.
     void renounce();
 
+    /// Retires the identity for the sent batches too, because no leader that knows it will be asked again. Once none
+    /// is in flight, they get another identity, or fail if they may be in the log.
+    void strand();
+
     /// The batches that wait to be sent again, in order.
     List<B> waiting();
 

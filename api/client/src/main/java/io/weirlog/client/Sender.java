@@ -35,6 +35,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
 
     private final RecordAccumulator accumulator;
     private final MetadataCache metadata;
+    private final SiteFollower sites;
     private final MetadataRefresh refresh;
     private final ProduceRoutes routes;
     private final TransactionIdentity transaction = new TransactionIdentity();
@@ -45,6 +46,8 @@ final class Sender implements Runnable, ProduceStream.Listener {
     private final Set<PartitionLane> active = new LinkedHashSet<>();
     private final Thread thread;
     private final SenderThread own = new SenderThread();
+    /// The site to which the identities and the streams belong.
+    private int site;
     private long checkedNanos = System.nanoTime();
     private long askedNanos = checkedNanos;
     private long trimmedNanos = checkedNanos;
@@ -57,6 +60,8 @@ final class Sender implements Runnable, ProduceStream.Listener {
     Sender(ProducerOptions options, RecordAccumulator accumulator, MetadataCache metadata, Connections connections) {
         this.accumulator = accumulator;
         this.metadata = metadata;
+        this.sites = connections.sites();
+        this.site = sites.site();
         this.refresh = new MetadataRefresh(metadata, connections.config().metadataMaxAge(), this::post);
         this.completions = new Completions(options, accumulator, connections.counters());
         this.routes = new ProduceRoutes(options, metadata, connections, this, this::post);
@@ -102,7 +107,8 @@ final class Sender implements Runnable, ProduceStream.Listener {
     }
 
     /// Starts a new transaction, and fails the batches left from the previous one. Runs on the sender thread.
-    void begin(ProducerIdentity identity) {
+    void begin(ProducerIdentity identity, int itsSite) {
+        followMove();
         for (var lane : accumulator.lanes()) {
             failWaiting(lane, Completions.transactionOver());
             for (var batch : lane.window().inFlight()) {
@@ -110,8 +116,30 @@ final class Sender implements Runnable, ProduceStream.Listener {
             }
             lane.window().renounce();
         }
-        halted = Optional.empty();
+        halted = itsSite == site ? Optional.empty() : Optional.of(SiteFollower.left());
         transaction.begin(identity);
+    }
+
+    /// Starts over in a new site. Refused batches are sent there in their order, but a transaction cannot continue.
+    private void followMove() {
+        if (site == sites.site()) {
+            return;
+        }
+        site = sites.site();
+        routes.retireAll();
+        identities.forget();
+        if (identities.equals(transaction)) {
+            halted = Optional.of(SiteFollower.left());
+        }
+        for (var lane : accumulator.lanes()) {
+            lane.window().strand();
+            lane.retryAt(System.nanoTime());
+        }
+    }
+
+    /// A transaction waits for no other primary, because the demotion waits for the transaction's end.
+    private Problem advised(Problem problem) {
+        return identities.equals(transaction) ? problem : sites.advised(problem);
     }
 
     /// Stops all sends and retries until the next transaction begins. Runs on the sender thread.
@@ -154,6 +182,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
         for (var event = mailbox.poll(); event != null; event = mailbox.poll()) {
             event.run();
         }
+        followMove();
         for (var lane = accumulator.pollActivated(); lane != null; lane = accumulator.pollActivated()) {
             active.add(lane);
         }
@@ -192,6 +221,10 @@ final class Sender implements Runnable, ProduceStream.Listener {
         var topic = metadata.cached(name);
         if (topic.isEmpty()) {
             refresh.askWhyMissing(name, nowNanos, problem -> failMissing(name, problem));
+            return CHECK_NANOS;
+        }
+        if (topic.get().site() != site) {
+            refresh.want(name);
             return CHECK_NANOS;
         }
         if (lane.partition().partition() >= topic.get().partitionCount()) {
@@ -278,9 +311,12 @@ final class Sender implements Runnable, ProduceStream.Listener {
 
     /// Gives the lane a new producer identity. Returns false if none is available.
     private boolean begin(PartitionLane lane, long nowNanos) {
-        var next = identities.after(lane.window().producer(), nowNanos);
+        var before = lane.window().producer();
+        var next = identities.after(before, nowNanos);
         if (next.isPresent()) {
-            completions.end(lane.window().begin(next.get()), Completions.sequenceBroken());
+            var hasMoved = before.isEmpty() && site > 0;
+            completions.end(
+                    lane.window().begin(next.get()), hasMoved ? SiteFollower.left() : Completions.sequenceBroken());
         } else {
             identities.refusal().ifPresent(problem -> failWaiting(lane, problem));
         }
@@ -325,7 +361,9 @@ final class Sender implements Runnable, ProduceStream.Listener {
                     completions.failOvertaken(overtaken.batch());
                 }
             } else {
-                retries.onFailed(lane, batch, result.getFailure()).ifPresent(fenced -> halted = Optional.of(fenced));
+                var failure = result.getFailure().toBuilder()
+                        .setProblem(advised(result.getFailure().getProblem()));
+                retries.onFailed(lane, batch, failure.build()).ifPresent(fenced -> halted = Optional.of(fenced));
             }
         }
         routes.finishIfDrained(stream);
@@ -346,7 +384,8 @@ final class Sender implements Runnable, ProduceStream.Listener {
         completions.attemptFailed(problem);
         stream.takeAll().forEach(batch -> retries.onUnknown(accumulator.lane(batch.partition()), batch, problem));
         var isFinal = wasOpening
-                && RetryPolicy.DEFAULT.repeatable(problem, 1, Long.MAX_VALUE, random()) instanceof RetryPolicy.Fail;
+                && RetryPolicy.DEFAULT.repeatable(advised(problem), 1, Long.MAX_VALUE, random())
+                        instanceof RetryPolicy.Fail;
         if (isFinal) {
             // The broker has refused the stream itself, so fail all batches that would be routed to it.
             List.copyOf(active).stream()

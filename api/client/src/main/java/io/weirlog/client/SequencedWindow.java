@@ -167,6 +167,12 @@ final class SequencedWindow<B> extends AbstractSendWindow<B, SequencedWindow.Ent
     }
 
     @Override
+    public void strand() {
+        renounce();
+        entries.stream().findFirst().ifPresent(this::strandFrom);
+    }
+
+    @Override
     public List<Ended<B>> begin(ProducerIdentity next) {
         Invariant.check(needsProducer(), "P1: %s begins while batches of %s may be appended", next, producer);
         Invariant.check(renounced || !producer.equals(Optional.of(next)), "P1: %s begins again", next);

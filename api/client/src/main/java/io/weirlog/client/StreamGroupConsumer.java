@@ -123,6 +123,14 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
         }
     }
 
+    /// Aborts a transaction whose records were read in a site that the client has left.
+    void requireSite() {
+        if (session.home.hasMoved()) {
+            var problem = GroupCommits.notOwned("the client has moved to another site");
+            throw new TransactionAbortedException(problem.getMessage(), problem, WeirlogException.of(problem));
+        }
+    }
+
     /// See [LastPoll#requireFinished].
     void requireFinished() {
         lastPoll.requireFinished();

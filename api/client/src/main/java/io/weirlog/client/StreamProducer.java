@@ -196,9 +196,9 @@ final class StreamProducer implements Producer {
                         + heldUp.toMillis() + " ms: let it run on a thread of its own");
     }
 
-    /// Starts a new transaction with this identity.
-    void begin(ProducerIdentity identity) {
-        onSender(() -> sender.begin(identity));
+    /// Starts a new transaction with an identity from this site.
+    void begin(ProducerIdentity identity, int site) {
+        onSender(() -> sender.begin(identity, site));
     }
 
     /// Fails the unsent batches and stops retries.

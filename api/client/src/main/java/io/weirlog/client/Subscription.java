@@ -76,9 +76,11 @@ final class Subscription {
     static ExplicitPartition partition(PartitionReading reading, StartAt start) {
         var partition = ExplicitPartition.newBuilder()
                 .setTopic(reading.partition().topic())
-                .setTopicId(reading.topicId())
                 .setPartition(reading.partition().partition())
                 .setStart(ToProto.start(start));
+        if (!reading.topicId().isEmpty()) {
+            partition.setTopicId(reading.topicId());
+        }
         reading.epoch().addTo(partition);
         return partition.build();
     }

@@ -24,8 +24,20 @@ final class TopicMetadata {
     /// The partitions that have a leader now.
     private final BitSet led;
 
+    private final Origin origin;
+
+    /// @param site see [SiteFollower#site]
+    /// @param formerId the topic's id in the site from which the client came; may be empty
+    private record Origin(int site, ByteString formerId) {}
+
     private TopicMetadata(
-            String name, TopicId id, List<PartitionRef> refs, Map<Integer, LeaderDescription> leaders, BitSet led) {
+            String name,
+            TopicId id,
+            List<PartitionRef> refs,
+            Map<Integer, LeaderDescription> leaders,
+            BitSet led,
+            Origin origin) {
+        this.origin = origin;
         this.name = name;
         this.id = id;
         this.idBytes = ByteString.copyFrom(id.toBytes());
@@ -43,16 +55,31 @@ final class TopicMetadata {
                         .mapToObj(partition -> new PartitionRef(name, partition))
                         .toList(),
                 leaders,
-                leaders.keySet().stream().collect(BitSet::new, BitSet::set, BitSet::or));
+                leaders.keySet().stream().collect(BitSet::new, BitSet::set, BitSet::or),
+                new Origin(0, ByteString.EMPTY));
     }
 
-    static TopicMetadata of(TopicLeaders topic) {
+    static TopicMetadata of(TopicLeaders topic, int site) {
         var leaders = topic.getPartitionsList().stream()
                 .filter(PartitionLeader::hasLeader)
                 .collect(Collectors.toMap(
                         PartitionLeader::getPartition, partition -> FromProto.leader(partition.getLeader())));
         return new TopicMetadata(
-                topic.getTopic(), FromProto.topicId(topic.getTopicId()), topic.getPartitionsCount(), leaders);
+                        topic.getTopic(), FromProto.topicId(topic.getTopicId()), topic.getPartitionsCount(), leaders)
+                .from(new Origin(site, ByteString.EMPTY));
+    }
+
+    private TopicMetadata from(Origin other) {
+        return new TopicMetadata(name, id, refs, leaders, led, other);
+    }
+
+    int site() {
+        return origin.site();
+    }
+
+    /// Returns whether this topic is the copy of the one that had this id in the client's former site.
+    boolean continues(ByteString formerId) {
+        return origin.formerId().equals(formerId);
     }
 
     String name() {
@@ -93,6 +120,9 @@ final class TopicMetadata {
 
     /// Merges in the leaders of `known` that have a later epoch, because brokers learn of elections at different times.
     TopicMetadata since(TopicMetadata known) {
+        if (site() != known.site()) {
+            return site() < known.site() ? known : from(new Origin(site(), known.idBytes));
+        }
         if (!id.equals(known.id)) {
             return this;
         }
@@ -103,7 +133,7 @@ final class TopicMetadata {
                 merged = merged.withLeader(partition, leader);
             }
         }
-        return new TopicMetadata(name, id, refs, merged.leaders, led);
+        return new TopicMetadata(name, id, refs, merged.leaders, led, known.origin);
     }
 
     /// Returns a copy with this leader, unless the same or a later epoch is already known.
@@ -116,6 +146,6 @@ final class TopicMetadata {
         changed.put(partition, leader);
         var nowLed = (BitSet) led.clone();
         nowLed.set(partition);
-        return new TopicMetadata(name, id, refs, changed, nowLed);
+        return new TopicMetadata(name, id, refs, changed, nowLed, origin);
     }
 }

@@ -7,11 +7,13 @@ import io.weirlog.v1.EndTransactionResponse;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.InitTransactionsRequest;
+import io.weirlog.v1.InitTransactionsResponse;
 import io.weirlog.v1.Leader;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.TransactionOutcome;
 import io.weirlog.v1.TransactionRef;
 import io.weirlog.v1.TransactionServiceGrpc;
+import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -23,7 +25,10 @@ import java.util.function.Function;
 /// errors. Only one thread may use it at a time.
 final class TransactionCoordinator {
     private final TransactionOptions options;
-    private final UnaryCalls calls;
+    private final UnaryCalls anywhere;
+    /// The site that has given out the last identity, and the calls that stay there.
+    private int site;
+    private UnaryCalls calls;
     /// The coordinator's address from the last response.
     private Optional<Address> coordinator = Optional.empty();
     /// A coordinator that did not respond. Other brokers may still reach it and forward requests.
@@ -31,6 +36,7 @@ final class TransactionCoordinator {
 
     TransactionCoordinator(TransactionOptions options, UnaryCalls calls) {
         this.options = options;
+        this.anywhere = calls;
         this.calls = calls;
     }
 
@@ -41,10 +47,29 @@ final class TransactionCoordinator {
                 .setTimeout(ToProto.duration(options.timeout()))
                 .setRequestId(ToProto.newRequestId())
                 .build();
-        var answer =
-                persist(timeout, left -> calls.call(TransactionServiceGrpc.getInitTransactionsMethod(), request, left));
+        InitTransactionsResponse answer;
+        do {
+            // After a move during the call, it is unknown which site has answered.
+            site = sites().site();
+            answer = persist(
+                    timeout, left -> anywhere.call(TransactionServiceGrpc.getInitTransactionsMethod(), request, left));
+        } while (hasMoved());
+        calls = anywhere.within(site);
         found(answer.getCoordinator());
         return new ProducerIdentity(answer.getProducerId(), (short) answer.getProducerEpoch());
+    }
+
+    SiteFollower sites() {
+        return anywhere.connections().sites();
+    }
+
+    int site() {
+        return site;
+    }
+
+    /// Returns whether the client has left the site of the last identity.
+    boolean hasMoved() {
+        return site != sites().site();
     }
 
     private void found(Leader leader) {
@@ -159,6 +184,7 @@ final class TransactionCoordinator {
     /// Returns whether this error proves that the transaction was not committed.
     static boolean isRefusal(Problem problem) {
         return isFenced(problem)
+                || Problems.isNotPrimary(problem)
                 || problem.getReason() == ErrorReason.ERROR_REASON_TRANSACTION_ABORTED
                 || problem.getReason() == ErrorReason.ERROR_REASON_UNKNOWN_TRANSACTIONAL_ID;
     }

@@ -41,4 +41,10 @@ final class TransactionIdentity implements IdentitySource {
         }
         return isAnother;
     }
+
+    @Override
+    public void forget() {
+        clusterId = "";
+        present = Optional.empty();
+    }
 }

@@ -60,11 +60,12 @@ final class TransactionSession {
             if (unended) {
                 abort(requestTimeout);
             }
-            if (identity.isEmpty()) {
+            if (identity.isEmpty() || coordinator.hasMoved()) {
+                identity = Optional.empty();
                 identity = Optional.of(coordinator.init(requestTimeout));
             }
             uncertain = false;
-            records.begin(identity.orElseThrow());
+            records.begin(identity.orElseThrow(), coordinator.site());
         } catch (WeirlogException e) {
             throwOver();
             throw unwritten(e);
@@ -126,6 +127,10 @@ final class TransactionSession {
     /// Aborts the transaction, and returns the exception to throw to the application.
     WeirlogException failed(OpenTransaction transaction, WeirlogException why) {
         abort(transaction);
+        if (Problems.isNotPrimary(why.problem()) && !unended) {
+            // The next transaction then begins by asking for an identity, which waits for a primary.
+            identity = Optional.empty();
+        }
         return transaction.tell(over == null ? explained(transaction, why) : over);
     }
 
@@ -173,7 +178,8 @@ final class TransactionSession {
                 over = fenced(e.problem());
                 throw over;
             }
-            if (e.reason() != ErrorReason.ERROR_REASON_UNKNOWN_TRANSACTIONAL_ID) {
+            if (e.reason() != ErrorReason.ERROR_REASON_UNKNOWN_TRANSACTIONAL_ID
+                    && !Problems.isNotPrimary(e.problem())) {
                 throw e;
             }
             unended = false;
@@ -220,7 +226,7 @@ final class TransactionSession {
         var problem = why.problem();
         var message = "nothing of the transaction of '" + options.transactionalId() + "' was written: "
                 + problem.getMessage();
-        return isRetriable(problem)
+        return isRetriable(problem) || coordinator.sites().awaitsPrimary(problem)
                 ? new TransactionAbortedException(message + " (run it again)", problem, why)
                 : new WeirlogException(message, problem, AppendOutcome.APPEND_OUTCOME_NOT_APPENDED, why);
     }

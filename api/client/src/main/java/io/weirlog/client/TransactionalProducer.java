@@ -100,6 +100,7 @@ public final class TransactionalProducer implements AutoCloseable {
             return reading.deal(
                     timeout,
                     (read, progress) -> write(transaction -> {
+                        reading.requireSite();
                         if (!read.isEmpty()) {
                             transformer.transform(read, transaction);
                             reading.requireFinished();

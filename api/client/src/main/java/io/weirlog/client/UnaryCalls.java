@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -36,8 +37,29 @@ final class UnaryCalls {
 
     private final Connections connections;
 
+    /// The only site in which the requests are valid, if they name its ids.
+    private final OptionalInt site;
+
     UnaryCalls(Connections connections) {
+        this(connections, OptionalInt.empty());
+    }
+
+    private UnaryCalls(Connections connections, OptionalInt site) {
         this.connections = connections;
+        this.site = site;
+    }
+
+    /// Returns calls that fail once the client has left this site, and that wait for no other primary.
+    UnaryCalls within(int site) {
+        return new UnaryCalls(connections, OptionalInt.of(site));
+    }
+
+    private Connection connection(Address address, OptionalInt requiredSite, AppendOutcome outcome) {
+        var connection = connections.connection(address);
+        if (requiredSite.orElse(connection.site()) != connection.site()) {
+            throw WeirlogException.append(SiteFollower.left(), outcome);
+        }
+        return connection;
     }
 
     Connections connections() {
@@ -112,10 +134,11 @@ final class UnaryCalls {
         var deadlineNanos = System.nanoTime() + timeout.toNanos();
         var unreached = 0;
         var silent = 0;
+        var requiredSite = site;
         for (var attempts = 1; ; attempts++) {
             connections.counters().retries.add(attempts == 1 ? 0 : 1);
             var address = connections.any();
-            var channel = connections.channel(address);
+            var channel = connection(address, requiredSite, outcome);
             var remainingNanos = deadlineNanos - System.nanoTime();
             var attemptNanos = connections.brokerCount() > 1
                     ? Math.min(remainingNanos, attempt(silent).toNanos())
@@ -132,6 +155,10 @@ final class UnaryCalls {
                     // One unknown attempt makes the whole call unknown, whichever error is thrown.
                     if (outcome != AppendOutcome.APPEND_OUTCOME_UNKNOWN) {
                         outcome = CallFailures.outcome(failure.problem(), e);
+                    }
+                    if (outcome == AppendOutcome.APPEND_OUTCOME_UNKNOWN) {
+                        // Only this site can recognize a repetition.
+                        requiredSite = OptionalInt.of(channel.site());
                     }
                     failure.outcome(outcome);
                     explained.orElse(failure).outcome(outcome);
@@ -248,7 +275,7 @@ final class UnaryCalls {
     }
 
     private <Q, R> R callOnceAt(Address address, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-        var channel = connections.channel(address);
+        var channel = connection(address, site, AppendOutcome.APPEND_OUTCOME_NOT_APPENDED);
         try {
             return ClientCalls.blockingUnaryCall(channel, method, options(timeout.toNanos()), request);
         } catch (StatusRuntimeException e) {
@@ -282,7 +309,7 @@ final class UnaryCalls {
 
     private void pauseOrThrow(WeirlogException failure, int attempts, long deadlineNanos) {
         var decision = RetryPolicy.DEFAULT.repeatable(
-                failure.problem(),
+                site.isPresent() ? failure.problem() : connections.sites().advised(failure.problem()),
                 attempts,
                 TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()),
                 ThreadLocalRandom.current().nextDouble());
@@ -352,7 +379,7 @@ final class UnaryCalls {
             if (isSilence(problem)) {
                 connections.silent(address);
             }
-            done.failed(problem);
+            done.failed(connections.sites().advised(problem));
         }
 
         @Override

@@ -284,6 +284,7 @@ public final class WeirlogClient implements AutoCloseable {
         private final Set<Address> bootstrap = new LinkedHashSet<>();
         private boolean bootstrapOnly;
         private boolean sameCluster;
+        private boolean rehearsal;
         private Tracing tracing = Tracing.OFF;
         private String clientId = "weirlog-java";
         private Duration requestTimeout = Duration.ofSeconds(30);
@@ -295,7 +296,7 @@ public final class WeirlogClient implements AutoCloseable {
         private Builder() {}
 
         /// Adds bootstrap brokers, each as `host:port`, or as `host` for port 7171. A string may list several,
-        /// separated by commas.
+        /// separated by commas. With addresses of both sites of a pair, the client follows their primary.
         ///
         /// @throws IllegalArgumentException if an address is malformed
         public Builder bootstrap(String... addresses) {
@@ -322,9 +323,16 @@ public final class WeirlogClient implements AutoCloseable {
         }
 
         /// Makes calls fail with `CLUSTER_MISMATCH` if a bootstrap address leads to another cluster than the first one,
-        /// even to a restored one. By default the client logs a warning and follows.
+        /// even to a restored one. By default the client logs a warning and follows. With this option it also
+        /// stays in its site after a switch.
         public Builder sameCluster(boolean same) {
             this.sameCluster = same;
+            return this;
+        }
+
+        /// Makes the client use only a standby that is in a rehearsal, whose end discards all that was written.
+        public Builder rehearsal(boolean rehearses) {
+            this.rehearsal = rehearses;
             return this;
         }
 
@@ -399,6 +407,7 @@ public final class WeirlogClient implements AutoCloseable {
                     List.copyOf(bootstrap),
                     bootstrapOnly,
                     sameCluster,
+                    rehearsal,
                     clientId,
                     requestTimeout,
                     metadataMaxAge,

@@ -207,7 +207,7 @@ final class WorkSession {
     }
 
     private void backOff(Call call) throws InterruptedException {
-        var problem = call.problem;
+        var problem = connections.sites().advised(call.problem);
         connections.failed(call.address, call.channel, problem);
         connections.lookElsewhere(call.address);
         var decision = RetryPolicy.DEFAULT.repeatable(

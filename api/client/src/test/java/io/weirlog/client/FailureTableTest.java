@@ -123,6 +123,7 @@ class FailureTableTest {
                 List.of(given),
                 false,
                 true,
+                false,
                 "test",
                 timeout,
                 timeout,

@@ -25,6 +25,7 @@ final class Loopback {
                 List.of(Address.parse(broker.address())),
                 false,
                 false,
+                false,
                 "test",
                 Duration.ofSeconds(20),
                 Duration.ofMinutes(1),

@@ -24,6 +24,7 @@ public final class ReaderPort {
             List.of(Address.parse("unused:1")),
             false,
             false,
+            false,
             "consumer",
             Duration.ZERO,
             Duration.ZERO,

@@ -16,7 +16,8 @@ class PythonCoreTest {
     @Test
     void passes() throws InterruptedException {
         var command =
-                "PYTHONPATH=src:tests /usr/bin/python3 -m unittest test_core test_reading test_stubs test_work_ledger";
+                "PYTHONPATH=src:tests /usr/bin/python3 -m unittest test_core test_reading test_stubs test_work_ledger"
+                        + " test_sites.HistoriesTest";
         try (var run = Run.shell(command, Repository.ROOT.resolve("api/python"))) {
             assertEquals("OK", run.success().getLast(), run::output);
         }

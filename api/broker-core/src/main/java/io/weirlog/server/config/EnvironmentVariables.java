@@ -22,6 +22,7 @@ final class EnvironmentVariables {
             "WEIRLOG_CONFIG",
             "WEIRLOG_CONNECTION",
             "WEIRLOG_BOOTSTRAP_SERVER",
+            "WEIRLOG_REHEARSAL",
             "WEIRLOG_USER",
             "WEIRLOG_PASSWORD_FILE",
             "WEIRLOG_TOKEN",

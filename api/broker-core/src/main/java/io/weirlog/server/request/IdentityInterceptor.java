@@ -7,6 +7,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Problems;
 import java.util.function.Supplier;
@@ -17,7 +18,9 @@ import java.util.function.Supplier;
 ///
 /// @param brokerId tells a client behind a load balancer which of its calls a broker's fencing concerns
 /// @param identity supplies empty text until the cluster has an identity
-public record IdentityInterceptor(String clusterId, BrokerId brokerId, Supplier<String> identity)
+/// @param site tells a client which of its addresses lead to the primary, also before a login (ADR 179)
+public record IdentityInterceptor(
+        String clusterId, BrokerId brokerId, Supplier<String> identity, Supplier<SiteImage> site)
         implements ServerInterceptor {
     public static final Metadata.Key<String> HEADER =
             Metadata.Key.of("weirlog-cluster-identity", Metadata.ASCII_STRING_MARSHALLER);
@@ -25,6 +28,8 @@ public record IdentityInterceptor(String clusterId, BrokerId brokerId, Supplier<
             Metadata.Key.of("weirlog-cluster-id", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> BROKER_HEADER =
             Metadata.Key.of("weirlog-broker-id", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> SITE_HEADER =
+            Metadata.Key.of("weirlog-site", Metadata.ASCII_STRING_MARSHALLER);
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
@@ -45,6 +50,10 @@ public record IdentityInterceptor(String clusterId, BrokerId brokerId, Supplier<
                         answer.put(BROKER_HEADER, Integer.toString(brokerId.value()));
                         if (!own.isEmpty()) {
                             answer.put(HEADER, own);
+                        }
+                        var now = site.get();
+                        if (now.role() != SiteImage.Role.PRIMARY || !now.pair().isEmpty()) {
+                            answer.put(SITE_HEADER, now.role() + "/" + now.term() + "/" + now.pair());
                         }
                         super.sendHeaders(answer);
                     }

@@ -11,6 +11,7 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.server.request.IdentityInterceptor;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class StrangeBroker implements AutoCloseable {
     private static final String NAME = "stranger";
 
-    private final IdentityInterceptor identity = new IdentityInterceptor(NAME, new BrokerId(1), () -> NAME);
+    private final IdentityInterceptor identity =
+            new IdentityInterceptor(NAME, new BrokerId(1), () -> NAME, () -> SiteImage.NONE);
     private final Server server;
     private volatile Optional<String> callWithToken = Optional.empty();
     private volatile boolean wasCalled;

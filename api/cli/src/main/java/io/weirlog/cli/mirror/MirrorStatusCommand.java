@@ -12,6 +12,7 @@ import io.weirlog.server.request.ProblemException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
@@ -48,7 +49,7 @@ final class MirrorStatusCommand extends ClientCommand {
             throw usageError("--max-lag must be positive");
         }
         MirrorStatus status;
-        try (var client = bootstrap.client(builder -> builder.sameCluster(true))) {
+        try (var client = bootstrap.siteClient(UnaryOperator.identity())) {
             status = MirrorStatus.read(reached(client), lagMax);
         } catch (ProblemException e) {
             throw new CommandFailed(e.problem().getMessage(), e);

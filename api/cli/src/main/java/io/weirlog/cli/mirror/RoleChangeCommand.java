@@ -56,7 +56,7 @@ abstract class RoleChangeCommand extends ClientCommand {
             throw usageError("--timeout must be at least " + Units.showDuration(TIMEOUT_MIN));
         }
         var requestTimeout = Collections.min(List.of(timeout, REQUEST_MAX));
-        try (var client = bootstrap.client(builder -> builder.sameCluster(true).requestTimeout(requestTimeout))) {
+        try (var client = bootstrap.siteClient(builder -> builder.requestTimeout(requestTimeout))) {
             var site = MirrorStatusCommand.reached(client);
             var plan = plan(site, timeout);
             if (plan.isEmpty()) {

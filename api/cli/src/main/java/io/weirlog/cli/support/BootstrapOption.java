@@ -2,16 +2,23 @@ package io.weirlog.cli.support;
 
 import com.google.common.net.HostAndPort;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.client.WeirlogException;
 import io.weirlog.tls.TlsFiles;
+import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.DescribeClusterRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /// The options that name the cluster and configure the connection to it.
@@ -20,6 +27,8 @@ import picocli.CommandLine.Spec;
 /// from both: a mixture could send the token of one cluster to another.
 public final class BootstrapOption {
     private static final String FILE_VARIABLE = "WEIRLOG_CONNECTION";
+    private static final String REHEARSAL_VARIABLE = "WEIRLOG_REHEARSAL";
+    private static final Duration SITE_TIMEOUT = Duration.ofSeconds(2);
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command = CommandSpec.create(); // Replaced by picocli.
@@ -103,6 +112,34 @@ public final class BootstrapOption {
                 .build();
     }
 
+    /// Returns a client for a command that concerns one site of a pair, whatever its role.
+    public WeirlogClient siteClient(UnaryOperator<WeirlogClient.Builder> adjusted) {
+        var client = client(builder -> adjusted.apply(builder).sameCluster(true).rehearsal(false));
+        var given = List.of(addresses().split(",", -1));
+        if (given.size() > 1
+                && given.parallelStream().flatMap(this::identityAt).distinct().count() > 1) {
+            client.close();
+            throw new ParameterException(
+                    command.commandLine(),
+                    addresses() + " lead to different clusters: name the brokers of one site only");
+        }
+        return client;
+    }
+
+    private Stream<String> identityAt(String address) {
+        try (var client = builder(address)
+                .rehearsal(false)
+                .bootstrapOnly(true)
+                .requestTimeout(SITE_TIMEOUT)
+                .build()) {
+            var cluster = client.calls()
+                    .call(ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance());
+            return Stream.of(cluster.getClusterIdentity()).filter(identity -> !identity.isEmpty());
+        } catch (WeirlogException | ParameterException | IllegalArgumentException unusable) {
+            return Stream.empty(); // The command cannot act there either.
+        }
+    }
+
     /// Returns whether a bootstrap address has the host of this address.
     public boolean namesHostOf(String address) {
         var host = HostAndPort.fromString(address).getHost();
@@ -127,6 +164,9 @@ public final class BootstrapOption {
             child.remove(FILE_VARIABLE);
             ConnectionFile.VARIABLES.forEach(child::remove);
             child.putAll(variables());
+            if (isRehearsal()) {
+                child.put(REHEARSAL_VARIABLE, "true");
+            }
         }
     }
 
@@ -169,11 +209,23 @@ public final class BootstrapOption {
         }
     }
 
-    private WeirlogClient.Builder builder(String brokers) {
-        var builder =
-                given().builder("--bootstrap-server", brokers, variables()).bootstrapOnly(bootstrapOnly);
+    private synchronized WeirlogClient.Builder builder(String brokers) {
+        var builder = given().builder("--bootstrap-server", brokers, variables())
+                .bootstrapOnly(bootstrapOnly)
+                .rehearsal(isRehearsal());
         login.addTo(builder, variables());
         return builder;
+    }
+
+    /// The environment counts beside a file too, because ignoring it would send a rehearsal's writes to the primary.
+    private boolean isRehearsal() {
+        var values = Stream.of(variables(), System.getenv())
+                .map(variables -> variables.getOrDefault(REHEARSAL_VARIABLE, ""))
+                .toList();
+        if (!Set.of("", "true", "false").containsAll(values)) {
+            throw new IllegalArgumentException(REHEARSAL_VARIABLE + " must be true or false");
+        }
+        return values.contains("true");
     }
 
     private ConnectionValues given() {

@@ -26,7 +26,8 @@ final class ConnectionFile {
             "WEIRLOG_TOKEN",
             "WEIRLOG_TOKEN_FILE",
             "WEIRLOG_USER",
-            "WEIRLOG_PASSWORD_FILE");
+            "WEIRLOG_PASSWORD_FILE",
+            "WEIRLOG_REHEARSAL");
 
     private static final int BYTES_MAX = 64 * 1024;
     /// A shell parts words only at spaces, tabs and line feeds. After any other blank, `#` begins no comment.

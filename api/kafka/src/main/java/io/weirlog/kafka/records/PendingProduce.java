@@ -7,6 +7,7 @@ import io.weirlog.kafka.api.PartitionLookup;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.log.BatchCheckResult;
+import io.weirlog.metadata.image.SiteImage.Role;
 import io.weirlog.record.TimestampType;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendRefusal;
@@ -41,6 +42,7 @@ final class PendingProduce {
     private final Acks acks;
     private final ClientIdentity client;
     private final short version;
+    private final boolean isTransactional;
     private final ProduceResponseData data = new ProduceResponseData();
     /// The number of outstanding results, plus one until `whole` is called.
     private final AtomicInteger missing = new AtomicInteger(1);
@@ -52,7 +54,9 @@ final class PendingProduce {
             ClusterView cluster,
             InvalidBatchLog invalid,
             Acks acks,
-            RequestContext context) {
+            RequestContext context,
+            boolean isTransactional) {
+        this.isTransactional = isTransactional;
         this.partitions = partitions;
         this.cluster = cluster;
         this.invalid = invalid;
@@ -75,6 +79,13 @@ final class PendingProduce {
     CompletableFuture<Reply> whole() {
         oneLess();
         return reply;
+    }
+
+    /// Returns whether the producer should keep its records until its address leads to the new primary. A transaction
+    /// must abort instead, because the demotion waits for it.
+    private boolean awaitsSwitch() {
+        var role = cluster.site().role();
+        return !isTransactional && (role == Role.DEMOTING || role == Role.DEMOTED || role == Role.PROMOTING);
     }
 
     private void oneLess() {
@@ -144,6 +155,9 @@ final class PendingProduce {
                         response.setErrorMessage("the topic is closed to writers while records are copied into it");
                     }
                     if (refusal instanceof AppendRefusal.Closed(var state)) {
+                        if (awaitsSwitch()) {
+                            failed(Errors.NOT_ENOUGH_REPLICAS);
+                        }
                         response.setErrorMessage(MirrorProblems.closed(cluster.site(), topic, state)
                                 .getMessage());
                     }

@@ -141,7 +141,7 @@ public final class ProduceHandler extends BrokerHandler<ProduceRequestData, Prod
         var acks = acks(request.acks());
         // No transaction has the empty id, so it stands for none.
         var transactionalId = Optional.ofNullable(request.transactionalId()).filter(id -> !id.isEmpty());
-        var answer = new PendingProduce(partitions, cluster, invalid, acks, context);
+        var answer = new PendingProduce(partitions, cluster, invalid, acks, context, transactionalId.isPresent());
         var deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis(acks, request.timeoutMs()));
         var options = new AppendOptions(acks, deadlineNanos, transactionalId);
         for (var topic : request.topicData()) {

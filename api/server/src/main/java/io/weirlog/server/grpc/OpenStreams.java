@@ -45,6 +45,12 @@ public final class OpenStreams implements AutoCloseable {
         /// Ends the call if it waits in vain, because this broker cannot reach other nodes. It is called twice a second
         /// while that lasts. Unlike a drain, it leaves the outcome of appends unknown.
         default void interrupt(Interruption interruption) {}
+
+        /// Lets a group's member commit and leave, and ends its stream with the problem if it stays.
+        default void releaseMember(Problem problem) {}
+
+        /// Ends a wait for records or jobs, which the cluster's new role does not serve.
+        default void dismiss(Problem problem) {}
     }
 
     /// @param problem a retriable error for the client
@@ -109,6 +115,14 @@ public final class OpenStreams implements AutoCloseable {
         var interruption = new Interruption(problem, System.nanoTime());
         tellAll(stream -> stream.interrupt(interruption));
         otherProtocols.accept(interruption);
+    }
+
+    public void releaseMembers(Problem problem) {
+        tellAll(stream -> stream.releaseMember(problem));
+    }
+
+    public void dismiss(Problem problem) {
+        tellAll(stream -> stream.dismiss(problem));
     }
 
     /// Passes each interruption on to the listeners of other protocols, whose clients have no streams here.

@@ -124,6 +124,7 @@ final class BrokerServices implements AutoCloseable {
         resources.opened(feed.subscribe(recovery));
         context.topics.listeners().forEach(listener -> resources.opened(feed.subscribe(listener)));
         all(parts, BrokerPart::metadataListeners).forEach(listener -> resources.opened(feed.subscribe(listener)));
+        resources.opened(feed.subscribe(new RoleWatch(context.streams)));
         isolation = Optional.of(resources.opened(new IsolationWatch(context)));
     }
 

@@ -146,7 +146,8 @@ final class ClientPorts implements AutoCloseable {
                 new IdentityInterceptor(
                         offer.facts().clusterId(),
                         config.nodeId(),
-                        () -> offer.topics().image().clusterIdentity()),
+                        () -> offer.topics().image().clusterIdentity(),
+                        () -> offer.topics().image().site()),
                 new UserMetricsInterceptor(monitor.users(), chargedElsewhere),
                 new MonitoringInterceptor(monitor, config.limits()),
                 connections);

@@ -45,6 +45,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
     private static final java.time.Duration MEMBER_GRACE_MAX = java.time.Duration.ofSeconds(3);
 
     private static final long ROOM_COMES_MILLIS = 100;
+    private static final String MIRROR_CLIENT_ID = "weirlog-mirror";
 
     /// The maximum number of assignments in one request. Each unknown assignment causes a much larger error response.
     static final int NAMED_MAX = 100_000;
@@ -424,13 +425,34 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
     /// Stops sending records. A group member may still commit during the grace period.
     @Override
     public void drain(java.time.Duration grace) {
-        sequential.execute(() -> {
-            var millis = membership != null ? Math.min(grace.toMillis(), MEMBER_GRACE_MAX.toMillis()) : 0;
-            stopRecords(millis);
-            if (millis == 0) {
-                fail(ServerProblems.shuttingDown());
-            } else {
-                graceEnds = openStreams.later(() -> execute(() -> fail(ServerProblems.shuttingDown())), millis);
+        sequential.execute(() -> drain(grace, ServerProblems.shuttingDown()));
+    }
+
+    private void drain(java.time.Duration grace, Problem problem) {
+        var millis = membership != null ? Math.min(grace.toMillis(), MEMBER_GRACE_MAX.toMillis()) : 0;
+        stopRecords(millis);
+        if (millis == 0) {
+            fail(problem);
+        } else {
+            graceEnds = openStreams.later(() -> execute(() -> fail(problem)), millis);
+        }
+    }
+
+    @Override
+    public void releaseMember(Problem problem) {
+        execute(() -> {
+            if (membership != null) {
+                drain(MEMBER_GRACE_MAX, problem);
+            }
+        });
+    }
+
+    /// The other site's mirror must read a demoted cluster to its end. A relayed stream ends with its client's.
+    @Override
+    public void dismiss(Problem problem) {
+        execute(() -> {
+            if (remote.isPresent() && initial != null && !initial.getClientId().equals(MIRROR_CLIENT_ID)) {
+                fail(problem);
             }
         });
     }

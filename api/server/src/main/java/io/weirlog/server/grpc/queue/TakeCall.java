@@ -22,6 +22,7 @@ import io.weirlog.server.request.Throttle;
 import io.weirlog.server.request.Turn;
 import io.weirlog.server.security.CallRights;
 import io.weirlog.v1.Job;
+import io.weirlog.v1.Problem;
 import io.weirlog.v1.TakeRequest;
 import io.weirlog.v1.TakeResponse;
 import java.time.Duration;
@@ -215,6 +216,11 @@ final class TakeCall implements OpenStreams.OpenStream {
     @Override
     public void drain(Duration grace) {
         hurry.complete(null);
+    }
+
+    @Override
+    public void dismiss(Problem problem) {
+        interrupted.completeExceptionally(new ProblemException(problem));
     }
 
     /// The end of the call cancels its context, so jobs that arrive later are given back.

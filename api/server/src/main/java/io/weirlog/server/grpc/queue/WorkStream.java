@@ -352,6 +352,11 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
     }
 
     @Override
+    public void dismiss(Problem problem) {
+        execute(() -> fail(problem));
+    }
+
+    @Override
     public void onError(Throwable cancelled) {
         execute(this::end);
     }

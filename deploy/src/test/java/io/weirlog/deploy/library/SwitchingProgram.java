@@ -1,0 +1,225 @@
+package io.weirlog.deploy.library;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.client.Consumer;
+import io.weirlog.client.ConsumerOptions;
+import io.weirlog.client.GroupOptions;
+import io.weirlog.client.JobResult;
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.StartAt;
+import io.weirlog.client.TransactionAbortedException;
+import io.weirlog.client.TransactionInDoubtException;
+import io.weirlog.client.TransactionalProducer;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.deploy.Repository;
+import io.weirlog.deploy.Run;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// A program whose one client has the addresses of both sites, and uses them in every way. Its records are rising
+/// numbers, and its topics, groups and queue begin with the library's name.
+///
+/// | It reports | When |
+/// |---|---|
+/// | `sent N` | the producer's record in `records` is acknowledged |
+/// | `read N`, `followed N` | a group's member, and a consumer without a group, get that record |
+/// | `copied N` | a transaction has copied records into `copies`, and committed their offsets |
+/// | `transferred N` | a transaction has written the number to `debits` and `credits` |
+/// | `put N`, `done N` | a job is acknowledged, and the worker has it |
+/// | `failed KIND N OUTCOME MESSAGE` | a write has failed |
+interface SwitchingProgram extends AutoCloseable {
+    List<String> KINDS = List.of("sent", "read", "followed", "copied", "transferred", "put", "done");
+
+    /// Returns the reports so far, and fails if the program has.
+    List<String> lines();
+
+    @Override
+    void close();
+
+    static SwitchingProgram start(String library, String addresses) {
+        var arguments = " " + addresses + " " + library;
+        return switch (library) {
+            case "python" ->
+                Script.of("env PYTHONPATH=api/python/src /usr/bin/python3 api/python/tests/switching.py" + arguments);
+            case "node" -> Script.of("node api/node/test/switching.mjs" + arguments);
+            default -> new InJava(addresses);
+        };
+    }
+
+    record Script(Run run) implements SwitchingProgram {
+        static Script of(String command) {
+            return new Script(Run.shell("exec " + command, Repository.ROOT));
+        }
+
+        @Override
+        public List<String> lines() {
+            assertTrue(
+                    run.isAlive(),
+                    () -> String.join(
+                            "\n",
+                            run.lines().stream()
+                                    .filter(line -> !line.matches("\\w+ \\d+"))
+                                    .toList()));
+            return run.lines();
+        }
+
+        @Override
+        public void close() {
+            run.close();
+        }
+    }
+
+    final class InJava implements SwitchingProgram {
+        private static final Duration PAUSE = Duration.ofMillis(50);
+        private static final Duration POLL = Duration.ofSeconds(1);
+
+        private final Queue<String> lines = new ConcurrentLinkedQueue<>();
+        private final WeirlogClient client;
+        private final CompletableFuture<?> ended;
+
+        InJava(String addresses) {
+            client = WeirlogClient.connect(addresses);
+            var member = client.process(
+                    group("java-reader"),
+                    (records, _) -> records.forEach(
+                            record -> lines.add("read " + record.valueText().orElseThrow())));
+            var worker = client.worker("java", job -> {
+                lines.add("done " + job.text());
+                return JobResult.done();
+            });
+            var loops = Stream.<Runnable>of(this::send, this::transfer, this::put, this::follow, this::copy)
+                    .map(loop ->
+                            CompletableFuture.runAsync(loop, Thread.ofPlatform().daemon()::start));
+            ended = CompletableFuture.anyOf(Stream.concat(loops, Stream.of(member.ended(), worker.ended()))
+                    .toArray(CompletableFuture<?>[]::new));
+        }
+
+        private static GroupOptions group(String name) {
+            return GroupOptions.builder(name)
+                    .topic("java-records")
+                    .start(StartAt.earliest())
+                    .build();
+        }
+
+        /// Runs until the closed client throws. The action returns whether its number is used up.
+        private static void count(Predicate<String> action) {
+            for (var number = 0; ; LockSupport.parkNanos(PAUSE.toNanos())) {
+                number += action.test(Integer.toString(number)) ? 1 : 0;
+            }
+        }
+
+        private void failed(String kind, String number, Throwable failure) {
+            var outcome = ((WeirlogException) failure).outcome().map(Enum::name).orElse("UNKNOWN");
+            lines.add("failed %s %s %s %s"
+                    .formatted(kind, number, outcome.replace("APPEND_OUTCOME_", ""), failure.getMessage()));
+        }
+
+        private void send() {
+            var producer = client.producer();
+            count(number -> {
+                var _ = producer.send(ProducerRecord.of("java-records", number)).whenComplete((_, failure) -> {
+                    if (failure == null) {
+                        lines.add("sent " + number);
+                    } else {
+                        failed("sent", number, failure);
+                    }
+                });
+                return true;
+            });
+        }
+
+        private void put() {
+            count(number -> {
+                try {
+                    client.queues().put(List.of(ProducerRecord.of("java", number)));
+                    lines.add("put " + number);
+                } catch (WeirlogException e) {
+                    failed("put", number, e);
+                }
+                return true;
+            });
+        }
+
+        private void transfer() {
+            var producer = new Transactions("transfers");
+            count(number -> producer.run(transactions -> {
+                transactions.run(transaction -> {
+                    transaction.send("java-debits", number);
+                    transaction.send("java-credits", number);
+                });
+                lines.add("transferred " + number);
+            }));
+        }
+
+        private void copy() {
+            var consumer = client.groupConsumer(group("java-copier"));
+            var producer = new Transactions("copies");
+            count(number -> producer.run(transactions -> {
+                if (transactions.transform(
+                                consumer,
+                                POLL,
+                                (records, transaction) -> records.forEach(record -> transaction.send(
+                                        "java-copies", record.valueText().orElseThrow())))
+                        > 0) {
+                    lines.add("copied " + number);
+                }
+            }));
+        }
+
+        private void follow() {
+            Consumer consumer = client.consumer(ConsumerOptions.builder()
+                    .topic("java-records")
+                    .start(StartAt.earliest())
+                    .build());
+            while (true) {
+                consumer.poll(POLL)
+                        .forEach(record ->
+                                lines.add("followed " + record.valueText().orElseThrow()));
+            }
+        }
+
+        /// Handles the failures of transactions as the guide says.
+        private final class Transactions {
+            private final String id;
+            private TransactionalProducer producer;
+
+            Transactions(String id) {
+                this.id = id;
+                this.producer = client.transactions(id);
+            }
+
+            /// Returns false if the work must be repeated.
+            boolean run(java.util.function.Consumer<TransactionalProducer> work) {
+                try {
+                    work.accept(producer);
+                } catch (TransactionAbortedException _) {
+                    return false;
+                } catch (TransactionInDoubtException e) {
+                    lines.add("failed " + id + " 0 UNKNOWN " + e.getMessage());
+                    producer.close();
+                    producer = client.transactions(id);
+                }
+                return true;
+            }
+        }
+
+        @Override
+        public List<String> lines() {
+            assertTrue(!ended.isDone(), () -> "the program has ended: " + ended.join());
+            return List.copyOf(lines);
+        }
+
+        @Override
+        public void close() {
+            client.close(Duration.ZERO);
+        }
+    }
+}
