@@ -5,5 +5,6 @@ package io.weirlog.log;
 ///
 /// @param firstOffset the offset of its first record
 /// @param lastOffset the offset of its abort marker
-/// @param lastStableOffset the last stable offset just after the marker was appended
+/// @param lastStableOffset no later marker aborts a batch before it. As a rule, it is the last stable offset just
+///     after the marker was appended
 public record AbortedTransaction(long producerId, long firstOffset, long lastOffset, long lastStableOffset) {}

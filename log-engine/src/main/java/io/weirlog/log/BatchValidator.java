@@ -6,6 +6,7 @@ import io.weirlog.log.BatchCheckResult.Reason;
 import io.weirlog.log.BatchCheckResult.Valid;
 import io.weirlog.log.BatchCheckResult.WrongRecord;
 import io.weirlog.record.BatchFormat;
+import io.weirlog.record.CopiedMarker;
 import io.weirlog.record.DecompressedTooLargeException;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
@@ -74,7 +75,7 @@ public final class BatchValidator {
             return invalid(
                     Reason.WRONG_ATTRIBUTES, "attributes %#06x are not for producers to set", batch.attributes());
         }
-        if (batch.isControl()) {
+        if (batch.isControl() && !(limits.imported() && CopiedMarker.in(batch).isPresent())) {
             return invalid(Reason.CONTROL_BATCH, "control batches are written by brokers only");
         }
         if (batch.compression().isEmpty()) {
@@ -118,9 +119,9 @@ public final class BatchValidator {
         return Optional.empty();
     }
 
-    /// Rejects an imported batch with a producer id or a transaction: its sequence belongs to the source log.
+    /// Rejects an imported batch that still has the producer of its source log, whose sequence means nothing here.
     private static Optional<Invalid> ofAnyProducer(RecordBatch batch) {
-        return batch.hasProducer() || batch.isTransactional()
+        return (batch.hasProducer() || batch.isTransactional()) && !CopiedMarker.isCopied(batch)
                 ? invalid(Reason.WRONG_PRODUCER, "an imported batch is of no producer and no transaction")
                 : Optional.empty();
     }

@@ -4,10 +4,12 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.memory.FixedPool;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.record.BatchFormat;
+import io.weirlog.record.CopiedMarker;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -69,10 +71,30 @@ public final class ContiguousBatches {
     /// @param source has a valid CRC. Its bytes belong to this object from now on
     /// @throws io.weirlog.log.storage.NoRoomException if the heap has no room to rewrite the batch now
     public void add(RecordBatch source, long start) throws IOException, MalformedBatchException {
+        add(source, start, OptionalLong.empty());
+    }
+
+    /// @param producerId present if the records stay in that producer's transaction, which a [CopiedMarker] ends
+    public void add(RecordBatch source, long start, OptionalLong producerId)
+            throws IOException, MalformedBatchException {
         if (source.recordCount() == 0 || source.nextOffset() <= Math.max(start, end)) {
             return;
         }
         var batch = ImportableBatch.of(unpacking, source, end, start);
+        if (producerId.isPresent()) {
+            batch.putShort(BatchFormat.ATTRIBUTES_AT, (short)
+                    (RecordBatch.of(batch).attributes() | BatchFormat.TRANSACTIONAL_BIT));
+            RecordBatch.stampProducer(batch, 0, producerId.getAsLong(), BatchFormat.NO_PRODUCER_EPOCH, 0);
+        }
+        take(batch);
+    }
+
+    /// @param offset is not before [#end]
+    public void add(CopiedMarker marker, long offset, long timestampMillis) {
+        take(marker.encode(offset, timestampMillis));
+    }
+
+    private void take(ByteBuffer batch) {
         var header = RecordBatch.of(batch);
         if (header.recordCount() > 0) {
             finish(header.baseOffset());

@@ -6,6 +6,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.LogRoom.Use;
 import io.weirlog.log.storage.NoRoomException;
+import io.weirlog.record.CopiedMarker;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.TimestampType;
@@ -120,7 +121,7 @@ final class LogAppender {
             startGroup();
             for (var batch : batches) {
                 var header = RecordBatch.of(batch);
-                if (header.hasProducer() && !header.isControl()) {
+                if (header.hasProducer() && !header.isControl() && !CopiedMarker.isCopied(header)) {
                     producers.requireAccepted(header);
                 }
                 var maxTimestamp = logAppendTime ? nowMillis : header.maxTimestamp();

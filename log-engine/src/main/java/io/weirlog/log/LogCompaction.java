@@ -119,7 +119,9 @@ public final class LogCompaction {
         var end = policy.cleanableSegments(
                 endOffsets,
                 firstDirtySegment,
-                Math.min(view.lastStableOffset(cleanPointMax.value()), state.holdOffset(context.config())),
+                Math.min(
+                        view.lastStableOffset(cleanPointMax.value()),
+                        Math.min(producers.settledEnd(), state.holdOffset(context.config()))),
                 segment -> latestTimestamp(view, segment),
                 nowMillis);
         var cleanBytes = 0L;

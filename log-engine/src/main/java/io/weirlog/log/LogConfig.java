@@ -3,6 +3,7 @@ package io.weirlog.log;
 import io.weirlog.common.Durability;
 import io.weirlog.common.OffsetGaps;
 import io.weirlog.common.TopicDefaults;
+import io.weirlog.record.CopiedMarker;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.TimestampType;
 import io.weirlog.wire.MirrorMark;
@@ -112,14 +113,16 @@ public record LogConfig(
         return mirror.isPresent() && mirror.get() == MirrorMark.State.COPY;
     }
 
-    /// Whether this is the gap of a failover, which a promotion imports into the log that it has sealed.
-    public boolean admitsAsGap(RecordBatch batch) {
+    /// Whether a promotion imports this batch into the log that it has sealed: an abort, or the gap of a failover.
+    public boolean admitsOfPromotion(RecordBatch batch) {
         return mirror.equals(Optional.of(MirrorMark.State.PROMOTED))
-                && EmptyBatch.matches(batch)
-                && batch.lastOffsetDelta() == OffsetGaps.UNIT - 1;
+                && ((EmptyBatch.matches(batch) && batch.lastOffsetDelta() == OffsetGaps.UNIT - 1)
+                        || CopiedMarker.in(batch)
+                                .filter(marker -> marker.firstOffset().isPresent())
+                                .isPresent());
     }
 
-    /// Whether the log takes only the markers of its open transactions, and [a gap][#admitsAsGap].
+    /// Whether the log takes only the markers of its open transactions, and [those of a promotion][#admitsOfPromotion].
     public boolean isSealed() {
         return mirror.isPresent() && !isCopy();
     }

@@ -3,6 +3,7 @@ package io.weirlog.log;
 import io.weirlog.common.Invariant;
 import io.weirlog.log.SequenceCheckResult.Accepted;
 import io.weirlog.record.RecordBatch;
+import io.weirlog.wire.MirrorMark;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/// Keeps a log's producer table in step with the log, and restores it (P2). Owner thread only.
+/// Keeps a log's producer table in step with the log, and restores it (P2). Owner thread only, unless noted.
 ///
 /// The table always reflects the log end. The table at an offset is restored by loading the newest snapshot up to that
 /// offset and replaying the batches after it.
@@ -25,6 +26,12 @@ final class LogProducers {
     private final TransactionChecksums checksums;
     private final LogCharge charge;
     private ProducerTable table;
+
+    /// See [ProducerTable#copiedEnd]. It is set before the batch is published.
+    private volatile long copiedEnd;
+
+    /// See [PartitionLog#settleBefore].
+    private volatile long settledOffset;
     /// Whether the files still have producers that the table has forgotten.
     private boolean hasForgotten;
     /// The users who have lost producers that may still retry to a lack of heap, each with one such id.
@@ -45,6 +52,8 @@ final class LogProducers {
     }
 
     private void tableReplaced() {
+        settledOffset = 0;
+        copiedEnd = table.copiedEnd();
         for (var idle : IdleTimes.read(context)) {
             if (idle.minutes() == IdleTimes.LOST) {
                 lost.put(ProducerIdLayout.userOf(idle.producerId()), idle.producerId());
@@ -184,7 +193,26 @@ final class LogProducers {
 
     /// See [ProducerTable#take].
     Optional<AbortedTransaction> take(RecordBatch batch) {
-        return table.take(batch);
+        var aborted = table.take(batch);
+        if (table.copiedEnd() != copiedEnd) {
+            copiedEnd = table.copiedEnd();
+        }
+        return aborted;
+    }
+
+    /// Any thread may call it.
+    void settleBefore(long offset) {
+        settledOffset = offset;
+    }
+
+    /// See [PartitionLog#settledEnd]. Any thread may call it, after it has taken its view of the log.
+    long settledEnd() {
+        long settled = settledOffset;
+        boolean mayBePromoted = context.config()
+                .mirror()
+                .filter(state -> state != MirrorMark.State.DEMOTED)
+                .isPresent();
+        return mayBePromoted && copiedEnd > settled ? settled : Long.MAX_VALUE;
     }
 
     /// See [ProducerTable#aborts].
@@ -337,6 +365,7 @@ final class LogProducers {
         snapshots.removeAfter(-1);
         checksums.forget(0, Long.MAX_VALUE);
         table = new ProducerTable();
+        copiedEnd = 0;
         charge.follow(table);
         chargeTable();
     }

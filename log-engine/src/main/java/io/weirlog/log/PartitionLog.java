@@ -255,6 +255,17 @@ public final class PartitionLog implements AutoCloseable {
         state.holdFrom(offset.value());
     }
 
+    /// Notes that no promotion can abort a copied transaction before this offset. A start or a truncation forgets it.
+    /// Any thread may call it.
+    public void settleBefore(Offset offset) {
+        producers.settleBefore(offset.value());
+    }
+
+    /// Returns the last stable offset, lowered to the first batch that a promotion may still abort (ADR 181).
+    public Offset settledEnd(Offset highWatermark) {
+        return new Offset(Math.min(lastStableOffset(highWatermark).value(), producers.settledEnd()));
+    }
+
     /// Returns the offset at which retention by time stops under this config.
     public long holdOffset(LogConfig config) {
         return state.holdOffset(config);

@@ -1,6 +1,7 @@
 package io.weirlog.log;
 
 import io.weirlog.common.Offset;
+import io.weirlog.record.CopiedMarker;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.TransactionMarker;
 import java.nio.ByteBuffer;
@@ -44,7 +45,7 @@ public final class ProducerAdmission {
     /// Records that a batch which [#look] has just accepted will be appended.
     public void take(ByteBuffer batch) {
         var header = RecordBatch.of(batch);
-        if (header.hasProducer()) {
+        if (header.hasProducer() && !CopiedMarker.isCopied(header)) {
             stateAhead(header).appended(header, endOffset);
         }
         endOffset += header.lastOffsetDelta() + 1L;
@@ -75,10 +76,10 @@ public final class ProducerAdmission {
         return state != null && state.isOpenIn(header.producerEpoch());
     }
 
-    /// Whether the producer has a transaction open here, in whichever epoch.
+    /// Whether the producer has a transaction of this cluster open here, in whichever epoch.
     public boolean hasOpenTransaction(long producerId) {
         var state = stateOf(producerId);
-        return state != null && state.transactionStart().isPresent();
+        return state != null && state.transactionStart().isPresent() && !state.isCopied();
     }
 
     /// Whether the batch has a producer that the log does not know.
@@ -88,7 +89,7 @@ public final class ProducerAdmission {
 
     /// Whether the batch would add to the log's active producers.
     boolean activates(RecordBatch batch) {
-        if (!batch.hasProducer() || batch.isControl()) {
+        if (!batch.hasProducer() || batch.isControl() || CopiedMarker.isCopied(batch)) {
             return false;
         }
         var state = known.get(batch.producerId());

@@ -3,6 +3,7 @@ package io.weirlog.log;
 import io.weirlog.common.Crc;
 import io.weirlog.log.ProducerTable.Appended;
 import io.weirlog.log.ProducerTable.Entry;
+import io.weirlog.record.BatchFormat;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +74,7 @@ public final class ProducerSnapshot {
     public static boolean canBeOf(long offset, List<Entry> entries) {
         return entries.stream()
                 .allMatch(entry -> entry.producerId() >= 0
-                        && entry.epoch() >= 0
+                        && entry.epoch() >= BatchFormat.NO_PRODUCER_EPOCH
                         && entry.last().map(Appended::lastOffset).orElse(-1L) < offset
                         && entry.earlier().stream()
                                 .allMatch(batch -> batch.baseOffset() >= 0 && batch.lastOffset() < offset)

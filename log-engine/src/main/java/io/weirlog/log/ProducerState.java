@@ -10,6 +10,7 @@ import io.weirlog.log.SequenceCheckResult.OldDuplicate;
 import io.weirlog.log.SequenceCheckResult.OutOfOrder;
 import io.weirlog.log.SequenceCheckResult.OutsideTransaction;
 import io.weirlog.log.SequenceCheckResult.UnknownProducer;
+import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.TransactionMarker;
 import java.util.ArrayDeque;
@@ -96,6 +97,11 @@ final class ProducerState {
 
     OptionalLong transactionStart() {
         return transactionStart;
+    }
+
+    /// Whether the producer is that of another cluster. See [io.weirlog.record.CopiedMarker].
+    boolean isCopied() {
+        return epoch == BatchFormat.NO_PRODUCER_EPOCH;
     }
 
     /// @param state the state of the batch's producer; null if it is unknown or the batch has none

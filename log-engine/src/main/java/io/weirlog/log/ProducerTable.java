@@ -1,12 +1,15 @@
 package io.weirlog.log;
 
 import io.weirlog.memory.UserShares;
+import io.weirlog.record.BatchFormat;
+import io.weirlog.record.CopiedMarker;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.TransactionMarker;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -96,6 +99,11 @@ public final class ProducerTable {
     private long idleBytes;
     private long earlierBatches;
 
+    /// The producer of the last batch of a copied transaction. It is never forgotten, so snapshots keep `copiedEnd`.
+    private long lastCopiedId = BatchFormat.NO_PRODUCER_ID;
+
+    private long copiedEnd;
+
     /// A batch that a producer has in the log.
     public record Appended(int baseSequence, int lastSequence, long baseOffset, long lastOffset, long timestampMillis) {
         static Appended of(RecordBatch batch, long baseOffset) {
@@ -154,7 +162,11 @@ public final class ProducerTable {
             uncount(entry.producerId(), former);
         }
         weigh(producer, 1);
-        setActive(entry.producerId(), producer, true);
+        setActive(entry.producerId(), producer, !producer.isCopied());
+        if (producer.isCopied() && entry.last().isPresent()) {
+            lastCopiedId = entry.producerId();
+            copiedEnd = entry.last().get().lastOffset() + 1;
+        }
         entry.transactionStart().ifPresent(start -> openTransactions.put(start, entry.producerId()));
     }
 
@@ -239,9 +251,14 @@ public final class ProducerTable {
             openTransactions.put(batch.baseOffset(), id);
             findFirstOpen();
         }
+        if (producer.isCopied() && !batch.isControl()) {
+            lastCopiedId = id;
+            copiedEnd = batch.nextOffset();
+        }
         weigh(producer, 1);
-        // No leader refuses a marker, so a marker alone must not take a part of a share.
-        setActive(id, producer, wasActive || !batch.isControl());
+        // No leader refuses a marker, so a marker alone must not take a part of a share. A copied producer never
+        // retries.
+        setActive(id, producer, (wasActive || !batch.isControl()) && !producer.isCopied());
         return aborted;
     }
 
@@ -256,8 +273,8 @@ public final class ProducerTable {
     /// Whether [#take] would return an aborted transaction for this batch.
     boolean aborts(RecordBatch batch) {
         var producer = batch.isControl() ? producers.get(batch.producerId()) : null;
-        return producer != null
-                && producer.transactionStart().isPresent()
+        return ((producer != null && producer.transactionStart().isPresent())
+                        || reachOf(CopiedMarker.in(batch)).isPresent())
                 && markerIn(batch)
                         .filter(marker -> marker.outcome() == TransactionMarker.Outcome.ABORT)
                         .isPresent();
@@ -270,20 +287,32 @@ public final class ProducerTable {
             return Optional.empty();
         }
         var start = producer.ended(batch, marker.get().coordinatorEpoch());
-        if (start.isEmpty()) {
+        start.ifPresent(openTransactions::remove);
+        findFirstOpen();
+        if (marker.get().outcome() == TransactionMarker.Outcome.COMMIT) {
             return Optional.empty();
         }
-        openTransactions.remove(start.getAsLong());
-        findFirstOpen();
-        return switch (marker.get().outcome()) {
-            case COMMIT -> Optional.empty();
-            case ABORT ->
-                Optional.of(new AbortedTransaction(
-                        batch.producerId(),
-                        start.getAsLong(),
-                        batch.lastOffset(),
-                        firstOpen.orElse(batch.nextOffset())));
-        };
+        var copied = CopiedMarker.in(batch);
+        long first = Math.min(start.orElse(Long.MAX_VALUE), reachOf(copied).orElse(Long.MAX_VALUE));
+        long stable = Math.min(
+                firstOpen.orElse(batch.nextOffset()),
+                copied.map(CopiedMarker::settledOffset).orElse(Long.MAX_VALUE));
+        return first < batch.baseOffset()
+                ? Optional.of(new AbortedTransaction(batch.producerId(), first, batch.lastOffset(), stable))
+                : Optional.empty();
+    }
+
+    private static OptionalLong reachOf(Optional<CopiedMarker> marker) {
+        return marker.map(CopiedMarker::firstOffset).orElseGet(OptionalLong::empty);
+    }
+
+    /// Returns the end of the last batch of a copied transaction; 0 if there is none.
+    long copiedEnd() {
+        return copiedEnd;
+    }
+
+    private boolean mustStay(Map.Entry<Long, ProducerState> producer) {
+        return producer.getValue().transactionStart().isPresent() || producer.getKey() == lastCopiedId;
     }
 
     /// Markers are validated before they enter a log. Returns empty for an unknown or unreadable control batch, which
@@ -364,7 +393,7 @@ public final class ProducerTable {
     private void forgetIf(BiPredicate<Long, ProducerState> unwanted) {
         for (var each = producers.entrySet().iterator(); each.hasNext(); ) {
             var entry = each.next();
-            if (entry.getValue().transactionStart().isEmpty() && unwanted.test(entry.getKey(), entry.getValue())) {
+            if (!mustStay(entry) && unwanted.test(entry.getKey(), entry.getValue())) {
                 uncount(entry.getKey(), entry.getValue());
                 each.remove();
             }
@@ -456,7 +485,7 @@ public final class ProducerTable {
         int passedOver = 0;
         while (producers.size() > kept && passedOver < PASSED_OVER_MAX) {
             var longestIdle = producers.firstEntry();
-            if (longestIdle.getValue().transactionStart().isPresent()) {
+            if (mustStay(longestIdle)) {
                 producers.putLast(longestIdle.getKey(), longestIdle.getValue());
                 passedOver++;
             } else if (isOld.test(longestIdle.getValue())) {

@@ -231,7 +231,6 @@ public final class TransactionIndex {
         }
         var all = new ArrayList<AbortedTransaction>();
         var previousEnd = baseOffset - 1;
-        var previousStable = 0L;
         while (bytes.hasRemaining()) {
             var version = bytes.getShort();
             var entry = new AbortedTransaction(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong());
@@ -240,12 +239,11 @@ public final class TransactionIndex {
                     || entry.lastOffset() >= endOffset
                     || entry.firstOffset() < 0
                     || entry.firstOffset() >= entry.lastOffset()
-                    || entry.lastStableOffset() < previousStable
+                    || entry.lastStableOffset() < 0
                     || entry.lastStableOffset() > entry.lastOffset() + 1) {
                 return Optional.empty();
             }
             previousEnd = entry.lastOffset();
-            previousStable = entry.lastStableOffset();
             all.add(entry);
         }
         return Optional.of(List.copyOf(all));

@@ -2,6 +2,7 @@ package io.weirlog.record;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /// The end of a producer's transaction in one partition, as the log keeps it: a control batch with one record.
@@ -29,6 +30,10 @@ public record TransactionMarker(long producerId, short producerEpoch, Outcome ou
 
     /// Encodes this marker as a control batch. The log stamps its offset and leader epoch later.
     public ByteBuffer encode(long nowMillis) {
+        return encode(nowMillis, new byte[0]);
+    }
+
+    ByteBuffer encode(long nowMillis, byte[] moreFields) {
         var builder = new RecordBatchBuilder(Compression.NONE, BATCH_BYTES);
         builder.producer(producerId, producerEpoch, BatchFormat.NO_SEQUENCE);
         builder.transactional();
@@ -38,9 +43,20 @@ public record TransactionMarker(long producerId, short producerEpoch, Outcome ou
             case COMMIT -> (short) 1;
         };
         var key = ByteBuffer.allocate(KEY_BYTES).putShort(VERSION).putShort(type);
-        var value = ByteBuffer.allocate(VALUE_BYTES).putShort(VERSION).putInt(coordinatorEpoch);
+        var value = ByteBuffer.allocate(VALUE_BYTES + moreFields.length)
+                .putShort(VERSION)
+                .putInt(coordinatorEpoch)
+                .put(moreFields);
         builder.append(nowMillis, key.array(), value.array(), List.of());
         return builder.build();
+    }
+
+    /// Returns what follows the coordinator epoch, in a batch that has a marker.
+    static ByteBuffer moreFields(RecordBatch batch) throws MalformedBatchException {
+        var records = RecordReader.open(batch, RECORD_BYTES_MAX);
+        records.next();
+        var value = Objects.requireNonNull(records.value());
+        return value.slice(VALUE_BYTES, value.remaining() - VALUE_BYTES);
     }
 
     /// The marker in a control batch; empty if it holds another kind of control record, or none any more because

@@ -15,8 +15,12 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.OffsetGaps;
+import io.weirlog.fixture.Await;
 import io.weirlog.fixture.ImportedBatches;
 import io.weirlog.log.ContiguousBatches;
+import io.weirlog.record.CopiedMarker;
+import io.weirlog.record.RecordBatch;
+import io.weirlog.record.TransactionMarker.Outcome;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.ErrorReason;
 import java.nio.file.Path;
@@ -26,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
@@ -108,6 +113,44 @@ class ImportTest {
                 append(copy);
                 var late = assertThrows(WeirlogException.class, copy::flush);
                 assertEquals(ErrorReason.ERROR_REASON_POLICY_VIOLATION, late.reason());
+            }
+        }
+    }
+
+    /// Kafka's consumer ends an aborted range at the producer's next abort marker, and ignores commit markers.
+    @Test
+    void aMarkerOfAPromotionAbortsCommittedTransactions() throws Exception {
+        var configs = Map.of("importing", "true", "mirror", "copy/0/other/" + new UUID(1, 2));
+        var client = cluster.node(1).client();
+        client.admin().createTopic(new NewTopic("late", 1, BROKERS, configs));
+        try (var copy = client.importTo(new PartitionRef("late", 0), 0)) {
+            var batches = new ContiguousBatches(0, copy::append);
+            for (var outcome : List.of(Outcome.COMMIT, Outcome.COMMIT, Outcome.ABORT, Outcome.COMMIT)) {
+                long base = batches.end();
+                batches.add(RecordBatch.of(ImportedBatches.of(base, base + 1, NOW, base)), 0, OptionalLong.of(7));
+                batches.add(new CopiedMarker(7, outcome, 2, OptionalLong.empty()), base + 1, NOW);
+            }
+            batches.add(new CopiedMarker(7, Outcome.ABORT, 2, OptionalLong.of(2)), 8, NOW);
+            batches.add(new CopiedMarker(7, Outcome.ABORT, 2, OptionalLong.of(6)), 9, NOW);
+            batches.add(RecordBatch.of(ImportedBatches.of(10, 11, NOW, 10)), 0, OptionalLong.of(7));
+            batches.add(new CopiedMarker(7, Outcome.COMMIT, 2, OptionalLong.empty()), 11, NOW);
+            batches.finish(12);
+            copy.flush();
+        }
+
+        for (var fetchBytes : List.of("1", "100000")) {
+            var settings = Map.<String, Object>of(
+                    "isolation.level", "read_committed", "max.partition.fetch.bytes", fetchBytes);
+            try (var consumer = KafkaClients.consumer(cluster.node(2), settings)) {
+                var partition = new TopicPartition("late", 0);
+                consumer.assign(List.of(partition));
+                consumer.seek(partition, 0);
+                var offsets = new ArrayList<Long>();
+                Await.await(() -> {
+                    consumer.poll(Duration.ofMillis(100)).forEach(record -> offsets.add(record.offset()));
+                    return offsets.contains(10L);
+                });
+                assertEquals(List.of(0L, 10L), offsets);
             }
         }
     }

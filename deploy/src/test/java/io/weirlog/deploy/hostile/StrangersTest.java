@@ -22,6 +22,7 @@ import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.ExplainServiceGrpc;
 import io.weirlog.v1.GroupsServiceGrpc;
+import io.weirlog.v1.MirrorServiceGrpc;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.QuorumServiceGrpc;
@@ -73,6 +74,7 @@ class StrangersTest {
             QueueServiceGrpc.getServiceDescriptor(),
             QuorumServiceGrpc.getServiceDescriptor(),
             RecoveryServiceGrpc.getServiceDescriptor(),
+            MirrorServiceGrpc.getServiceDescriptor(),
             SchemaServiceGrpc.getServiceDescriptor(),
             SettingsServiceGrpc.getServiceDescriptor(),
             ServerReflectionGrpc.getServiceDescriptor(),

@@ -144,6 +144,8 @@ public enum Feature {
     FAILOVER_GAPS(7, "A failover skips offsets, so that no offset names a record in both sites."),
     /// The metadata keep the cluster's role in a pair of sites, and its term (ADR 178).
     SITES(7, "A standby refuses new topics, and a primary closes itself when it learns of a failover."),
+    /// A mirror's copy holds open transactions and their markers, and coordinators pause commits for it (ADR 181).
+    COPIED_TRANSACTIONS(7, "A failover keeps each transaction whole or not at all."),
     /// Every table of the metadata follows the nodes' rooms, cached rejections have no text, and a full trash drops the
     /// topics of its largest user (ADR 171).
     BOUNDED_METADATA(7, "The metadata stay within the smallest heap, and users share the trash fairly.");

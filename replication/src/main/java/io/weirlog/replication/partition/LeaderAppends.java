@@ -133,7 +133,7 @@ final class LeaderAppends {
         var config = log.config();
         if (command.imported()
                 && (!config.importing() || config.isSealed())
-                && !config.admitsAsGap(RecordBatch.of(command.batch().buffer()))) {
+                && !config.admitsOfPromotion(RecordBatch.of(command.batch().buffer()))) {
             return Optional.of(
                     config.isSealed()
                             ? new AppendRefusal.Sealed(log.logEndOffset())

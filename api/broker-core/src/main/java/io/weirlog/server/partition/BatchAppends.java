@@ -9,8 +9,10 @@ import io.weirlog.log.ProducerIdLayout;
 import io.weirlog.log.TimestampBounds;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.MetadataFeed;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.BatchFormat;
+import io.weirlog.record.CopiedMarker;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.append.AppendCommand;
@@ -133,7 +135,9 @@ public final class BatchAppends {
     /// Returns an error if the batch's producer id has another owner. A batch without a header is refused later.
     public Optional<Problem> foreignProducer(
             Optional<ClientIdentity> peer, ReceivedPayload batch, boolean inTransaction) {
-        return authorizer.isOn() && batch.length() >= BatchFormat.HEADER_BYTES
+        return authorizer.isOn()
+                        && batch.length() >= BatchFormat.HEADER_BYTES
+                        && !CopiedMarker.isCopied(RecordBatch.of(batch.buffer()))
                 ? foreignProducer(peer, RecordBatch.of(batch.buffer()).producerId(), inTransaction)
                 : Optional.empty();
     }
@@ -261,7 +265,11 @@ public final class BatchAppends {
             case BatchCheckResult.Invalid invalid -> new Admission.Refused(new AppendRefusal.InvalidBatch(invalid));
             case BatchCheckResult.Valid valid -> {
                 var header = RecordBatch.of(bytes);
-                if (header.isTransactional() != append.transactionalId().isPresent()) {
+                boolean isMirrored = append.imported()
+                        && config.mirror().isPresent()
+                        && Feature.COPIED_TRANSACTIONS.isIn(metadata.image().featureLevel());
+                if (!isMirrored
+                        && header.isTransactional() != append.transactionalId().isPresent()) {
                     yield new Admission.Refused(new AppendRefusal.Transactional());
                 }
                 if (header.maxTimestamp() != valid.maxTimestampMillis()) {

@@ -44,6 +44,8 @@ final class Group {
 
     private long lastCommitMillis;
 
+    private boolean hasHadPending;
+
     Group(GroupId id) {
         this.id = id;
     }
@@ -256,6 +258,7 @@ final class Group {
     }
 
     private void putPending(long producer, TopicPartition partition, PendingOffset offset) {
+        hasHadPending = true;
         var former = pending.computeIfAbsent(producer, _ -> new TreeMap<>()).put(partition, offset);
         transientBytes += bytesOf(offset) - bytesOf(former);
     }
@@ -372,6 +375,11 @@ final class Group {
         pending.forEach((producer, of) -> of.forEach(
                 (partition, offset) -> records.add(new GroupRecord.OffsetPending(id, producer, partition, offset))));
         return records;
+    }
+
+    /// Whether a transaction has had offsets here, as far as the replayed log shows.
+    boolean hasHadPending() {
+        return hasHadPending;
     }
 
     /// Returns the tombstones that delete this group.

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -76,11 +77,14 @@ final class GroupDescriptions {
                 .orElseGet(() -> heartbeats.session(member, now).host());
     }
 
-    GroupReply list(String after, int countMax) {
+    GroupReply list(String after, int countMax, boolean onlyTransactional) {
         var from = new GroupId(after);
         int count = Math.clamp(countMax, 0, GroupConfig.LISTED_GROUPS_MAX);
-        var ids = new TreeSet<>(classic.living().tailSet(from, after.isEmpty()));
-        store.groups().tailMap(from, after.isEmpty()).keySet().stream()
+        var ids = new TreeSet<>(
+                onlyTransactional ? Set.<GroupId>of() : classic.living().tailSet(from, after.isEmpty()));
+        store.groups().tailMap(from, after.isEmpty()).values().stream()
+                .filter(group -> !onlyTransactional || group.hasHadPending())
+                .map(Group::id)
                 .limit(count)
                 .forEach(ids::add);
         return new GroupReply.Listed(

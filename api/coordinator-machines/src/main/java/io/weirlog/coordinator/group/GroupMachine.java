@@ -299,7 +299,8 @@ public final class GroupMachine {
                 Optional.of(transactional.end(end, group -> expiry.forgetVanished(group, changes), changes));
             case GroupRequest.Classic(var classicRequest) -> answer(requestNumber, classicRequest, changes);
             case GroupRequest.DescribeGroup(var group) -> Optional.of(descriptions.describe(group, changes.now()));
-            case GroupRequest.ListGroups(var after, var countMax) -> Optional.of(descriptions.list(after, countMax));
+            case GroupRequest.ListGroups(var after, var countMax, var onlyTransactional) ->
+                Optional.of(descriptions.list(after, countMax, onlyTransactional));
             case GroupRequest.DeleteGroup delete -> Optional.of(deletions.deleteGroup(delete, changes));
             case GroupRequest.DeleteOffsets delete -> Optional.of(deletions.delete(delete, changes));
             case GroupRequest.SetOffsets set -> Optional.of(offsets.set(set, changes));

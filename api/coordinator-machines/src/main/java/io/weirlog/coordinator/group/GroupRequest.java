@@ -120,7 +120,12 @@ public sealed interface GroupRequest {
     record DescribeGroup(GroupId group) implements GroupRequest {}
 
     /// @param after only greater group ids are listed; an empty string lists all groups, even one with the empty id
-    record ListGroups(String after, int countMax) implements GroupRequest {}
+    /// @param onlyTransactional whether to list only the groups that have had pending offsets since the load
+    record ListGroups(String after, int countMax, boolean onlyTransactional) implements GroupRequest {
+        public ListGroups(String after, int countMax) {
+            this(after, countMax, false);
+        }
+    }
 
     record DeleteGroup(GroupId group, boolean validateOnly) implements GroupRequest {}
 

@@ -46,7 +46,8 @@ final class Descriptions {
         var page = new ArrayList<QueueDescription>();
         while (rest.hasNext() && page.size() < list.countMax()) {
             var queue = rest.next();
-            if (list.withGroupConfigs() || !queue.meta().settings().isOfConsumerGroup()) {
+            if ((list.withGroupConfigs() || !queue.meta().settings().isOfConsumerGroup())
+                    && (!list.onlyTransactional() || queue.slots().hasHadPending())) {
                 page.add(description(queue, topics, List.of(), Optional.empty(), changes));
             }
         }

@@ -23,6 +23,7 @@ final class Replay {
 
     private static final class Stored {
         private Optional<QueueMeta> meta = Optional.empty();
+        private boolean hasHadPending;
         private final Map<TopicPartition, Cursor> cursors = new TreeMap<>();
         private final Map<Integer, Slot> slots = new HashMap<>();
         private final Map<Integer, Page> pages = new TreeMap<>();
@@ -43,7 +44,10 @@ final class Replay {
             case QueueRecord.CursorRemoved(var name, var partition) ->
                 change(name, queue -> queue.cursors.remove(partition));
             case QueueRecord.SlotChanged(var name, var slot) ->
-                change(name, queue -> queue.slots.put(slot.number(), slot));
+                change(name, queue -> {
+                    queue.slots.put(slot.number(), slot);
+                    queue.hasHadPending |= slot.state() instanceof Slot.Pending;
+                });
             case QueueRecord.SlotFreed(var name, var number) -> change(name, queue -> queue.slots.remove(number));
             case QueueRecord.PageChanged(var name, var page) ->
                 change(name, queue -> queue.pages.put(page.number(), page));
@@ -105,6 +109,8 @@ final class Replay {
             records.growths.forEach((topic, growth) -> queue.ifPresentOrElse(
                     found -> found.growths().restore(topic, growth),
                     () -> changes.put(new QueueRecord.GrowthEnded(name, topic))));
+            queue.filter(_ -> records.hasHadPending)
+                    .ifPresent(found -> found.slots().notePending());
             queue.ifPresent(queues::add);
         });
         stored.clear();

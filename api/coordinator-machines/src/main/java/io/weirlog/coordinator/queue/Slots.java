@@ -32,6 +32,7 @@ final class Slots {
     private long reasonBytes;
     private long waitingRecords;
     private long dyingRecords;
+    private boolean hasHadPending;
 
     /// @param keyChanged receives the hash of each key that gets or loses a slot
     Slots(String queue, LongConsumer keyChanged) {
@@ -93,6 +94,15 @@ final class Slots {
 
     List<OpenSlot> pendingIn(long producerId) {
         return byProducer.with(producerId);
+    }
+
+    void notePending() {
+        hasHadPending = true;
+    }
+
+    /// Whether a transaction has had receipts here, as far as the replayed log shows.
+    boolean hasHadPending() {
+        return hasHadPending;
     }
 
     boolean hasPending() {
@@ -213,7 +223,10 @@ final class Slots {
                     waitingRecords += count;
                 }
             }
-            case Slot.Pending _ -> byProducer.set(open, contained);
+            case Slot.Pending _ -> {
+                byProducer.set(open, contained);
+                notePending();
+            }
         }
     }
 }

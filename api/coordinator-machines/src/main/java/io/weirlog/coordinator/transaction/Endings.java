@@ -3,13 +3,16 @@ package io.weirlog.coordinator.transaction;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.record.TransactionMarker.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +27,7 @@ final class Endings {
 
     private final TransactionStore store;
     private final Transitions transitions;
+    private final CommitPause pause = new CommitPause();
     private final NavigableMap<TransactionalId, EndedTransaction> known = new TreeMap<>();
     private final NavigableSet<TransactionalId> toHandOut = new TreeSet<>();
     private Optional<RequestNumber> taker = Optional.empty();
@@ -41,6 +45,7 @@ final class Endings {
         var end = state.filter(one -> one.phase() instanceof Phase.Ending).flatMap(TransactionState::last);
         if (end.isEmpty()) {
             known.remove(id);
+            pause.ended(id);
             toHandOut.remove(id);
             count(id, overdue.remove(id), -1);
         } else if (!end.get().equals(known.put(id, end.get()))) {
@@ -55,12 +60,30 @@ final class Endings {
         taker = Optional.of(number);
     }
 
+    /// Returns empty if the answer comes later.
+    Optional<TransactionReply> pause(RequestNumber number, TransactionRequest.PauseCommits request, Changes changes) {
+        return pause.ask(
+                number, request, known.keySet().stream().filter(this::commits).toList(), changes);
+    }
+
+    OptionalLong pauseEndMillis() {
+        return pause.deadlineMillis();
+    }
+
+    private boolean commits(TransactionalId id) {
+        return Objects.requireNonNull(known.get(id)).outcome() == Outcome.COMMIT;
+    }
+
     void handOut(Changes changes) {
+        pause.settle(changes);
         if (taker.isEmpty() || toHandOut.isEmpty()) {
             return;
         }
         List<TransactionReply.Ending> endings = new ArrayList<>();
         for (var id : toHandOut) {
+            if (commits(id) && pause.delays(id, changes)) {
+                continue;
+            }
             Invariant.check(
                     store.existing(id).phase() instanceof Phase.Ending, "P4: transaction of %s is not ending", id);
             endings.add(new TransactionReply.Ending(
@@ -68,9 +91,11 @@ final class Endings {
                     store.existing(id).last().orElseThrow(),
                     ((Phase.Ending) store.existing(id).phase()).partitions()));
         }
-        toHandOut.clear();
-        changes.answer(taker.get(), new TransactionReply.Endings(endings));
-        taker = Optional.empty();
+        if (!endings.isEmpty()) {
+            endings.forEach(ending -> toHandOut.remove(ending.id()));
+            changes.answer(taker.get(), new TransactionReply.Endings(endings));
+            taker = Optional.empty();
+        }
     }
 
     /// Completes the transaction once all its partitions have the marker or are deleted.

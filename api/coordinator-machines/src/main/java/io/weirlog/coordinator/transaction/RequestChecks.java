@@ -34,6 +34,7 @@ final class RequestChecks {
                     TransactionRequest.TakeEndings _,
                     TransactionRequest.MarkersOverdue _,
                     TransactionRequest.MarkersWritten _,
+                    TransactionRequest.PauseCommits _,
                     TransactionRequest.Release _,
                     TransactionRequest.ListIds _ -> Optional.empty();
         };

@@ -129,6 +129,7 @@ public final class TransactionMachine {
         }
         var next = trimming ? nowMillis : expiry.nextMillis(nowMillis);
         next = Math.min(next, timeouts.nextMillis().orElse(next));
+        next = Math.min(next, endings.pauseEndMillis().orElse(next));
         return OptionalLong.of(Math.min(next, waiting.nextMillis().orElse(next)));
     }
 
@@ -215,6 +216,7 @@ public final class TransactionMachine {
                 endings.take(number, changes);
                 yield Optional.empty();
             }
+            case TransactionRequest.PauseCommits pause -> endings.pause(number, pause, changes);
             case TransactionRequest.MarkersWritten written -> Optional.of(endings.written(written, changes));
             case TransactionRequest.MarkersOverdue overdue -> Optional.of(endings.overdue(overdue));
             case TransactionRequest.Describe(var id) -> Optional.of(descriptions.describe(id, abortMillis(id)));

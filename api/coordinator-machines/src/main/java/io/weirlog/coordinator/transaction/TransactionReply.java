@@ -35,7 +35,8 @@ public sealed interface TransactionReply {
 
     record Ending(TransactionalId id, EndedTransaction end, NavigableSet<TopicPartition> partitions) {}
 
-    /// Answers MarkersWritten, MarkersOverdue, Abort, Delete and Release, and FindWrite for an uncommitted request.
+    /// Answers MarkersWritten, MarkersOverdue, PauseCommits, Abort, Delete and Release, and FindWrite for an
+    /// uncommitted request.
     record Done() implements TransactionReply {}
 
     /// Answers Release: the id's transaction prevents the abort.

@@ -126,6 +126,17 @@ public sealed interface TransactionRequest {
     /// Waits for transactions that are ending, to write their markers. A new request replaces the waiting one.
     record TakeEndings() implements TransactionRequest {}
 
+    /// One step of a [CommitPause].
+    ///
+    /// @param token is the same in all steps of a pause
+    record PauseCommits(UUID token, Step step) implements TransactionRequest {
+        public enum Step {
+            AWAIT,
+            HOLD,
+            RELEASE
+        }
+    }
+
     /// All partitions have the marker, or are gone.
     record MarkersWritten(TransactionalId id, EndedTransaction end) implements TransactionRequest {}
 

@@ -61,7 +61,7 @@ public final class GroupListing
 
     @Override
     protected GroupRequest listRequest(ListGroupsRequest request, int countMax) {
-        return new GroupRequest.ListGroups(query(request).after(), countMax);
+        return new GroupRequest.ListGroups(query(request).after(), countMax, request.getOnlyTransactional());
     }
 
     @Override

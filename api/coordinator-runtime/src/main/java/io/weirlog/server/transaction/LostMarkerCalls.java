@@ -74,7 +74,7 @@ public final class LostMarkerCalls implements LostMarkers.Calls {
                 coordinator, TransactionCoordinatorServiceGrpc.getReleaseProducerMethod(), request, this::releaseHere);
     }
 
-    private <Q, R> CompletableFuture<R> ask(
+    <Q, R> CompletableFuture<R> ask(
             TopicPartition partition, MethodDescriptor<Q, R> rpc, Q request, Function<Q, CompletableFuture<R>> here) {
         Optional<BrokerId> leader = topics.image().partition(partition).flatMap(PartitionImage::leader);
         if (leader.isEmpty()) {
@@ -105,7 +105,7 @@ public final class LostMarkerCalls implements LostMarkers.Calls {
 
     /// Returns the partition's producers, or empty unless this broker's leadership is confirmed. A deposed leader would
     /// miss an open transaction, or show one that has ended and get its producer fenced.
-    private CompletableFuture<Optional<List<ProducerTable.Entry>>> producers(TopicPartition partition) {
+    public CompletableFuture<Optional<List<ProducerTable.Entry>>> producers(TopicPartition partition) {
         var view = partitions.view(partition).orElseGet(PartitionView.Opening::new);
         if (!(view instanceof PartitionView.Leading led)) {
             return CompletableFuture.completedFuture(Optional.empty());

@@ -106,6 +106,7 @@ public final class TransactionKind implements CoordinatorKind<TransactionRequest
             case TransactionRequest.TakeEndings _,
                     TransactionRequest.MarkersWritten _,
                     TransactionRequest.MarkersOverdue _,
+                    TransactionRequest.PauseCommits _,
                     TransactionRequest.FindWrite _,
                     TransactionRequest.Describe _,
                     TransactionRequest.ListIds _ -> false;

@@ -64,7 +64,7 @@ record LogFacts(
 
     /// Only committed records of decided transactions are archived (A1).
     static Offset uploadLimit(PartitionView.Leading view) {
-        return view.log().lastStableOffset(view.highWatermark());
+        return view.log().settledEnd(view.highWatermark());
     }
 
     static boolean continues(PartitionLog log, ArchiveHead head) {

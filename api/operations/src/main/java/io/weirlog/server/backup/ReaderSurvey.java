@@ -63,7 +63,9 @@ public final class ReaderSurvey {
         BACKUP,
         MIRROR,
         /// Fails while a transaction may still change the offsets of a group, or finish a job.
-        SWITCH
+        SWITCH,
+        /// Reads only the groups and queues that take part in transactions.
+        TRANSACTIONS
     }
 
     public ReaderSurvey(Channel services, Deadline deadline) {
@@ -115,6 +117,7 @@ public final class ReaderSurvey {
         pages(token -> {
             var page = queues().listQueues(ListQueuesRequest.newBuilder()
                     .setWithGroupConfigs(true)
+                    .setOnlyTransactional(purpose == Purpose.TRANSACTIONS)
                     .setNewest(purpose != Purpose.BACKUP)
                     .setPageToken(token)
                     .build());
@@ -126,6 +129,7 @@ public final class ReaderSurvey {
     private void addGroups() {
         pages(token -> {
             var page = groups().listGroups(ListGroupsRequest.newBuilder()
+                    .setOnlyTransactional(purpose == Purpose.TRANSACTIONS)
                     .setNewest(purpose != Purpose.BACKUP)
                     .setPageToken(token)
                     .build());

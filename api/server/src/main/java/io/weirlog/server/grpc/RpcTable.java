@@ -23,6 +23,7 @@ import io.weirlog.v1.BackupServiceGrpc;
 import io.weirlog.v1.BalanceServiceGrpc;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.ExplainServiceGrpc;
+import io.weirlog.v1.MirrorServiceGrpc;
 import io.weirlog.v1.PartitionRef;
 import io.weirlog.v1.QuorumServiceGrpc;
 import io.weirlog.v1.RecoveryServiceGrpc;
@@ -55,6 +56,7 @@ public final class RpcTable {
                     trash(),
                     quorum(),
                     recovery(),
+                    copiedTransactions(),
                     settings(),
                     access(),
                     selfService(),
@@ -191,6 +193,21 @@ public final class RpcTable {
                         method,
                         "ALTER cluster; a mirror's own rights do too",
                         _ -> List.of(new RequiredPermission.Either(RequiredPermission.cluster(ALTER), ofMirror)))
+                .withoutHttp();
+    }
+
+    /// A mirror repeats these calls every few seconds, so they are not recorded as changes.
+    private static Stream<Rpc> copiedTransactions() {
+        return Stream.of(
+                ofMirror(MirrorServiceGrpc.getSnapshotCommitsMethod(), READ),
+                ofMirror(MirrorServiceGrpc.getSettleCopiesMethod(), Operation.WRITE),
+                ofMirror(MirrorServiceGrpc.getDescribeCopyMethod(), Operation.WRITE));
+    }
+
+    private static Rpc ofMirror(MethodDescriptor<? extends Message, ?> method, Operation onState) {
+        var need = new RequiredPermission.Either(
+                RequiredPermission.cluster(ALTER), RequiredPermission.topic(onState, MirrorMark.STATE_TOPIC));
+        return Rpc.reading(method, "ALTER cluster; a mirror's own rights do too", _ -> List.of(need))
                 .withoutHttp();
     }
 

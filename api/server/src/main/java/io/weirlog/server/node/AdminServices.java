@@ -17,6 +17,7 @@ import io.weirlog.server.grpc.admin.CapacityQuotaCalls;
 import io.weirlog.server.grpc.admin.DeleteRecordsCalls;
 import io.weirlog.server.grpc.admin.RecordSkips;
 import io.weirlog.server.grpc.admin.SettingsApi;
+import io.weirlog.server.grpc.transaction.TransactionServices;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.MetadataPropagation;
 import io.weirlog.server.replication.LostOffsets;
@@ -34,7 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Wires the administration of topics, balance, settings, access, backups and the trash.
+/// Wires the administration of topics, balance, settings, access, backups, the trash and a mirror's calls.
 final class AdminServices implements BrokerPart {
     private final List<ServerServiceDefinition> forClients;
     private final MoveRate moveRate;
@@ -98,7 +99,10 @@ final class AdminServices implements BrokerPart {
                         delays.census(),
                         broker.partitions.account().work()),
                 executor);
-        forClients = Stream.concat(own.stream(), Stream.of(backups.definition(status.flushes), trash.definition()))
+        var mirror = status.transactions.mirrorApi(local, broker.partitions, executor);
+        forClients = Stream.concat(
+                        own.stream(),
+                        Stream.of(backups.definition(status.flushes), trash.definition(), mirror.definition()))
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.weirlog.server.node;
 
+import io.weirlog.server.grpc.transaction.TransactionServices;
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.internal.v1.ClientTroubles;
 import io.weirlog.internal.v1.TroubledLink;
@@ -58,6 +59,7 @@ final class StatusServices implements BrokerPart {
     final BrokerObservations observations;
     final TopicQuotaMonitor topicQuotas;
     final UploadFlushes flushes;
+    final TransactionServices transactions;
     final ReplicaDownloads downloads;
     final ExpiringRecords expiring;
     final RecoveryPointWatch recoveryPoint;
@@ -70,6 +72,7 @@ final class StatusServices implements BrokerPart {
     StatusServices(BrokerContext broker, DataServices data, CoordinatorServices coordinators, NodeApi node) {
         var metadata = broker.metadata;
         links = broker.links;
+        transactions = data.transactions;
         times = new TroubleTimes(broker.clock);
         startMeters(broker, coordinators);
         limits = limits(broker);

@@ -87,9 +87,11 @@ public sealed interface QueueRequest {
     /// Replies [QueueReply.Listed], in the order of names.
     ///
     /// @param withGroupConfigs whether to list the queues that only store the configs of consumer groups
-    record ListQueues(Optional<String> after, int countMax, boolean withGroupConfigs) implements QueueRequest {
+    /// @param onlyTransactional whether to list only the queues that have had pending receipts since the load
+    record ListQueues(Optional<String> after, int countMax, boolean withGroupConfigs, boolean onlyTransactional)
+            implements QueueRequest {
         public ListQueues(Optional<String> after, int countMax) {
-            this(after, countMax, false);
+            this(after, countMax, false, false);
         }
     }
 

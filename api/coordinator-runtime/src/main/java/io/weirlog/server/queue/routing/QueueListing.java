@@ -62,7 +62,8 @@ public final class QueueListing
         return new QueueRequest.ListQueues(
                 Optional.of(request.getPageToken()).filter(name -> !name.isEmpty()),
                 countMax,
-                request.getWithGroupConfigs());
+                request.getWithGroupConfigs(),
+                request.getOnlyTransactional());
     }
 
     @Override

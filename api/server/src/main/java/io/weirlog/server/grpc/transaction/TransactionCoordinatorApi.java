@@ -11,6 +11,7 @@ import io.weirlog.replication.append.MarkerAppendResult;
 import io.weirlog.server.coordinator.CoordinatorCalls;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
+import io.weirlog.server.transaction.CommitPauses;
 import io.weirlog.server.transaction.LocalMarkers;
 import io.weirlog.server.transaction.LostMarkerCalls;
 import io.weirlog.server.transaction.RelayedMarkers;
@@ -25,7 +26,8 @@ record TransactionCoordinatorApi(
         CoordinatorCalls<TransactionRequest, TransactionReply> calls,
         TransactionListing listing,
         LocalMarkers markers,
-        LostMarkerCalls lostMarkers) {
+        LostMarkerCalls lostMarkers,
+        CommitPauses pauses) {
     List<ServerServiceDefinition> definitions() {
         var relayed = new ServiceBuilder(TransactionServiceGrpc.getServiceDescriptor())
                 .async(TransactionServiceGrpc.getListTransactionsMethod(), listing::here);
@@ -40,7 +42,8 @@ record TransactionCoordinatorApi(
         var internal = new ServiceBuilder(TransactionCoordinatorServiceGrpc.getServiceDescriptor())
                 .async(TransactionCoordinatorServiceGrpc.getWriteMarkersMethod(), this::writeMarkers)
                 .async(TransactionCoordinatorServiceGrpc.getFindOpenTransactionMethod(), lostMarkers::findHere)
-                .async(TransactionCoordinatorServiceGrpc.getReleaseProducerMethod(), lostMarkers::releaseHere);
+                .async(TransactionCoordinatorServiceGrpc.getReleaseProducerMethod(), lostMarkers::releaseHere)
+                .async(TransactionCoordinatorServiceGrpc.getPauseCommitsMethod(), pauses::here);
         calls.serveHere(
                 internal, List.of(TransactionRpcs.CONFIRM, TransactionRpcs.BEGIN_WRITE, TransactionRpcs.COMMIT_WRITE));
         return List.of(relayed.build(), internal.build());

@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.transaction;
 
+import io.grpc.Channel;
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.coordinator.transaction.TransactionConfig;
 import io.weirlog.coordinator.transaction.TransactionReply;
@@ -7,6 +8,7 @@ import io.weirlog.coordinator.transaction.TransactionRequest;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.Timers;
+import io.weirlog.server.backup.CommitSnapshots;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.coordinator.CoordinatorCalls;
 import io.weirlog.server.coordinator.CoordinatorPartitions;
@@ -20,6 +22,7 @@ import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.transaction.AtomicWrites;
+import io.weirlog.server.transaction.CommitPauses;
 import io.weirlog.server.transaction.LocalMarkers;
 import io.weirlog.server.transaction.LocalTransactions;
 import io.weirlog.server.transaction.LostMarkerCalls;
@@ -124,7 +127,19 @@ public final class TransactionServices implements AutoCloseable {
 
     /// Returns the services that other brokers call.
     public List<ServerServiceDefinition> relayedDefinitions() {
-        return new TransactionCoordinatorApi(calls, listing, markers, lostMarkerCalls).definitions();
+        return new TransactionCoordinatorApi(calls, listing, markers, lostMarkerCalls, pauses()).definitions();
+    }
+
+    private CommitPauses pauses() {
+        return new CommitPauses(lostMarkerCalls, coordinators);
+    }
+
+    /// Creates the service for a mirror.
+    ///
+    /// @param local a channel to this broker that bypasses authorization
+    public MirrorApi mirrorApi(Channel local, ReplicaManager partitions, Executor executor) {
+        return new MirrorApi(
+                topics, new CommitSnapshots(topics, pauses(), local), partitions, lostMarkerCalls, executor);
     }
 
     @Override

@@ -34,6 +34,7 @@ import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ExplainServiceGrpc;
 import io.weirlog.v1.GroupsServiceGrpc;
+import io.weirlog.v1.MirrorServiceGrpc;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.QuorumServiceGrpc;
@@ -87,6 +88,7 @@ class AccessMatrixTest {
                     QueueServiceGrpc.getServiceDescriptor(),
                     QuorumServiceGrpc.getServiceDescriptor(),
                     RecoveryServiceGrpc.getServiceDescriptor(),
+                    MirrorServiceGrpc.getServiceDescriptor(),
                     SchemaServiceGrpc.getServiceDescriptor(),
                     SettingsServiceGrpc.getServiceDescriptor(),
                     AccessServiceGrpc.getServiceDescriptor(),

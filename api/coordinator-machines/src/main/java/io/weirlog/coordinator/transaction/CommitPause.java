@@ -1,0 +1,103 @@
+package io.weirlog.coordinator.transaction;
+
+import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.transaction.TransactionRequest.PauseCommits;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+
+/// Holds back the markers of new commits for a moment, so that a snapshot has each transaction whole or not at all
+/// (ADR 181). Commits are still decided and answered. Nothing of this is stored.
+///
+/// | Step | Effect | Answered |
+/// |---|---|---|
+/// | await | none | once the earlier commits have all their markers |
+/// | hold | later commits get no markers | the same |
+/// | release | they get them | at once, with a refusal unless the hold has lasted until now |
+final class CommitPause {
+    /// A hold ends by itself once it has delayed a commit for this long.
+    static final long DELAY_MILLIS_MAX = 2_000;
+
+    /// A delay is followed by so many times its length without a hold, whatever the callers do.
+    static final int REST_FACTOR = 9;
+
+    /// The commits that were decided before the last request, and lack markers. For lookups only.
+    private final Set<TransactionalId> awaited = new HashSet<>();
+
+    private Optional<RequestNumber> asker = Optional.empty();
+    private Optional<UUID> holder = Optional.empty();
+    private OptionalLong delayingSinceMillis = OptionalLong.empty();
+    private long restEndMillis = Long.MIN_VALUE;
+
+    /// @param committing the commits that lack markers
+    /// @return empty if [#settle] will answer
+    Optional<TransactionReply> ask(
+            RequestNumber number, PauseCommits request, Collection<TransactionalId> committing, Changes changes) {
+        if (request.step() == PauseCommits.Step.RELEASE) {
+            if (!holder.equals(Optional.of(request.token()))) {
+                return Optional.of(broken());
+            }
+            end(changes);
+            return Optional.of(new TransactionReply.Done());
+        }
+        if (delayingSinceMillis.isPresent() || changes.now().monotonicMillis() < restEndMillis) {
+            return Optional.of(TransactionRefusals.refused(
+                    TransactionError.BUSY, "a snapshot has just delayed commits: try again later"));
+        }
+        end(changes);
+        awaited.addAll(committing);
+        asker = Optional.of(number);
+        holder = Optional.of(request.token()).filter(_ -> request.step() == PauseCommits.Step.HOLD);
+        return Optional.empty();
+    }
+
+    /// Returns whether the markers of this commit must wait.
+    boolean delays(TransactionalId id, Changes changes) {
+        if (holder.isEmpty() || awaited.contains(id)) {
+            return false;
+        }
+        delayingSinceMillis =
+                OptionalLong.of(delayingSinceMillis.orElse(changes.now().monotonicMillis()));
+        return true;
+    }
+
+    void ended(TransactionalId id) {
+        awaited.remove(id);
+    }
+
+    OptionalLong deadlineMillis() {
+        return delayingSinceMillis.stream()
+                .map(since -> since + DELAY_MILLIS_MAX)
+                .findAny();
+    }
+
+    /// Ends a hold that is overdue, or answers the request that waits.
+    void settle(Changes changes) {
+        if (deadlineMillis().orElse(Long.MAX_VALUE) <= changes.now().monotonicMillis()) {
+            end(changes);
+        } else if (asker.isPresent() && awaited.isEmpty()) {
+            changes.answer(asker.get(), new TransactionReply.Done());
+            asker = Optional.empty();
+        }
+    }
+
+    private void end(Changes changes) {
+        long nowMillis = changes.now().monotonicMillis();
+        delayingSinceMillis.ifPresent(
+                since -> restEndMillis = nowMillis + REST_FACTOR * Math.min(nowMillis - since, DELAY_MILLIS_MAX));
+        asker.ifPresent(number -> changes.answer(number, broken()));
+        awaited.clear();
+        asker = Optional.empty();
+        holder = Optional.empty();
+        delayingSinceMillis = OptionalLong.empty();
+    }
+
+    private static TransactionReply broken() {
+        return TransactionRefusals.refused(
+                TransactionError.BUSY,
+                "a snapshot of the commits took more than %d ms, or was interrupted".formatted(DELAY_MILLIS_MAX));
+    }
+}

@@ -1,0 +1,89 @@
+package io.weirlog.coordinator.transaction;
+
+import static io.weirlog.coordinator.transaction.TransactionRequest.PauseCommits.Step.AWAIT;
+import static io.weirlog.coordinator.transaction.TransactionRequest.PauseCommits.Step.HOLD;
+import static io.weirlog.coordinator.transaction.TransactionRequest.PauseCommits.Step.RELEASE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.transaction.TransactionReply.Done;
+import io.weirlog.coordinator.transaction.TransactionRequest.PauseCommits;
+import io.weirlog.record.TransactionMarker.Outcome;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/// How a coordinator holds back commit markers for a snapshot.
+class CommitPauseTest {
+    private final TransactionBench bench = new TransactionBench();
+
+    private static PauseCommits step(PauseCommits.Step step) {
+        return new PauseCommits(new UUID(0, 1), step);
+    }
+
+    /// Ends a transaction, and returns the request for its markers.
+    private RequestNumber end(Outcome outcome) {
+        var producer = bench.init();
+        bench.write(producer, 1);
+        var _ = bench.ask(TransactionReply.Ended.class, TransactionBench.end(producer, outcome));
+        return bench.send(new TransactionRequest.TakeEndings());
+    }
+
+    @Test
+    void aHoldIsAnsweredOnceTheEarlierCommitsHaveTheirMarkers() {
+        var _ = end(Outcome.COMMIT);
+        bench.failOver();
+        var hold = bench.send(step(HOLD));
+        assertEquals(Optional.empty(), bench.reply(hold));
+
+        assertEquals(1, bench.writeMarkers().size());
+
+        assertEquals(Optional.of(new Done()), bench.reply(hold));
+    }
+
+    @Test
+    void aLaterCommitIsAnsweredButGetsItsMarkersOnlyAfterTheRelease() {
+        var _ = bench.ask(Done.class, step(HOLD));
+        var markers = end(Outcome.COMMIT);
+        assertEquals(TransactionError.BUSY, bench.refusal(new PauseCommits(new UUID(0, 2), RELEASE)));
+        assertEquals(Optional.empty(), bench.reply(markers));
+
+        var _ = bench.ask(Done.class, step(RELEASE));
+
+        assertTrue(bench.reply(markers).isPresent());
+    }
+
+    @Test
+    void neitherAnAbortNorAMereWaitDelaysMarkers() {
+        var _ = bench.ask(Done.class, step(HOLD));
+        assertTrue(bench.reply(end(Outcome.ABORT)).isPresent());
+        bench.failOver();
+        bench.writeMarkers();
+
+        var _ = bench.ask(Done.class, step(AWAIT));
+        assertTrue(bench.reply(end(Outcome.COMMIT)).isPresent());
+    }
+
+    @Test
+    void aForgottenHoldEndsByItselfAndIsFollowedByARest() {
+        var _ = bench.ask(Done.class, step(HOLD));
+        var markers = end(Outcome.COMMIT);
+
+        bench.pass(CommitPause.DELAY_MILLIS_MAX);
+
+        assertTrue(bench.reply(markers).isPresent());
+        assertEquals(TransactionError.BUSY, bench.refusal(step(RELEASE)));
+        bench.pass(CommitPause.REST_FACTOR * CommitPause.DELAY_MILLIS_MAX - 1);
+        assertEquals(TransactionError.BUSY, bench.refusal(step(HOLD)));
+        bench.pass(1);
+        assertEquals(Optional.empty(), bench.reply(bench.send(step(HOLD))));
+    }
+
+    @Test
+    void anotherCoordinatorVouchesForNoHold() {
+        var _ = bench.ask(Done.class, step(HOLD));
+        bench.failOver();
+        assertEquals(TransactionError.BUSY, bench.refusal(step(RELEASE)));
+    }
+}
