@@ -54,7 +54,12 @@ record CheckpointWriter(Site target, StateLog log, SchemaMirror schemas, Runnabl
         // Even without a change, this write ends a process that another one has replaced, before it commits.
         log.state().get(Kind.ROLE).filter(_ -> changes.isEmpty()).ifPresent(role -> changes.put(Kind.ROLE, role));
         log.write(changes);
-        var refused = Readers.store(target, log, checkpoint.positions().readers(), checkpoint.topics());
+        var refused = Readers.store(
+                target, log, checkpoint.positions(), checkpoint.summary().getRecoveryMillis(), checkpoint.topics());
+        checkpoint
+                .positions()
+                .commits()
+                .ifPresent(commits -> Settlement.announce(target, commits, checkpoint.topics()));
         DelayedJobs.settle(log, checkpoint.positions().delays());
         var stored = log.update(state -> new Changes()
                 .put(

@@ -122,7 +122,7 @@ public final class Mirror implements AutoCloseable {
             case Effect.TakeSurvey(boolean withPositions) -> session.survey(withPositions);
             case Effect.Apply(var topic, var change) -> session.apply(topic, change);
             case Effect.Compare(var lane, var checked) -> session.compare(lane, checked);
-            case Effect.Copy(var lane, var from) -> session.streams().open(lane, from);
+            case Effect.Copy(var lane, var from) -> session.copy(lane, from);
             case Effect.Fill(var lane, long end) -> session.streams().fill(lane, end);
             case Effect.CompareKeys(var lane, long end) -> session.compareKeys(lane, end);
             case Effect.Close(var lane) -> session.streams().close(lane);

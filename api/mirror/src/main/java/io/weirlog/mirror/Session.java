@@ -3,6 +3,7 @@ package io.weirlog.mirror;
 import io.grpc.Status;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.mirror.copy.Comparisons;
+import io.weirlog.mirror.copy.LaneTransactions;
 import io.weirlog.mirror.copy.PartitionStreams;
 import io.weirlog.mirror.core.Change;
 import io.weirlog.mirror.core.Checkpoint;
@@ -31,11 +32,15 @@ import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -58,7 +63,12 @@ final class Session implements AutoCloseable {
     /// Thousands of topics may need a change at once.
     private final Semaphore changing = new Semaphore(16, true);
 
+    /// What the latest comparison of each partition has found open in its copy, until the lane begins to copy.
+    private final Map<String, Resumed> resumed = new ConcurrentHashMap<>();
+
     private volatile boolean isClosed;
+
+    private record Resumed(long laneId, LaneTransactions transactions) {}
 
     Session(Site source, Site target, MirrorOptions options, ScheduledExecutorService loop, Consumer<Event> events) {
         this.options = options;
@@ -172,7 +182,28 @@ final class Session implements AutoCloseable {
     }
 
     void compare(Lane lane, MirroredPartition checked) {
-        run(() -> comparisons.records(lane, checked), problem -> new LaneEvent.Broken(lane, problem));
+        run(() -> compared(lane, checked), problem -> new LaneEvent.Broken(lane, problem));
+    }
+
+    private LaneEvent compared(Lane lane, MirroredPartition checked) {
+        var result = comparisons.records(lane, checked);
+        if (result instanceof LaneEvent.Equal equal) {
+            var commits = surveyor.commits();
+            long end = commits.isOn() ? equal.end().getCheckedOffset() : 0;
+            var transactions = LaneTransactions.resume(source, target, lane, end, () -> commits.settled(lane));
+            resumed.merge(
+                    lane.toString(),
+                    new Resumed(lane.id(), transactions),
+                    BinaryOperator.maxBy(Comparator.comparingLong(Resumed::laneId)));
+        }
+        return result;
+    }
+
+    void copy(Lane lane, MirroredPartition from) {
+        streams.open(
+                lane,
+                from,
+                Objects.requireNonNull(resumed.remove(lane.toString())).transactions());
     }
 
     void compareKeys(Lane lane, long end) {

@@ -25,6 +25,7 @@ import io.weirlog.v1.DescribeClusterResponse;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Supplier;
 
 /// Reads both clusters for the machine. Its methods block, and one runs at a time.
@@ -32,6 +33,10 @@ final class Surveyor {
     private final MirrorOptions options;
     private final Side source;
     private final Side target;
+    private final CommitSurvey commits;
+
+    /// The lower feature level of the two clusters in the last survey; empty before the first.
+    private OptionalInt featureLevel = OptionalInt.empty();
 
     private final class Side {
         final String name;
@@ -89,6 +94,11 @@ final class Surveyor {
         this.options = options;
         this.source = new Side("source", source, new StateLog(source));
         this.target = new Side("target", target, targetLog);
+        commits = new CommitSurvey(source, targetLog, () -> DelayedJobs.copyNew(source, targetLog, options::copies));
+    }
+
+    CommitSurvey commits() {
+        return commits;
     }
 
     Event look() {
@@ -138,23 +148,34 @@ final class Surveyor {
         var problem = "";
         try {
             if (withPositions) {
-                var readers = Readers.survey(source.site, before);
-                positions = Optional.of(
-                        new Positions(readers, DelayedJobs.copyNew(source.site, target.log, options::copies)));
+                commits.begin(source.catalog, featureLevel.orElse(0));
+                positions = Optional.of(commits.complete(Readers.survey(source.site, before), before));
             }
         } catch (ProblemException e) {
             problem = "the positions of the source's readers are not known: "
                     + e.problem().getMessage();
         }
         var original = source.ask(() -> source.view(true, true));
+        if (positions.flatMap(Positions::commits).isPresent()) {
+            original = commits.withStarts(original);
+            problem = commits.lacking(original).orElse("");
+        }
         var demotion = demotion(before)
                 .filter(id -> demotion(source.ask(source.log::read)).equals(Optional.of(id)));
+        boolean isTiered = hasTieredTopic(original);
         var copy = target.ask(() -> {
-            target.hasArchive = target.hasArchive || (hasTieredTopic(original) && hasArchive(target.site));
+            target.hasArchive = target.hasArchive || (isTiered && hasArchive(target.site));
             return target.view(true, true);
         });
         publish();
         introduce();
+        int lowerLevel =
+                Math.min(original.traits().featureLevel(), copy.traits().featureLevel());
+        if (featureLevel.isEmpty()) {
+            // No lane may begin without knowing of the copy's open transactions.
+            commits.begin(source.catalog, lowerLevel);
+        }
+        featureLevel = OptionalInt.of(lowerLevel);
         return new Survey(begunMillis, begunOffset, demotion, positions, problem, new Survey.Sites(original, copy));
     }
 

@@ -44,7 +44,7 @@ public final class Comparisons {
         this.target = target;
     }
 
-    /// Compares the committed records from the last checked ones to the copy's end (Y1).
+    /// Compares the records from the last checked ones to the copy's end (Y1).
     ///
     /// @param checked may lie beyond the copy's end, if the target has lost records
     /// @return `Equal` or `Diverged`

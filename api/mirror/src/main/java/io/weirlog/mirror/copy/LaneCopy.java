@@ -15,6 +15,7 @@ import io.weirlog.storage.v1.MirroredPartition;
 import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.Batch;
 import io.weirlog.v1.ExplicitPartition;
+import io.weirlog.v1.Isolation;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.StartPosition;
 import io.weirlog.wire.ImportWindow;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,12 +49,14 @@ final class LaneCopy {
     private static final int IN_FLIGHT_BYTES_MAX = 4 << 20;
 
     private final Lane lane;
-    private final SourceStream source;
+    private final Function<Isolation, SourceStream> sources;
     private final TargetStream target;
     private final SchemaGate gate;
     private final Consumer<LaneCopy> onNews;
     private final ImportWindow window;
     private final ContiguousBatches batches;
+    private final LaneTransactions transactions;
+    private SourceStream source;
     private final Deque<Piece> waiting = new ArrayDeque<>();
     private final Deque<Piece> begun = new ArrayDeque<>();
     private final Deque<ByteBuffer> ready = new ArrayDeque<>();
@@ -81,7 +85,10 @@ final class LaneCopy {
         final long base;
         final long end;
         final ReceivedPayload bytes;
-        AbortedBatches aborted = AbortedBatches.NONE;
+
+        /// Present if the message has only decided transactions.
+        Optional<AbortedBatches> aborted = Optional.empty();
+
         long schemaRun;
         boolean isMissed;
         boolean isReported;
@@ -97,17 +104,25 @@ final class LaneCopy {
         }
     }
 
+    /// The streams of a lane.
+    ///
+    /// @param sources returns a stream to the source's leader
+    record Streams(Function<Isolation, SourceStream> sources, TargetStream target) {}
+
+    /// Joins both streams.
+    ///
     /// @param onNews learns that there is progress or a failure to report
     LaneCopy(
             Lane lane,
             MirroredPartition from,
-            SourceStream source,
-            TargetStream target,
+            LaneTransactions transactions,
+            Streams streams,
             SchemaGate gate,
             Consumer<LaneCopy> onNews) {
         this.lane = lane;
-        this.source = source;
-        this.target = target;
+        this.transactions = transactions;
+        this.sources = streams.sources();
+        this.target = streams.target();
         this.gate = gate;
         this.onNews = onNews;
         arrivedEnd = from.getCheckedOffset();
@@ -115,6 +130,20 @@ final class LaneCopy {
         epoch = from.hasLeaderEpoch() ? OptionalInt.of(from.getLeaderEpoch()) : OptionalInt.empty();
         window = new ImportWindow(arrivedEnd, IN_FLIGHT_MAX, IN_FLIGHT_BYTES_MAX);
         batches = new ContiguousBatches(arrivedEnd, ready::add);
+        source = sources.apply(isolation());
+        source.add(this);
+        target.add(this);
+    }
+
+    /// Only a reader of committed records learns which transactions were aborted, so the lane reads the history as one.
+    private Isolation isolation() {
+        return transactions.isUnsettled(arrivedEnd)
+                ? Isolation.ISOLATION_READ_UNCOMMITTED
+                : Isolation.ISOLATION_READ_COMMITTED;
+    }
+
+    private boolean hasPassedHistory() {
+        return source.readsCommitted() && transactions.isUnsettled(arrivedEnd);
     }
 
     Lane lane() {
@@ -145,7 +174,8 @@ final class LaneCopy {
             return;
         }
         var piece = add(message.getNextOffset(), bytes);
-        piece.aborted = AbortedBatches.of(message.getAbortedTransactionsList());
+        piece.aborted = Optional.of(AbortedBatches.of(message.getAbortedTransactionsList()))
+                .filter(_ -> source.readsCommitted());
         piece.holes = piece.end - piece.base;
         piece.schemaRun = gate.enter(this);
     }
@@ -202,6 +232,11 @@ final class LaneCopy {
             reportGap();
         }
         if (ready.isEmpty() && waiting.isEmpty()) {
+            if (hasPassedHistory()) {
+                source.remove(this);
+                source = sources.apply(isolation());
+                source.add(this);
+            }
             source.read(this);
         }
         if (ready.isEmpty() || !window.hasRoom(ready.element().remaining())) {
@@ -215,7 +250,7 @@ final class LaneCopy {
         var piece = waiting.peek();
         if (piece != null && piece.isMissed && !piece.isReported) {
             piece.isReported = true;
-            gaps.add(new LaneEvent.Missed(lane, piece.base, piece.end));
+            gaps.add(new LaneEvent.Missed(lane, transactions.firstLostWith(piece.base), piece.end));
             onNews.accept(this);
         }
     }
@@ -230,9 +265,13 @@ final class LaneCopy {
                 var piece = waiting.remove();
                 begun.add(piece);
                 begunEnd = piece.end;
+                if (piece.isMissed) {
+                    transactions.missGap();
+                }
                 epoch = OptionalInt.empty();
                 unparsed = new CheckedBatches(piece.bytes.buffer(), piece.base, piece.end);
             } else {
+                transactions.abortVanished(begunEnd, batches);
                 batches.approach(begunEnd);
                 return;
             }
@@ -250,9 +289,7 @@ final class LaneCopy {
         if (!batch.lacksRecords()) {
             piece.holes -= Math.max(0, batch.nextOffset() - Math.max(batch.baseOffset(), piece.base));
         }
-        if (!batch.isControl() && !piece.aborted.has(batch)) {
-            batches.add(batch, piece.base);
-        }
+        transactions.add(batch, piece.base, piece.aborted, batches);
     }
 
     /// @param result has the number that the lane's window gave to the batch
@@ -291,6 +328,9 @@ final class LaneCopy {
             isProbing = true;
         }
         wasStuck = isStuck;
+        if (hasPassedHistory()) {
+            wake();
+        }
     }
 
     private void dropWaiting() {

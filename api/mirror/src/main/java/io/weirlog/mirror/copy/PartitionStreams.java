@@ -7,6 +7,7 @@ import io.weirlog.mirror.site.Site;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import io.weirlog.storage.v1.MirroredPartition;
+import io.weirlog.v1.Isolation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -22,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// Copies the committed batches of all lanes, with one stream for each leader in either cluster. All methods must be
+/// Copies the batches of all lanes, with one stream for each leader in either cluster. All methods must be
 /// called on `loop`, and none blocks.
 ///
 /// ```
@@ -71,24 +72,25 @@ public final class PartitionStreams implements AutoCloseable {
     }
 
     /// @param from the copy's end
-    public void open(Lane lane, MirroredPartition from) {
+    public void open(Lane lane, MirroredPartition from, LaneTransactions transactions) {
         Invariant.check(!isClosed && !copies.containsKey(lane.id()), "the lane of %s cannot be opened", lane);
-        var reader = sourceAt(lane.source().leaders().get(lane.partition()).getAddress());
+        var leader = lane.source().leaders().get(lane.partition()).getAddress();
         var writer = targets.computeIfAbsent(
                 lane.target().leaders().get(lane.partition()).getAddress(),
                 address -> new TargetStream(target, address, this::post));
-        var copy = new LaneCopy(lane, from, reader, writer, gate, unreported::add);
-        copies.put(lane.id(), copy);
-        reader.add(copy);
-        writer.add(copy);
+        var streams = new LaneCopy.Streams(isolation -> sourceAt(leader, isolation), writer);
+        copies.put(lane.id(), new LaneCopy(lane, from, transactions, streams, gate, unreported::add));
         requestTurn();
     }
 
-    private SourceStream sourceAt(String address) {
-        return sources.stream().filter(one -> one.takes(address)).findFirst().orElseGet(() -> {
-            sources.add(new SourceStream(source, address, this::post));
-            return sources.getLast();
-        });
+    private SourceStream sourceAt(String address, Isolation isolation) {
+        return sources.stream()
+                .filter(one -> one.takes(address, isolation))
+                .findFirst()
+                .orElseGet(() -> {
+                    sources.add(new SourceStream(source, address, isolation, this::post));
+                    return sources.getLast();
+                });
     }
 
     /// Lets a lane, if it is open, fill the gaps that it has reported before `end`.

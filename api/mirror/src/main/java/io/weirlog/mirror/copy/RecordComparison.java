@@ -32,6 +32,7 @@ final class RecordComparison {
 
     private long lostEnd;
     private boolean hasEqualRecord;
+    private long copyStable;
 
     RecordComparison(Site source, Site target, Lane lane, ReadBudget budget) {
         this.lane = lane;
@@ -66,7 +67,7 @@ final class RecordComparison {
         return new LaneEvent.Diverged(lane, "partition " + lane.partition() + " " + what);
     }
 
-    /// Goes back in growing steps while it finds only markers, aborted records or the holes of compaction.
+    /// Goes back in growing steps while it finds only markers, omitted aborts or the holes of compaction.
     private Optional<String> lastDifference(long start, long end) {
         long next = end;
         for (long back = LOOK_BACK_OFFSETS_MIN;
@@ -84,8 +85,8 @@ final class RecordComparison {
     }
 
     private Optional<String> difference(long from, long end, int pageBytes) {
-        var originals = original.records(from, end, pageBytes);
-        var copies = copy.records(from, end, pageBytes);
+        var originals = original.allRecords(from, end, pageBytes);
+        var copies = copy.allRecords(from, end, pageBytes);
         var lacking = Optional.<String>empty();
         var theirs = originals.next();
         var ours = copies.next();
@@ -93,12 +94,14 @@ final class RecordComparison {
         while (theirs.isPresent() || ours.isPresent()) {
             long offset = Math.min(offset(theirs), offset(ours));
             if (offset(ours) > offset) {
-                if (lacking.isEmpty() && !mayHaveHoles && !copies.wasDeleted(offset)) {
+                if (lacking.isEmpty() && !mayHaveHoles && !copies.wasDeleted(offset) && !original.isAborted(offset)) {
                     lacking = Optional.of("has a record at offset " + offset + " only in the source");
                 }
                 theirs = originals.next();
             } else if (offset(theirs) > offset) {
-                if ((offset >= lostFrom && offset < lostEnd) || !(mayHaveHoles || originals.wasDeleted(offset))) {
+                boolean isSuspect =
+                        (offset >= lostFrom && offset < lostEnd) || !(mayHaveHoles || originals.wasDeleted(offset));
+                if (isSuspect && !isAbortedInCopy(offset)) {
                     return Optional.of("has a record at offset " + offset + " only in the copy");
                 }
                 ours = copies.next();
@@ -108,11 +111,23 @@ final class RecordComparison {
                 hasEqualRecord = true;
                 theirs = originals.next();
                 ours = copies.next();
+            } else if (original.isAborted(offset)) {
+                theirs = originals.next();
+            } else if (isAbortedInCopy(offset)) {
+                ours = copies.next();
             } else {
                 return Optional.of("has another record at offset " + offset + " in the source");
             }
         }
         return lacking;
+    }
+
+    /// A transaction that the copy has open ends only when the copying goes on, so there is nothing to wait for.
+    private boolean isAbortedInCopy(long offset) {
+        if (offset >= copyStable) {
+            copyStable = copy.bounds(Isolation.ISOLATION_READ_COMMITTED, OptionalInt.empty()).end();
+        }
+        return offset < copyStable && copy.isAborted(offset);
     }
 
     private static long offset(Optional<Record> record) {

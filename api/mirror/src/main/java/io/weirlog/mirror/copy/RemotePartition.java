@@ -48,6 +48,11 @@ public final class RemotePartition {
     private final Optional<ByteString> topicId;
     private ServiceCalls calls;
 
+    /// The last page that [#isAborted] has read, and the offset at which it begins.
+    private FetchedPartition decided = FetchedPartition.getDefaultInstance();
+
+    private long decidedFrom;
+
     /// Offsets that a leader has reported after a proof of its leadership.
     ///
     /// @param epochEnd where the epoch of the query ends
@@ -101,20 +106,34 @@ public final class RemotePartition {
 
     /// Returns the leader epoch of the batch before `end`; empty if that is deleted.
     OptionalInt epochBefore(long end) {
-        var page = fetch(end - 1, 1, 1);
+        var page = fetch(end - 1, 1, 1, Isolation.ISOLATION_READ_UNCOMMITTED);
         return page.hasLastLeaderEpoch() ? OptionalInt.of(page.getLastLeaderEpoch()) : OptionalInt.empty();
     }
 
     /// @param pageBytes the size of one response, which a single batch may exceed
     Pages records(long from, long end, int pageBytes) {
-        return new Pages(from, end, pageBytes);
+        return new Pages(from, end, pageBytes, Isolation.ISOLATION_READ_COMMITTED);
+    }
+
+    /// As [#records], with those of open and aborted transactions.
+    Pages allRecords(long from, long end, int pageBytes) {
+        return new Pages(from, end, pageBytes, Isolation.ISOLATION_READ_UNCOMMITTED);
+    }
+
+    /// Returns whether readers of committed records skip the record at this offset. Fails while that is undecided.
+    boolean isAborted(long offset) {
+        if (offset < decidedFrom || offset >= decided.getNextOffset()) {
+            decided = fetch(offset, 1, PAGE_BYTES_MAX, Isolation.ISOLATION_READ_COMMITTED);
+            decidedFrom = offset;
+        }
+        return decided.getRecords().getRecordsList().stream().noneMatch(record -> record.getOffset() == offset);
     }
 
     /// Returns a page that ends after `from`. It has a problem only if the log starts after `from`.
-    private FetchedPartition fetch(long from, int recordsMax, int bytesMax) {
+    private FetchedPartition fetch(long from, int recordsMax, int bytesMax, Isolation isolation) {
         var request = FetchRequest.newBuilder()
                 .setForm(RecordForm.RECORD_FORM_RECORDS)
-                .setIsolation(Isolation.ISOLATION_READ_COMMITTED)
+                .setIsolation(isolation)
                 .setMaxBytes(bytesMax)
                 .setMinBytes(1)
                 .setMaxWait(ProtoTimes.duration(WAIT_MAX));
@@ -127,14 +146,14 @@ public final class RemotePartition {
         var page = calls.call(
                         ConsumerServiceGrpc.getFetchMethod(),
                         request.build(),
-                        response -> obstacle(response.getPartitions(0), from).stream())
+                        response -> obstacle(partition.toString(), response.getPartitions(0), from).stream())
                 .getPartitions(0);
         // Any broker answers, but the leader saves a hop.
         calls = calls.through(client.channel(page.getLeader().getAddress()));
         return page;
     }
 
-    private Optional<Problem> obstacle(FetchedPartition page, long from) {
+    static Optional<Problem> obstacle(String partition, FetchedPartition page, long from) {
         if (page.hasProblem() ? startOf(page.getProblem()) > from : page.getNextOffset() > from) {
             return Optional.empty();
         }
@@ -147,7 +166,7 @@ public final class RemotePartition {
                 partition + " cannot be read from offset " + from + (isOpen ? ": a transaction is open" : "")));
     }
 
-    private static long startOf(Problem problem) {
+    static long startOf(Problem problem) {
         return Long.parseLong(problem.getMetadataOrDefault("log_start_offset", "0"));
     }
 
@@ -155,13 +174,15 @@ public final class RemotePartition {
     final class Pages implements RecordCursor {
         private final long end;
         private final int pageBytes;
+        private final Isolation isolation;
         private Iterator<ConsumedRecord> page = Collections.emptyIterator();
         private long position;
         private long deletedEnd;
         private long bytes;
         private long records;
 
-        private Pages(long from, long end, int pageBytes) {
+        private Pages(long from, long end, int pageBytes, Isolation isolation) {
+            this.isolation = isolation;
             this.position = from;
             this.end = end;
             this.pageBytes = pageBytes;
@@ -171,7 +192,8 @@ public final class RemotePartition {
         public Optional<Record> next() {
             while (!page.hasNext() && position < end) {
                 page = Collections.emptyIterator();
-                var fetched = fetch(position, Math.clamp(end - position, 1, pageBytes / RECORD_HEAP_BYTES), pageBytes);
+                var fetched = fetch(
+                        position, Math.clamp(end - position, 1, pageBytes / RECORD_HEAP_BYTES), pageBytes, isolation);
                 if (fetched.hasProblem()) {
                     position = startOf(fetched.getProblem());
                     deletedEnd = position;

@@ -51,6 +51,7 @@ final class SourceStream {
     private final DataPlane dataPlane = new DataPlane(new ReceiveBuffers());
     private final Site site;
     private final String address;
+    private final Isolation isolation;
     private final Executor turns;
     private final SequencedSet<LaneCopy> lanes = new LinkedHashSet<>();
     /// The lanes in `joining`, `expected` and `assigned`.
@@ -75,14 +76,19 @@ final class SourceStream {
     /// The bytes that have arrived since the last copying of the schemas began.
     private long gatedBytes;
 
-    SourceStream(Site site, String address, Executor turns) {
+    SourceStream(Site site, String address, Isolation isolation, Executor turns) {
         this.site = site;
         this.address = address;
+        this.isolation = isolation;
         this.turns = turns;
     }
 
-    boolean takes(String leader) {
-        return address.equals(leader) && lanes.size() < LANES_MAX;
+    boolean takes(String leader, Isolation wanted) {
+        return address.equals(leader) && isolation == wanted && lanes.size() < LANES_MAX;
+    }
+
+    boolean readsCommitted() {
+        return isolation == Isolation.ISOLATION_READ_COMMITTED;
     }
 
     /// Makes the lane break with the stream even while it does not read, because the source may then have another log.
@@ -174,7 +180,7 @@ final class SourceStream {
                 .setInitial(ConsumeInitial.newBuilder()
                         .setClientId(LeaderCall.CLIENT_ID)
                         .setPartitions(ExplicitPartitions.newBuilder().addAllPartitions(partitions))
-                        .setIsolation(Isolation.ISOLATION_READ_COMMITTED)
+                        .setIsolation(isolation)
                         .setForm(RecordForm.RECORD_FORM_BATCHES)
                         .setCredit(Credit.newBuilder().setRecords(RECORDS))
                         .setMaxBatchBytes(MESSAGE_BYTES_MAX)));

@@ -2,15 +2,18 @@ package io.weirlog.mirror.readers;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.mirror.core.CopiedTopic;
+import io.weirlog.mirror.core.Positions;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.state.Changes;
 import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
+import io.weirlog.mirror.state.Staging;
 import io.weirlog.mirror.state.StateLog;
 import io.weirlog.server.backup.PackedReader;
 import io.weirlog.server.backup.ReaderSurvey;
 import io.weirlog.storage.v1.CheckpointPosition;
 import io.weirlog.storage.v1.CheckpointReader;
+import io.weirlog.storage.v1.MirrorDelays;
 import io.weirlog.storage.v1.MirrorEnds;
 import io.weirlog.storage.v1.MirrorPhase;
 import io.weirlog.storage.v1.MirroredTopic;
@@ -37,7 +40,11 @@ public final class Readers {
         var purpose = sourceState.phase() == MirrorPhase.MIRROR_PHASE_DEMOTED
                 ? ReaderSurvey.Purpose.SWITCH
                 : ReaderSurvey.Purpose.MIRROR;
-        var readers = source.retry(() -> new ReaderSurvey(source, purpose).all());
+        return unpaused(source, sourceState, source.retry(() -> new ReaderSurvey(source, purpose).all()));
+    }
+
+    /// Returns the readers without the pauses of the source's demotion.
+    public static List<PackedReader> unpaused(Site source, MirrorState sourceState, List<PackedReader> readers) {
         if (readers.stream().noneMatch(one -> one.unpack().getQueueSettings().getPaused())) {
             return readers;
         }
@@ -60,6 +67,16 @@ public final class Readers {
     ///
     /// @return the first of the groups whose offsets the target has refused, each with the reason in parentheses
     public static List<String> store(Site target, StateLog log, List<PackedReader> readers, List<CopiedTopic> topics) {
+        return store(target, log, new Positions(readers, MirrorDelays.getDefaultInstance()), 0, topics);
+    }
+
+    /// Also stores which transactions these positions include. See [CommittedReaders].
+    public static List<String> store(
+            Site target, StateLog log, Positions positions, long recoveryMillis, List<CopiedTopic> topics) {
+        var readers = positions
+                .commits()
+                .map(commits -> CommittedReaders.merged(positions.readers(), commits))
+                .orElse(positions.readers());
         var copies = ReadTopic.bySourceId(topics);
         var groups = new HashMap<String, PackedReader>();
         var queues = new ArrayList<CheckpointReader>();
@@ -71,14 +88,19 @@ public final class Readers {
                 groups.put(reader.getName(), packed);
             }
         }
-        var refused = new GroupOffsets(target, copies.values())
+        positions
+                .commits()
+                .ifPresentOrElse(
+                        commits -> new Staging(log)
+                                .update(state -> CommittedReaders.store(
+                                        commits, recoveryMillis, copies, state, changes(state, queues, copies))),
+                        () -> log.update(state -> changes(state, queues, copies)));
+        return new GroupOffsets(target, copies.values())
                 .follow(
                         groups.keySet(),
                         name -> Optional.ofNullable(groups.get(name))
                                 .map(group -> ReadTopic.translate(group.unpack(), copies))
                                 .orElse(List.of()));
-        log.update(state -> changes(state, queues, copies));
-        return refused;
     }
 
     private static Changes changes(

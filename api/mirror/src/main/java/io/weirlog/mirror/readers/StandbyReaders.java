@@ -128,6 +128,7 @@ public final class StandbyReaders {
         var incomplete = new Changes();
         report.failedQueues().keySet().forEach(name -> incomplete.remove(Kind.PAUSE, name));
         log.write(incomplete);
+        report.warnings().addAll(CommittedReaders.finish(site, state, byId));
         report.warnings().addAll(new GroupOffsets(site, byId.values()).confine());
         return report;
     }

@@ -12,6 +12,7 @@ import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.site.TopicView;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Isolation;
@@ -28,7 +29,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
@@ -70,13 +73,32 @@ final class Barrier {
 
     /// Looks once at the topics that have not passed yet, and returns what to wait for.
     Optional<String> look(Predicate<TopicView> selected) {
+        return look(selected, (_, ends) -> ends);
+    }
+
+    /// @param ending appends the last markers to a sealed topic, and returns its new ends
+    Optional<String> look(Predicate<TopicView> selected, BiFunction<TopicView, List<Long>, List<Long>> ending) {
         var topics = change.catalog.topics().values().stream()
                 .filter(selected)
                 .filter(topic -> !passed.containsKey(topic.name())
                         || passed.get(topic.name()).ends().size() != topic.partitions())
                 .toList();
-        var found = new TreeMap<String, String>();
-        var sealed = sealedEnds(topics, found);
+        var found = new ConcurrentSkipListMap<String, String>();
+        var sealed = new ConcurrentSkipListMap<>(sealedEnds(topics, found));
+        Site.concurrently(topics, topic -> {
+            try {
+                var ends = sealed.remove(topic.name());
+                if (ends != null) {
+                    sealed.put(topic.name(), ending.apply(topic, ends));
+                }
+            } catch (ProblemException e) {
+                change.site.checkCancelled();
+                found.put(
+                        topic.name(),
+                        "its transactions cannot be ended: " + e.problem().getMessage());
+            }
+            return topic;
+        });
         var probed =
                 topics.stream().filter(one -> sealed.containsKey(one.name())).toList();
         var extents = change.catalog.extents(probed, Isolation.ISOLATION_READ_COMMITTED);

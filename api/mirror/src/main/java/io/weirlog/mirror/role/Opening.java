@@ -31,7 +31,7 @@ import java.util.function.Predicate;
 /// Opens a cluster whose role is PROMOTING. Not thread-safe.
 ///
 /// ```
-/// copy or demoted ──mark──► promoted, sealed ──barrier, fork, readers──► prepared ──gap, open──► takes records
+/// copy or demoted ──mark──► promoted, sealed ──barrier, aborts, fork, readers──► prepared ──gap, open──► takes records
 /// ```
 ///
 /// The role records that a topic is prepared before the topic is opened. A repetition leaves the fork and the readers
@@ -44,6 +44,7 @@ final class Opening {
     private final Standby standby;
     private final StandbyReaders readers;
     private final Barrier barrier;
+    private final LateTransactions late;
     private final ForkGaps gaps;
     private final Leftovers leftovers;
     private final List<String> failures = new ArrayList<>();
@@ -53,6 +54,7 @@ final class Opening {
         this.standby = new Standby(change.log.state());
         this.readers = new StandbyReaders(change.site, change.log);
         this.barrier = new Barrier(change);
+        this.late = new LateTransactions(change, standby);
         this.gaps = new ForkGaps(change);
         this.leftovers = new Leftovers(change, standby, readers, remedies);
     }
@@ -63,6 +65,7 @@ final class Opening {
         if (!change.role().getPrepared()) {
             change.step(this::createPending);
         }
+        change.step(late::begin);
         var left = openReady(true);
         if (!left.isEmpty()) {
             change.notes.accept("all topics are open, except " + names(left.keySet()));
@@ -112,7 +115,7 @@ final class Opening {
                 change,
                 topic -> standby.isLeftClosed(topic) && !topic.isMarked(MirrorMark.State.PROMOTED),
                 topic -> Marks.marking(topic, standby.promoted(topic)));
-        var _ = change.await(() -> barrier.look(topic -> isSealed(topic) && !isPrepared(topic))
+        var _ = change.await(() -> barrier.look(topic -> isSealed(topic) && !isPrepared(topic), late::abort)
                 .filter(_ -> !isHurried || change.waited().compareTo(TOGETHER_MAX) < 0));
         change.step(this::prepare);
         change.serve();
@@ -155,6 +158,7 @@ final class Opening {
             }
             ready.forEach(topic -> fork(topic).ifPresent(fork -> forks.put(Kind.FORK, topic.name(), fork)));
             gaps.plan(ready, barrier.passed(), forks);
+            ready.forEach(topic -> late.report(topic, ends(topic)));
             if (!ready.isEmpty() || !change.role().getPrepared()) {
                 var report = readers.setUp(ready, barrier.passed(), Set.copyOf(names));
                 leftovers.add(report);
@@ -178,10 +182,13 @@ final class Opening {
                 .map(entry -> MirrorEnds.newBuilder()
                         .setTopicId(topic.id())
                         .setSourceTopicId(entry.getSourceTopicId())
-                        .addAllOffsets(Objects.requireNonNull(barrier.passed().get(topic.name()))
-                                .ends())
+                        .addAllOffsets(late.agreedEnds(topic, ends(topic)))
                         .setMillis(Instant.now().toEpochMilli())
                         .build());
+    }
+
+    private List<Long> ends(TopicView topic) {
+        return Objects.requireNonNull(barrier.passed().get(topic.name())).ends();
     }
 
     /// A closed registry gives out no id, so the topics need not wait for one that fails.

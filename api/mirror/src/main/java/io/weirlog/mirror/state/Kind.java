@@ -2,6 +2,7 @@ package io.weirlog.mirror.state;
 
 import io.weirlog.storage.v1.CheckpointReader;
 import io.weirlog.storage.v1.MirrorCheckpoint;
+import io.weirlog.storage.v1.MirrorCommits;
 import io.weirlog.storage.v1.MirrorDelays;
 import io.weirlog.storage.v1.MirrorEnds;
 import io.weirlog.storage.v1.MirrorEntry;
@@ -10,6 +11,7 @@ import io.weirlog.storage.v1.MirrorPause;
 import io.weirlog.storage.v1.MirrorProcess;
 import io.weirlog.storage.v1.MirrorRole;
 import io.weirlog.storage.v1.MirrorSchemas;
+import io.weirlog.storage.v1.MirrorStaged;
 import io.weirlog.storage.v1.MirroredTopic;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -40,6 +42,22 @@ public record Kind<T>(
     /// The source's queues, with the ids of this cluster's topics.
     public static final Kind<CheckpointReader> QUEUE =
             new Kind<>("queue", MirrorEntry::getQueue, MirrorEntry.Builder::setQueue);
+
+    /// The source's groups that take part in transactions, with the ids of this cluster's topics.
+    public static final Kind<CheckpointReader> GROUP =
+            new Kind<>("group", MirrorEntry::getQueue, MirrorEntry.Builder::setQueue);
+
+    /// The transactions of the last checkpoint, by the ids of the source's topics.
+    public static final Kind<MirrorCommits> COMMITS =
+            new Kind<>("commits", MirrorEntry::getCommits, MirrorEntry.Builder::setCommits);
+
+    /// The offsets before which the promotion has aborted no transaction, for the topics in which it has aborted some.
+    public static final Kind<MirrorEnds> ABORTED =
+            new Kind<>("aborted", MirrorEntry::getEnds, MirrorEntry.Builder::setEnds);
+
+    /// See [Staging].
+    static final Kind<MirrorStaged> STAGED =
+            new Kind<>("staged", MirrorEntry::getStaged, MirrorEntry.Builder::setStaged);
 
     public static final Kind<MirrorPause> PAUSE =
             new Kind<>("pause", MirrorEntry::getPause, MirrorEntry.Builder::setPause);

@@ -93,6 +93,7 @@ public final class MirrorState {
         var changes = new Changes();
         List.of(Kind.CHECKPOINT, Kind.TOPIC, Kind.ENDS, Kind.QUEUE, Kind.DELAYS, Kind.PARCELS, Kind.SCHEMAS)
                 .forEach(kind -> changes.removeAll(kind, this));
+        List.of(Kind.STAGED, Kind.COMMITS, Kind.GROUP, Kind.ABORTED).forEach(kind -> changes.removeAll(kind, this));
         return changes;
     }
 

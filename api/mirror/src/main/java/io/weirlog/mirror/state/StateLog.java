@@ -45,7 +45,7 @@ import java.util.stream.Stream;
 /// writes then fail too, until the next [#read].
 public final class StateLog {
     /// Changes up to this size are atomic. Larger ones are written in their order.
-    private static final int BATCH_BYTES = 1 << 20;
+    static final int BATCH_BYTES = 1 << 20;
 
     private static final Duration TOMBSTONE_RETENTION = Duration.ofDays(1);
     private static final String WRITE_HEADER = "write";

@@ -2,6 +2,7 @@ package io.weirlog.simulation.mirror;
 
 import static io.weirlog.fixture.Await.await;
 
+import io.weirlog.mirror.copy.LaneTransactions;
 import io.weirlog.mirror.copy.PartitionStreams;
 import io.weirlog.mirror.core.Lane;
 import io.weirlog.mirror.core.LaneEvent;
@@ -65,7 +66,7 @@ final class OpenLanes implements AutoCloseable {
     }
 
     Lane open(Lane lane, MirroredPartition from) {
-        loop.execute(() -> streams.open(lane, from));
+        loop.execute(() -> streams.open(lane, from, LaneTransactions.none()));
         return onLoop(() -> lane);
     }
 
