@@ -1,5 +1,7 @@
 package io.weirlog.simulation;
 
+import io.weirlog.mirror.site.TopicView;
+import io.weirlog.record.TransactionMarker;
 import static io.weirlog.simulation.MirrorTrait.FAILOVER;
 import static io.weirlog.simulation.MirrorTrait.GROUP_MEMBERS;
 import static io.weirlog.simulation.MirrorTrait.HASTY_SWITCH;
@@ -52,7 +54,7 @@ public final class MirrorBugs {
                     case MIRROR_COPIES_ABORTED ->
                         new Known(
                                 "Y1",
-                                former(MIRROR + "copy.LaneCopy", "parse", "has", "isNeverAborted"),
+                                former(MIRROR + "copy.LaneTransactions", "add", "outcome", "alwaysCommit"),
                                 Set.of(MIRRORED_TRANSACTIONS));
                     case MIRROR_COMPARES_ONLY_ENDS ->
                         new Known(
@@ -104,6 +106,11 @@ public final class MirrorBugs {
                                 "Y11",
                                 new Patch.Returns(COORDINATOR + "group.GroupOrigin", "isStandbysOwn", false),
                                 Set.of(GROUP_MEMBERS));
+                    case LATE_COMMITS_KEPT ->
+                        new Known(
+                                "Y17",
+                                former(MIRROR + "role.LateTransactions", "abort", "commits", "noCommits"),
+                                Set.of(FAILOVER, MIRRORED_TRANSACTIONS, MIRRORED_GROUP, MIRRORED_QUEUE));
                     case COPY_EXPIRES ->
                         new Known(
                                 "Y7",
@@ -117,8 +124,12 @@ public final class MirrorBugs {
         return new Patch.Redirect(target, method, callee, MirrorBugs.class.getName(), helper);
     }
 
-    public static boolean isNeverAborted(Object aborted, RecordBatch batch) {
-        return false;
+    public static TransactionMarker.Outcome alwaysCommit(Object marker) {
+        return TransactionMarker.Outcome.COMMIT;
+    }
+
+    public static Optional<Object> noCommits(Object late, TopicView topic) {
+        return Optional.empty();
     }
 
     public static Optional<String> noDifference(Object comparison, long start, long end) {

@@ -17,17 +17,27 @@ final class MirrorForkOracle {
 
     private final Map<TopicId, List<Long>> forks = new HashMap<>();
 
+    /// The end of each log when it was last seen as a copy.
+    private final Map<WatchedLog, Long> copiedEnds = new HashMap<>();
+
     void closed(WatchedTopic topic) {
         gapsBefore.put(topic.id, TopicConfigs.gaps(topic.configs));
+        if (topic.isCopy()) {
+            topic.logs.forEach(log -> copiedEnds.put(log, log.end));
+        }
     }
 
-    /// Returns the ends that the topic had before the gap of its promotion.
+    /// Returns the ends that the topic had before the gap of its promotion, and before the records that this aborted.
     List<Long> opened(WatchedTopic topic) {
         var gaps = TopicConfigs.gaps(topic.configs);
         long skipped = gaps.equals(gapsBefore.get(topic.id))
                 ? 0
                 : gaps.gaps().getLast().size();
-        var fork = topic.logs.stream().map(log -> log.end - skipped).toList();
+        var fork = topic.logs.stream()
+                .map(log -> log.aborts.tailMap(copiedEnds.getOrDefault(log, 0L)).values().stream()
+                        .map(WatchedLog.Abort::firstOffset)
+                        .reduce(log.end - skipped, Math::min))
+                .toList();
         forks.put(topic.id, fork);
         return fork;
     }

@@ -31,6 +31,7 @@ final class MirrorOracle implements MirrorSite.Listener {
             TopicConfigs.REPLICAS_GROW);
 
     final MirrorWorkOracle work;
+    final MirrorTransactionOracle transactions;
     final MirrorForkOracle fork = new MirrorForkOracle();
     /// The topics that a person has asked to delete.
     final Set<TopicId> doomed = new HashSet<>();
@@ -48,6 +49,7 @@ final class MirrorOracle implements MirrorSite.Listener {
     MirrorOracle(MirrorSim sim) {
         this.sim = sim;
         this.work = new MirrorWorkOracle(sim);
+        this.transactions = new MirrorTransactionOracle(sim);
     }
 
     @Override
@@ -86,7 +88,7 @@ final class MirrorOracle implements MirrorSite.Listener {
             return;
         }
         var source = sourceOf(log);
-        // After a failover, both sites may deliver a delayed job as equal records. No import is in a transaction.
+        // After a failover, both sites may deliver a delayed job as equal records, each in a transaction of its own.
         var isCopied = source.isPresent()
                 && source.get().hasOffered(entry.record())
                 && (log.topic.isCopy() || !entry.isTransactional());
@@ -103,7 +105,16 @@ final class MirrorOracle implements MirrorSite.Listener {
                     entry);
             source.filter(_ -> !isCopied && log.topic.isOpen()).ifPresent(former -> fork.written(log, entry, former));
         }
+        if (!isCopied && !log.topic.isCopy()) {
+            transactions.written(log, entry);
+        }
         work.committed(log, entry, isCopied);
+    }
+
+    @Override
+    public void aborted(WatchedLog log, List<Entry> entries) {
+        transactions.aborted(log, sourceOf(log), entries);
+        work.aborted(log);
     }
 
     /// A copy must not continue behind records that its source has given up.
@@ -194,7 +205,7 @@ final class MirrorOracle implements MirrorSite.Listener {
                             standby,
                             source,
                             log -> copy.log(log.partition)
-                                    .map(own -> missed(log, Optional.of(own), entry -> entry.offset() < own.end))
+                                    .map(own -> missed(log, Optional.of(own), entry -> entry.offset() < own.end && !own.hasOpen(entry)))
                                     .orElse(0L)));
         }
     }

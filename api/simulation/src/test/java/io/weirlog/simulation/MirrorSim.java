@@ -208,6 +208,7 @@ final class MirrorSim {
         oracle.isForced = true;
         commands.insist(() -> commands.promote(standby, true));
         oracle.work.failedOver(standby, standby.lastCheckpoint);
+        oracle.transactions.failedOver(standby);
         queue.failedOver();
         world.count("mirror: failover");
         primary = standby;

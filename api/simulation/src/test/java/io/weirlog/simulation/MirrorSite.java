@@ -60,6 +60,9 @@ final class MirrorSite {
         /// Also gets the records of `__offsets` and `__schemas`.
         void committed(WatchedLog log, WatchedLog.Entry entry);
 
+        /// A promotion has aborted these committed records.
+        void aborted(WatchedLog log, List<WatchedLog.Entry> entries);
+
         void startMoved(WatchedLog log, long former);
 
         void stored(MirrorSite site, String name, MirrorEntry entry);

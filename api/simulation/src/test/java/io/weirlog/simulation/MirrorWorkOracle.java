@@ -1,5 +1,6 @@
 package io.weirlog.simulation;
 
+import java.util.stream.Collectors;
 import static io.weirlog.simulation.ClusterOracle.check;
 
 import io.weirlog.common.TopicId;
@@ -87,6 +88,17 @@ final class MirrorWorkOracle {
                     log,
                     entry.offset());
         }
+    }
+
+    /// A promotion has aborted records of this log.
+    void aborted(WatchedLog log) {
+        results.computeIfPresent(
+                log.topic.id,
+                (_, _) -> log.topic.entries().map(Entry::value).collect(Collectors.toCollection(HashSet::new)));
+    }
+
+    Set<String> delayed() {
+        return delayed;
     }
 
     /// After a failover, both sites may have the same version of the shared subject with different schemas.

@@ -128,8 +128,13 @@ final class MirrorWorkers {
         var request = SomeRequests.fetchOf(INPUT, partition, position).setIsolation(Isolation.ISOLATION_READ_COMMITTED);
         var fetched = site.call(ConsumerServiceGrpc.getFetchMethod(), request.build())
                 .map(response -> response.getPartitions(0))
-                .filter(one -> one.getRecords().getRecordsCount() > 0);
+                .filter(one -> one.getNextOffset() > position);
         if (fetched.isEmpty()) {
+            return;
+        }
+        if (fetched.get().getRecords().getRecordsCount() == 0) {
+            // A segment may end with markers or aborted records.
+            read(partition, fetched.get().getNextOffset());
             return;
         }
         var results = resultsOf(fetched.get().getRecords().getRecordsList().stream());

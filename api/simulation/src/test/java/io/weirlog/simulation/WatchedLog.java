@@ -1,5 +1,7 @@
 package io.weirlog.simulation;
 
+import java.util.Optional;
+import io.weirlog.record.CopiedMarker;
 import static io.weirlog.simulation.ClusterOracle.check;
 
 import io.weirlog.common.TopicPartition;
@@ -41,6 +43,11 @@ final class WatchedLog {
     /// When a leader last began without some committed offsets; 0 if none has.
     long lostMillis;
 
+    /// The transaction of each committed record that has one, by its offset.
+    final NavigableMap<Long, Transaction> transactions = new TreeMap<>();
+    /// What the markers of promotions have aborted, by the markers' offsets.
+    final NavigableMap<Long, Abort> aborts = new TreeMap<>();
+
     private final TopicPartition id;
     /// The records of the open transactions, by their producers.
     private final Map<Long, List<Record>> open = new TreeMap<>();
@@ -54,6 +61,7 @@ final class WatchedLog {
     private long searchedEnd = -1;
 
     /// @param millis when the high watermark passed the record or its transaction's marker
+    /// @param isTransactional whether a transaction of this site has written it
     record Entry(Record record, long millis, boolean isTransactional) {
         long offset() {
             return record.offset();
@@ -81,6 +89,11 @@ final class WatchedLog {
         }
     }
 
+    /// Names a transaction within its site. A copied one has no number.
+    record Transaction(long producerId, int number, boolean isCopied) {}
+
+    record Abort(long producerId, long firstOffset, List<Entry> committed, List<Record> open) {}
+
     WatchedLog(WatchedTopic topic, int partition) {
         this.topic = topic;
         this.partition = partition;
@@ -90,6 +103,11 @@ final class WatchedLog {
     boolean has(Entry entry) {
         var own = committed.get(entry.offset());
         return own != null && own.record().equals(entry.record());
+    }
+
+    /// Whether the log has the record in a transaction that has not ended there.
+    boolean hasOpen(Entry entry) {
+        return open.values().stream().anyMatch(records -> records.contains(entry.record()));
     }
 
     /// Whether a reader of committed records may have got the record.
@@ -188,6 +206,12 @@ final class WatchedLog {
             check(topic.isFrail(), "Y7: %s has lost the offsets from %s to before %s", this, offset, end);
             topic.site.world.count("mirror: committed records lost");
             topic.site.world.say(() -> this + " loses the offsets from " + offset);
+            for (var abort : aborts.tailMap(offset).values()) {
+                abort.committed().forEach(entry -> committed.put(entry.offset(), entry));
+                open.computeIfAbsent(abort.producerId(), _ -> new ArrayList<>()).addAll(abort.open());
+            }
+            aborts.tailMap(offset).clear();
+            transactions.tailMap(offset).clear();
             committed.tailMap(offset).clear();
             end = offset;
             lostMillis = topic.site.nowMillis();
@@ -198,8 +222,13 @@ final class WatchedLog {
         if (batch.isControl()) {
             var ended = open.remove(batch.producerId());
             if (ended != null && commits(batch)) {
-                ended.forEach(record -> commit(record, true));
+                var transaction =
+                        new Transaction(batch.producerId(), marker(batch).coordinatorEpoch(), CopiedMarker.isCopied(batch));
+                ended.forEach(record -> transactions.put(record.offset(), transaction));
+                ended.forEach(record -> commit(record, !transaction.isCopied()));
             }
+            CopiedMarker.in(batch).ifPresent(marker -> marker.firstOffset()
+                    .ifPresent(first -> abort(batch, first, ended == null ? List.of() : ended)));
             return;
         }
         for (var record : records(batch)) {
@@ -212,6 +241,17 @@ final class WatchedLog {
                 commit(record, false);
             }
         }
+    }
+
+    private void abort(RecordBatch marker, long first, List<Record> ended) {
+        var entries = committed.tailMap(first).values().stream()
+                .filter(entry -> Optional.ofNullable(transactions.get(entry.offset()))
+                        .filter(transaction -> transaction.producerId() == marker.producerId())
+                        .isPresent())
+                .toList();
+        entries.forEach(entry -> committed.remove(entry.offset()));
+        aborts.put(marker.baseOffset(), new Abort(marker.producerId(), first, entries, ended));
+        topic.site.listener.aborted(this, entries);
     }
 
     private void commit(Record record, boolean isTransactional) {
@@ -238,8 +278,12 @@ final class WatchedLog {
     }
 
     private static boolean commits(RecordBatch batch) {
+        return marker(batch).outcome() == TransactionMarker.Outcome.COMMIT;
+    }
+
+    private static TransactionMarker marker(RecordBatch batch) {
         try {
-            return TransactionMarker.decode(batch).orElseThrow().outcome() == TransactionMarker.Outcome.COMMIT;
+            return TransactionMarker.decode(batch).orElseThrow();
         } catch (MalformedBatchException e) {
             throw new ClusterOracle.Violation("a log has a marker that cannot be read: " + e.getMessage());
         }

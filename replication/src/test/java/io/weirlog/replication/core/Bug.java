@@ -283,6 +283,8 @@ public enum Bug {
     STANDBY_ADMITS_MEMBERS,
     /// Y11: the mirror deletes the offsets of the standby's own groups.
     STANDBY_GROUP_DELETED,
+    /// Y17: a promotion aborts only the open transactions.
+    LATE_COMMITS_KEPT,
     /// Y7: a copy applies its own retention.
     COPY_EXPIRES
 }

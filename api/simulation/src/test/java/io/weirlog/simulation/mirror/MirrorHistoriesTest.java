@@ -221,7 +221,8 @@ class MirrorHistoriesTest {
 
     @Test
     void aReadingNamesThePartitionThatItWaitsFor() throws Exception {
-        try (var sites = new TwoSites()) {
+        // Such a standby takes no open transaction.
+        try (var sites = new TwoSites(new VirtualCluster(1, 1), new VirtualCluster(1, 1).withFeatureLevel(6))) {
             var a = sites.a.node(1);
             a.create("orders", 1);
             var mirror = sites.follow();
