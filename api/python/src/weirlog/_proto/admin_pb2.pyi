@@ -553,18 +553,20 @@ class SpreadTopic(_message.Message):
     def __init__(self, name: _Optional[str] = ..., broker_ids: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class Topic(_message.Message):
-    __slots__ = ["configs", "name", "partition_count", "partitions", "topic_id"]
+    __slots__ = ["configs", "name", "offset_gaps", "partition_count", "partitions", "topic_id"]
     CONFIGS_FIELD_NUMBER: _ClassVar[int]
     NAME_FIELD_NUMBER: _ClassVar[int]
+    OFFSET_GAPS_FIELD_NUMBER: _ClassVar[int]
     PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     PARTITION_COUNT_FIELD_NUMBER: _ClassVar[int]
     TOPIC_ID_FIELD_NUMBER: _ClassVar[int]
     configs: _containers.RepeatedCompositeFieldContainer[ConfigEntry]
     name: str
+    offset_gaps: str
     partition_count: int
     partitions: _containers.RepeatedCompositeFieldContainer[Partition]
     topic_id: bytes
-    def __init__(self, name: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partitions: _Optional[_Iterable[_Union[Partition, _Mapping]]] = ..., configs: _Optional[_Iterable[_Union[ConfigEntry, _Mapping]]] = ..., partition_count: _Optional[int] = ...) -> None: ...
+    def __init__(self, name: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partitions: _Optional[_Iterable[_Union[Partition, _Mapping]]] = ..., configs: _Optional[_Iterable[_Union[ConfigEntry, _Mapping]]] = ..., partition_count: _Optional[int] = ..., offset_gaps: _Optional[str] = ...) -> None: ...
 
 class TopicConfig(_message.Message):
     __slots__ = ["allowed", "default_value", "description", "key"]

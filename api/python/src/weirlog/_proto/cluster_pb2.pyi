@@ -81,12 +81,14 @@ class AlterReplicaDirectoriesResponse(_message.Message):
     def __init__(self, results: _Optional[_Iterable[_Union[DirectoryMoveResult, _Mapping]]] = ...) -> None: ...
 
 class AlterSiteRequest(_message.Message):
-    __slots__ = ["request_id", "site"]
+    __slots__ = ["request_id", "savepoint", "site"]
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    SAVEPOINT_FIELD_NUMBER: _ClassVar[int]
     SITE_FIELD_NUMBER: _ClassVar[int]
     request_id: bytes
+    savepoint: _containers.RepeatedCompositeFieldContainer[SavedTopic]
     site: SiteState
-    def __init__(self, site: _Optional[_Union[SiteState, _Mapping]] = ..., request_id: _Optional[bytes] = ...) -> None: ...
+    def __init__(self, site: _Optional[_Union[SiteState, _Mapping]] = ..., request_id: _Optional[bytes] = ..., savepoint: _Optional[_Iterable[_Union[SavedTopic, _Mapping]]] = ...) -> None: ...
 
 class AlterSiteResponse(_message.Message):
     __slots__ = ["metadata_index"]
@@ -627,6 +629,14 @@ class ReportSiteResponse(_message.Message):
     METADATA_INDEX_FIELD_NUMBER: _ClassVar[int]
     metadata_index: int
     def __init__(self, metadata_index: _Optional[int] = ...) -> None: ...
+
+class SavedTopic(_message.Message):
+    __slots__ = ["end_offsets", "topic_id"]
+    END_OFFSETS_FIELD_NUMBER: _ClassVar[int]
+    TOPIC_ID_FIELD_NUMBER: _ClassVar[int]
+    end_offsets: _containers.RepeatedScalarFieldContainer[int]
+    topic_id: bytes
+    def __init__(self, topic_id: _Optional[bytes] = ..., end_offsets: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class ScrubDamage(_message.Message):
     __slots__ = ["base_offset", "index_only", "message", "next_offset", "partition"]

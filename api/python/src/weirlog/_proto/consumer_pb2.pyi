@@ -56,13 +56,14 @@ class AssignedPartition(_message.Message):
     def __init__(self, assignment: _Optional[int] = ..., topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., start_offset: _Optional[int] = ..., leader: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., source: _Optional[str] = ..., last_leader_epoch: _Optional[int] = ..., epoch_read_from: _Optional[int] = ...) -> None: ...
 
 class Batch(_message.Message):
-    __slots__ = ["aborted_transactions", "assignment", "base_offset", "batches", "columns", "credit_bytes", "high_watermark", "leader_epoch", "next_offset", "record_count", "records", "seek_id"]
+    __slots__ = ["aborted_transactions", "assignment", "base_offset", "batches", "columns", "credit_bytes", "gap_offsets", "high_watermark", "leader_epoch", "next_offset", "record_count", "records", "seek_id"]
     ABORTED_TRANSACTIONS_FIELD_NUMBER: _ClassVar[int]
     ASSIGNMENT_FIELD_NUMBER: _ClassVar[int]
     BASE_OFFSET_FIELD_NUMBER: _ClassVar[int]
     BATCHES_FIELD_NUMBER: _ClassVar[int]
     COLUMNS_FIELD_NUMBER: _ClassVar[int]
     CREDIT_BYTES_FIELD_NUMBER: _ClassVar[int]
+    GAP_OFFSETS_FIELD_NUMBER: _ClassVar[int]
     HIGH_WATERMARK_FIELD_NUMBER: _ClassVar[int]
     LEADER_EPOCH_FIELD_NUMBER: _ClassVar[int]
     NEXT_OFFSET_FIELD_NUMBER: _ClassVar[int]
@@ -75,13 +76,14 @@ class Batch(_message.Message):
     batches: bytes
     columns: RecordColumns
     credit_bytes: int
+    gap_offsets: int
     high_watermark: int
     leader_epoch: int
     next_offset: int
     record_count: int
     records: _common_pb2.ConsumedRecordList
     seek_id: int
-    def __init__(self, assignment: _Optional[int] = ..., base_offset: _Optional[int] = ..., next_offset: _Optional[int] = ..., high_watermark: _Optional[int] = ..., record_count: _Optional[int] = ..., seek_id: _Optional[int] = ..., aborted_transactions: _Optional[_Iterable[_Union[AbortedTransaction, _Mapping]]] = ..., leader_epoch: _Optional[int] = ..., credit_bytes: _Optional[int] = ..., columns: _Optional[_Union[RecordColumns, _Mapping]] = ..., records: _Optional[_Union[_common_pb2.ConsumedRecordList, _Mapping]] = ..., batches: _Optional[bytes] = ...) -> None: ...
+    def __init__(self, assignment: _Optional[int] = ..., base_offset: _Optional[int] = ..., next_offset: _Optional[int] = ..., high_watermark: _Optional[int] = ..., record_count: _Optional[int] = ..., seek_id: _Optional[int] = ..., aborted_transactions: _Optional[_Iterable[_Union[AbortedTransaction, _Mapping]]] = ..., leader_epoch: _Optional[int] = ..., credit_bytes: _Optional[int] = ..., columns: _Optional[_Union[RecordColumns, _Mapping]] = ..., gap_offsets: _Optional[int] = ..., records: _Optional[_Union[_common_pb2.ConsumedRecordList, _Mapping]] = ..., batches: _Optional[bytes] = ...) -> None: ...
 
 class BytesColumn(_message.Message):
     __slots__ = ["data", "lengths", "nulls"]

@@ -343,16 +343,18 @@ class LeaveResponse(_message.Message):
     def __init__(self, coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
 
 class ListGroupsRequest(_message.Message):
-    __slots__ = ["newest", "page_size", "page_token", "states"]
+    __slots__ = ["newest", "only_transactional", "page_size", "page_token", "states"]
     NEWEST_FIELD_NUMBER: _ClassVar[int]
+    ONLY_TRANSACTIONAL_FIELD_NUMBER: _ClassVar[int]
     PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
     PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
     STATES_FIELD_NUMBER: _ClassVar[int]
     newest: bool
+    only_transactional: bool
     page_size: int
     page_token: str
     states: _containers.RepeatedScalarFieldContainer[GroupState]
-    def __init__(self, page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., states: _Optional[_Iterable[_Union[GroupState, str]]] = ..., newest: bool = ...) -> None: ...
+    def __init__(self, page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., states: _Optional[_Iterable[_Union[GroupState, str]]] = ..., newest: bool = ..., only_transactional: bool = ...) -> None: ...
 
 class ListGroupsResponse(_message.Message):
     __slots__ = ["groups", "next_page_token", "problems"]

@@ -140,12 +140,14 @@ class DeleteQueueResponse(_message.Message):
     def __init__(self, coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
 
 class DescribeQueueRequest(_message.Message):
-    __slots__ = ["jobs", "queue"]
+    __slots__ = ["export", "jobs", "queue"]
+    EXPORT_FIELD_NUMBER: _ClassVar[int]
     JOBS_FIELD_NUMBER: _ClassVar[int]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
+    export: bool
     jobs: JobQuery
     queue: str
-    def __init__(self, queue: _Optional[str] = ..., jobs: _Optional[_Union[JobQuery, _Mapping]] = ...) -> None: ...
+    def __init__(self, queue: _Optional[str] = ..., jobs: _Optional[_Union[JobQuery, _Mapping]] = ..., export: bool = ...) -> None: ...
 
 class DescribeQueueResponse(_message.Message):
     __slots__ = ["blocking_job", "full", "jobs", "letter_obstacles", "memory_bytes", "memory_full", "missing_topics", "partitions", "settings", "summary", "workers"]
@@ -275,16 +277,18 @@ class LetterObstacle(_message.Message):
     def __init__(self, kind: _Optional[_Union[LetterObstacle.Kind, str]] = ..., topic: _Optional[str] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ..., message: _Optional[str] = ...) -> None: ...
 
 class ListQueuesRequest(_message.Message):
-    __slots__ = ["newest", "page_size", "page_token", "with_group_configs"]
+    __slots__ = ["newest", "only_transactional", "page_size", "page_token", "with_group_configs"]
     NEWEST_FIELD_NUMBER: _ClassVar[int]
+    ONLY_TRANSACTIONAL_FIELD_NUMBER: _ClassVar[int]
     PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
     PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
     WITH_GROUP_CONFIGS_FIELD_NUMBER: _ClassVar[int]
     newest: bool
+    only_transactional: bool
     page_size: int
     page_token: str
     with_group_configs: bool
-    def __init__(self, page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., with_group_configs: bool = ..., newest: bool = ...) -> None: ...
+    def __init__(self, page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., with_group_configs: bool = ..., newest: bool = ..., only_transactional: bool = ...) -> None: ...
 
 class ListQueuesResponse(_message.Message):
     __slots__ = ["next_page_token", "problems", "queues"]
@@ -393,7 +397,7 @@ class QueueFigures(_message.Message):
     def __init__(self, ready: _Optional[int] = ..., leased: _Optional[int] = ..., waiting: _Optional[int] = ..., delayed: _Optional[int] = ..., dead: _Optional[int] = ..., gone: _Optional[int] = ..., done: _Optional[int] = ..., dying: _Optional[int] = ..., oldest_age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., blocked: _Optional[int] = ..., pending: _Optional[int] = ..., retried: _Optional[int] = ..., expired: _Optional[int] = ..., dead_letters: _Optional[int] = ..., gone_by: _Optional[_Union[GoneJobs, _Mapping]] = ..., put: _Optional[int] = ..., repeated: _Optional[int] = ..., kicked: _Optional[int] = ..., suspects: _Optional[int] = ..., delayed_gone: _Optional[int] = ..., deleted_letters: _Optional[int] = ...) -> None: ...
 
 class QueuePartition(_message.Message):
-    __slots__ = ["end_offset", "figures", "first_offset", "forbidden", "last_leader_epoch", "next_offset", "of_dead_topic", "oldest_age", "open_jobs", "partition", "problem", "start_offset", "topic", "topic_id"]
+    __slots__ = ["end_offset", "figures", "first_offset", "forbidden", "last_leader_epoch", "next_offset", "of_dead_topic", "oldest_age", "open_jobs", "partition", "problem", "progress", "start_offset", "topic", "topic_id"]
     END_OFFSET_FIELD_NUMBER: _ClassVar[int]
     FIGURES_FIELD_NUMBER: _ClassVar[int]
     FIRST_OFFSET_FIELD_NUMBER: _ClassVar[int]
@@ -405,6 +409,7 @@ class QueuePartition(_message.Message):
     OPEN_JOBS_FIELD_NUMBER: _ClassVar[int]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     PROBLEM_FIELD_NUMBER: _ClassVar[int]
+    PROGRESS_FIELD_NUMBER: _ClassVar[int]
     START_OFFSET_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     TOPIC_ID_FIELD_NUMBER: _ClassVar[int]
@@ -419,10 +424,11 @@ class QueuePartition(_message.Message):
     open_jobs: int
     partition: int
     problem: _common_pb2.Problem
+    progress: bytes
     start_offset: int
     topic: str
     topic_id: bytes
-    def __init__(self, topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., start_offset: _Optional[int] = ..., next_offset: _Optional[int] = ..., end_offset: _Optional[int] = ..., open_jobs: _Optional[int] = ..., oldest_age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., problem: _Optional[_Union[_common_pb2.Problem, _Mapping]] = ..., figures: _Optional[_Union[QueueFigures, _Mapping]] = ..., of_dead_topic: bool = ..., last_leader_epoch: _Optional[int] = ..., first_offset: _Optional[int] = ..., forbidden: bool = ...) -> None: ...
+    def __init__(self, topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., start_offset: _Optional[int] = ..., next_offset: _Optional[int] = ..., end_offset: _Optional[int] = ..., open_jobs: _Optional[int] = ..., oldest_age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., problem: _Optional[_Union[_common_pb2.Problem, _Mapping]] = ..., figures: _Optional[_Union[QueueFigures, _Mapping]] = ..., of_dead_topic: bool = ..., last_leader_epoch: _Optional[int] = ..., first_offset: _Optional[int] = ..., forbidden: bool = ..., progress: _Optional[bytes] = ...) -> None: ...
 
 class QueuePosition(_message.Message):
     __slots__ = ["offset", "partition", "topic"]
@@ -435,16 +441,18 @@ class QueuePosition(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ...) -> None: ...
 
 class QueueSeek(_message.Message):
-    __slots__ = ["first_offset", "partition", "position", "topic"]
+    __slots__ = ["first_offset", "partition", "position", "progress", "topic"]
     FIRST_OFFSET_FIELD_NUMBER: _ClassVar[int]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     POSITION_FIELD_NUMBER: _ClassVar[int]
+    PROGRESS_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     first_offset: int
     partition: int
     position: _consumer_pb2.StartPosition
+    progress: bytes
     topic: str
-    def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., position: _Optional[_Union[_consumer_pb2.StartPosition, _Mapping]] = ..., first_offset: _Optional[int] = ...) -> None: ...
+    def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., position: _Optional[_Union[_consumer_pb2.StartPosition, _Mapping]] = ..., first_offset: _Optional[int] = ..., progress: _Optional[bytes] = ...) -> None: ...
 
 class QueueSettings(_message.Message):
     __slots__ = ["backoff", "dead_topic", "hold", "isolation", "jitter", "lease", "max_attempts", "max_backoff", "max_crashes", "max_open_jobs", "order_by_key", "paused", "share_configs", "start", "start_ago"]
@@ -552,14 +560,16 @@ class SeekQueueRequest(_message.Message):
     def __init__(self, queue: _Optional[str] = ..., seeks: _Optional[_Iterable[_Union[QueueSeek, _Mapping]]] = ..., validate_only: bool = ...) -> None: ...
 
 class SeekQueueResponse(_message.Message):
-    __slots__ = ["coordinator", "dropped_jobs", "positions"]
+    __slots__ = ["coordinator", "dropped_jobs", "imported_partitions", "positions"]
     COORDINATOR_FIELD_NUMBER: _ClassVar[int]
     DROPPED_JOBS_FIELD_NUMBER: _ClassVar[int]
+    IMPORTED_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     POSITIONS_FIELD_NUMBER: _ClassVar[int]
     coordinator: _common_pb2.Leader
     dropped_jobs: int
+    imported_partitions: int
     positions: _containers.RepeatedCompositeFieldContainer[QueuePosition]
-    def __init__(self, positions: _Optional[_Iterable[_Union[QueuePosition, _Mapping]]] = ..., coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., dropped_jobs: _Optional[int] = ...) -> None: ...
+    def __init__(self, positions: _Optional[_Iterable[_Union[QueuePosition, _Mapping]]] = ..., coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., dropped_jobs: _Optional[int] = ..., imported_partitions: _Optional[int] = ...) -> None: ...
 
 class SettleRequest(_message.Message):
     __slots__ = ["done", "queue", "settlements"]

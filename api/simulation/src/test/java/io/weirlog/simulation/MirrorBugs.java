@@ -1,7 +1,5 @@
 package io.weirlog.simulation;
 
-import io.weirlog.mirror.site.TopicView;
-import io.weirlog.record.TransactionMarker;
 import static io.weirlog.simulation.MirrorTrait.FAILOVER;
 import static io.weirlog.simulation.MirrorTrait.GROUP_MEMBERS;
 import static io.weirlog.simulation.MirrorTrait.HASTY_SWITCH;
@@ -18,8 +16,9 @@ import static io.weirlog.simulation.MirrorTrait.WAY_BACK;
 import com.google.common.collect.ForwardingList;
 import io.weirlog.mirror.readers.Readers;
 import io.weirlog.mirror.site.Site;
+import io.weirlog.mirror.site.TopicView;
 import io.weirlog.mirror.state.MirrorState;
-import io.weirlog.record.RecordBatch;
+import io.weirlog.record.TransactionMarker;
 import io.weirlog.replication.core.Bug;
 import io.weirlog.server.backup.PackedReader;
 import java.util.ArrayList;

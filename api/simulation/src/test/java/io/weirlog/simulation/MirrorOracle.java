@@ -205,7 +205,10 @@ final class MirrorOracle implements MirrorSite.Listener {
                             standby,
                             source,
                             log -> copy.log(log.partition)
-                                    .map(own -> missed(log, Optional.of(own), entry -> entry.offset() < own.end && !own.hasOpen(entry)))
+                                    .map(own -> missed(
+                                            log,
+                                            Optional.of(own),
+                                            entry -> entry.offset() < own.end && !own.hasOpen(entry)))
                                     .orElse(0L)));
         }
     }

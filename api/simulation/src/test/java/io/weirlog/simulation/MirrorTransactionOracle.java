@@ -83,14 +83,17 @@ final class MirrorTransactionOracle {
     private boolean mayLack(Part part, MirrorSite primary) {
         return part.entry().offset() < part.log().start
                 || part.log().isCompactable(part.entry())
-                || primary.topic(part.log().topic.name).map(sim.oracle.work::wasLeftOut).orElse(true);
+                || primary.topic(part.log().topic.name)
+                        .map(sim.oracle.work::wasLeftOut)
+                        .orElse(true);
     }
 
     /// Returns the inputs that may be done again although their results are kept.
     private Set<String> mayRepeat(MirrorSite former, MirrorSite primary) {
         var repeatable = new HashSet<>(sim.oracle.work.delayed());
         var inputs = values(former, MirrorWorkers.INPUT).collect(Collectors.toSet());
-        var results = values(former, MirrorWorkers.RESULTS).filter(inputs::contains).toList();
+        var results =
+                values(former, MirrorWorkers.RESULTS).filter(inputs::contains).toList();
         // Nothing fences the group's reader, so its late commit may have moved the group back.
         if (Set.copyOf(results).size() < results.size()) {
             repeatable.addAll(inputs);

@@ -1,6 +1,5 @@
 package io.weirlog.simulation;
 
-import java.util.stream.Collectors;
 import static io.weirlog.simulation.ClusterOracle.check;
 
 import io.weirlog.common.TopicId;
@@ -22,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Judges the work of [MirrorWorkers] by Y3, and the schemas by Y4. The result of an input is a record with the same
 /// value in the topic of results.

@@ -1,10 +1,9 @@
 package io.weirlog.simulation;
 
-import java.util.Optional;
-import io.weirlog.record.CopiedMarker;
 import static io.weirlog.simulation.ClusterOracle.check;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.record.CopiedMarker;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.Record;
 import io.weirlog.record.RecordBatch;
@@ -17,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -222,13 +222,14 @@ final class WatchedLog {
         if (batch.isControl()) {
             var ended = open.remove(batch.producerId());
             if (ended != null && commits(batch)) {
-                var transaction =
-                        new Transaction(batch.producerId(), marker(batch).coordinatorEpoch(), CopiedMarker.isCopied(batch));
+                var transaction = new Transaction(
+                        batch.producerId(), marker(batch).coordinatorEpoch(), CopiedMarker.isCopied(batch));
                 ended.forEach(record -> transactions.put(record.offset(), transaction));
                 ended.forEach(record -> commit(record, !transaction.isCopied()));
             }
-            CopiedMarker.in(batch).ifPresent(marker -> marker.firstOffset()
-                    .ifPresent(first -> abort(batch, first, ended == null ? List.of() : ended)));
+            CopiedMarker.in(batch)
+                    .ifPresent(marker -> marker.firstOffset()
+                            .ifPresent(first -> abort(batch, first, ended == null ? List.of() : ended)));
             return;
         }
         for (var record : records(batch)) {

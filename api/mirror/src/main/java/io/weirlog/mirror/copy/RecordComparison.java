@@ -125,7 +125,8 @@ final class RecordComparison {
     /// A transaction that the copy has open ends only when the copying goes on, so there is nothing to wait for.
     private boolean isAbortedInCopy(long offset) {
         if (offset >= copyStable) {
-            copyStable = copy.bounds(Isolation.ISOLATION_READ_COMMITTED, OptionalInt.empty()).end();
+            copyStable = copy.bounds(Isolation.ISOLATION_READ_COMMITTED, OptionalInt.empty())
+                    .end();
         }
         return offset < copyStable && copy.isAborted(offset);
     }

@@ -17,7 +17,6 @@ import io.weirlog.server.grpc.admin.CapacityQuotaCalls;
 import io.weirlog.server.grpc.admin.DeleteRecordsCalls;
 import io.weirlog.server.grpc.admin.RecordSkips;
 import io.weirlog.server.grpc.admin.SettingsApi;
-import io.weirlog.server.grpc.transaction.TransactionServices;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.MetadataPropagation;
 import io.weirlog.server.replication.LostOffsets;

@@ -1,6 +1,5 @@
 package io.weirlog.server.node;
 
-import io.weirlog.server.grpc.transaction.TransactionServices;
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.internal.v1.ClientTroubles;
 import io.weirlog.internal.v1.TroubledLink;
@@ -16,6 +15,7 @@ import io.weirlog.server.grpc.admin.ClusterApi;
 import io.weirlog.server.grpc.admin.ExplainApi;
 import io.weirlog.server.grpc.admin.RecoveryApi;
 import io.weirlog.server.grpc.queue.QueueApi;
+import io.weirlog.server.grpc.transaction.TransactionServices;
 import io.weirlog.server.health.ClusterStateCollector;
 import io.weirlog.server.health.FlappingReplicas;
 import io.weirlog.server.health.HoldChecks;
