@@ -16,7 +16,6 @@ import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.installed.InstalledCluster;
 import io.weirlog.deploy.installed.SystemdHosts;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -188,21 +187,12 @@ class MirrorDrillsTest extends DrillBase {
         east.powerOn(EAST_NODE, List.of(), List.of());
         east.awaitSuccess("cluster health");
         var connection = east.file("admin.env");
-        operator.step("mirror demote", EAST, connection);
-        var status = operator.awaitStep("mirror status", "weirlog topic delete orders", EAST, connection);
-        var fork = Pattern.compile("orders.* the offsets (\\d+) to ").matcher(status);
-        assertTrue(fork.find(), status);
-        operator.step("consume", EAST, connection, "324", fork.group(1));
-        var saved = Files.readString(folder.resolve("orders-0.json"));
-        lost.forEach(order -> assertContains(saved, '"' + order + '"'));
-        operator.step("topic delete", EAST, connection);
-        await("all topics follow", () -> {
-            var stopped = topicsIn("stopped", east);
-            stopped.stream()
-                    .filter(topic -> !topic.equals("orders"))
-                    .forEach(topic -> east.command("topic delete " + topic + " --yes"));
-            return stopped.isEmpty();
-        });
+        var said = operator.step("mirror failback", EAST, connection, WEST, west.file("admin.env"));
+        var tail = Pattern.compile("of topic 'orders' in topic '([^']+)'").matcher(said);
+        assertTrue(tail.find(), said);
+        try (var client = client(west)) {
+            assertTrue(SiteLoad.values(client, tail.group(1)).containsAll(lost));
+        }
         awaitRecoveryPoint(east);
         switchOver(west, east);
         shop.finishWork(client(east), Instant.MAX);
@@ -229,14 +219,6 @@ class MirrorDrillsTest extends DrillBase {
         return Optional.ofNullable(status(standby).get("recovery_point"))
                 .filter(JsonElement::isJsonPrimitive)
                 .map(time -> Instant.parse(time.getAsString()));
-    }
-
-    private static List<String> topicsIn(String state, InstalledCluster standby) {
-        return status(standby).getAsJsonArray("topics").asList().stream()
-                .map(JsonElement::getAsJsonObject)
-                .filter(topic -> topic.get("state").getAsString().equals(state))
-                .map(topic -> topic.get("name").getAsString())
-                .toList();
     }
 
     private WeirlogClient client(InstalledCluster cluster) throws IOException {
