@@ -65,7 +65,10 @@ export class ConsumeStream {
     if (!batch) return;
     if (batch.recordCount === 0) this.#release(batch);
     const reading = this.readingOf(batch.assignment);
-    if (reading) reading.highWatermark = batch.highWatermark;
+    if (reading) {
+      reading.highWatermark = batch.highWatermark;
+      reading.gapOffsets = Math.max(reading.gapOffsets, batch.gapOffsets);
+    }
   }
 
   /** Takes a partition that a group's stream is reading already. */

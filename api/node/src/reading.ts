@@ -27,6 +27,8 @@ export class Reading {
   /** The broker's estimate of the first offset, which serves the lag until `position` is known. */
   startOffset?: number;
   highWatermark = 0;
+  /** The offsets that failovers have skipped, from the current batch on. */
+  gapOffsets = 0;
   /** The leader's end of the partition, once it was looked up. A follower may report an earlier one. */
   leaderEnd?: number;
   /** Since when an open transaction at the position has kept the consumer from the end. */
@@ -66,13 +68,16 @@ export class Reading {
   }
 
   get lag(): number {
-    return Math.max(0, this.highWatermark - (this.position ?? this.startOffset ?? Infinity));
+    const offsets = Math.max(0, this.highWatermark - (this.position ?? this.startOffset ?? Infinity));
+    // Fewer offsets are left once the position has passed the gap.
+    return offsets >= this.gapOffsets ? offsets - this.gapOffsets : offsets;
   }
 
   load(batch: Batch): void {
     this.#records = batch.columns ? decodeColumns(this.place, batch, batch.columns) : decodeRecords(this.place, batch.records);
     this.#taken = 0;
     this.#batchEnd = batch.nextOffset;
+    this.gapOffsets = batch.gapOffsets;
     this.#batchEpoch = batch.leaderEpoch;
     // The position stays before a gap, because the offsets in the gap may lie beyond its epoch.
     this.#served(batch.baseOffset, batch.highWatermark);

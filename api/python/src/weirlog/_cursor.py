@@ -51,6 +51,8 @@ class Cursor:
     # The broker's estimate of the start. The lag counts from here until `given` is known.
     start_offset: int = 0
     high_watermark: int = 0
+    # The offsets that failovers have skipped, from the oldest buffered batch on.
+    gap_offsets: int = 0
     # The offset that a finite loop has to reach.
     goal: int | None = None
     # The offset at which a broker has last said that an open transaction holds back further records.
@@ -89,7 +91,9 @@ class Cursor:
 
     @property
     def lag(self) -> int:
-        return max(0, self.high_watermark - (self.given[0] if self.given else self.start_offset))
+        offsets = max(0, self.high_watermark - (self.given[0] if self.given else self.start_offset))
+        # Fewer offsets are left once the position has passed the gap.
+        return offsets - self.gap_offsets if offsets >= self.gap_offsets else offsets
 
     @property
     def at_goal(self) -> bool:

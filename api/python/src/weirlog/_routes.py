@@ -128,6 +128,7 @@ class Routes:
         self._on_read(cursor)
         epoch = batch.leader_epoch if batch.HasField("leader_epoch") else None
         cursor.enter(epoch, batch.base_offset)
+        cursor.gap_offsets = max(batch.gap_offsets, 0 if cursor.given == cursor.received else cursor.gap_offsets)
         cursor.received, cursor.high_watermark = (batch.next_offset, epoch), batch.high_watermark
         self.prefetch.add(Chunk(cursor, records, cursor.received, epoch, link, size))
 

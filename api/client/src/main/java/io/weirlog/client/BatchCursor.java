@@ -41,6 +41,7 @@ final class BatchCursor implements AutoCloseable {
         }
         reading.began();
         reading.highWatermark(message.getHighWatermark());
+        reading.gapOffsets(message.getGapOffsets());
     }
 
     PartitionReading reading() {

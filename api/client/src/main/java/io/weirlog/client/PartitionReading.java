@@ -39,6 +39,7 @@ final class PartitionReading {
     private long returnedEnd;
     /// The last high watermark that a broker has reported.
     private long highWatermark;
+    private long gapOffsets;
     /// The lowest one since the start or the last seek. An open transaction may keep the readable end below it.
     private long goal = Long.MAX_VALUE;
     private OptionalLong blockedSinceNanos = OptionalLong.empty();
@@ -267,8 +268,15 @@ final class PartitionReading {
         goal = Math.min(goal, offset);
     }
 
+    /// Notes the offsets that failovers have skipped from the current batch on.
+    void gapOffsets(long offsets) {
+        gapOffsets = offsets;
+    }
+
     long lag() {
-        return isAtEnd() ? 0 : Math.max(0, highWatermark - position);
+        long offsets = isAtEnd() ? 0 : Math.max(0, highWatermark - position);
+        // Fewer offsets are left once the position has passed the gap.
+        return offsets >= gapOffsets ? offsets - gapOffsets : offsets;
     }
 
     /// Advances past a batch that was fully read or skipped, and keeps its leader epoch. A skipped batch may start a

@@ -11,6 +11,7 @@ import io.weirlog.internal.v1.QueueCoordinatorServiceGrpc;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.metadata.command.NewTopic;
+import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.Positions;
 import io.weirlog.server.ServerProblems;
@@ -83,7 +84,8 @@ final class TrashReaders implements ReaderRestore.Target {
             return new RestoredOffsets(
                     copied.map(RestoredOffsets::start).orElse(planned.start()),
                     Math.max(copied.map(RestoredOffsets::end).orElse(0L), planned.end()),
-                    planned.gapsOfCopy(trashed.copyLacksRecords() ? 0 : plan.position(number)));
+                    planned.gapsOfCopy(trashed.copyLacksRecords() ? 0 : plan.position(number)),
+                    TopicConfigs.gaps(source.configs()).of(number));
         });
         earlier = EarlierCopies.of(trashed);
     }

@@ -1,6 +1,7 @@
 package io.weirlog.server.trash;
 
 import com.google.common.collect.Iterators;
+import io.weirlog.common.OffsetGaps;
 import io.weirlog.coordinator.queue.message.LostJobs;
 import io.weirlog.coordinator.queue.message.LostJobs.Range;
 import io.weirlog.storage.v1.CheckpointPosition;
@@ -14,7 +15,12 @@ import java.util.stream.Stream;
 /// or repeats. The counts include offsets without a record, such as transaction markers. Pure.
 ///
 /// @param gaps the offsets that the trash lacks, disjoint
-public record RestoredOffsets(long start, long end, List<TrashedPartition.Gap> gaps) {
+/// @param skipped those of failovers, which no count includes
+public record RestoredOffsets(long start, long end, List<TrashedPartition.Gap> gaps, OffsetGaps skipped) {
+    public RestoredOffsets(long start, long end, List<TrashedPartition.Gap> gaps) {
+        this(start, end, gaps, OffsetGaps.NONE);
+    }
+
     /// @param firstOffset `retention.queue` deletes nothing while the partition has records before it
     /// @param repeated the finished jobs from `offset` on
     /// @param missing the unfinished jobs that the restored topic lacks
@@ -48,14 +54,14 @@ public record RestoredOffsets(long start, long end, List<TrashedPartition.Gap> g
         long first = clamp(from);
         long last = Math.max(first, clamp(to));
         long inGaps = gaps.stream()
-                .mapToLong(gap -> Math.max(0, Math.min(last, gap.end()) - Math.max(first, gap.start())))
+                .mapToLong(gap -> skipped.between(Math.max(first, gap.start()), Math.min(last, gap.end())))
                 .sum();
-        return last - first - inGaps;
+        return Math.max(0, skipped.between(first, last) - inGaps);
     }
 
     /// Returns how many of these offsets are not restored, although they lie before the end.
     public long missing(long from, long to) {
-        return Math.max(0, Math.min(to, end) - from) - present(from, to);
+        return Math.max(0, skipped.between(from, Math.min(to, end)) - present(from, to));
     }
 
     /// A queue has one position, and runs all jobs from there on. So it begins at its oldest unfinished job, and

@@ -4,6 +4,9 @@ import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.client.ConsumerOptions;
+import io.weirlog.client.StartAt;
+import io.weirlog.client.TrashRestore;
 import io.weirlog.common.OffsetGaps;
 import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.server.fixture.SomeRequests;
@@ -12,6 +15,7 @@ import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.DescribeGroupRequest;
 import io.weirlog.v1.JobOutcome;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -89,6 +93,30 @@ class FailoverGapTest {
         assertEquals(
                 List.of(0L, 0L, 2_010L, 2_010L),
                 List.of(figures.getReady(), figures.getGone(), figures.getDone(), figures.getPut()));
+    }
+
+    @Test
+    void aReaderAndARestoreCountOnlyTheRecords() throws Exception {
+        copy();
+        sites.promote(sites.b, true);
+        b.append("orders", 0, values(80));
+        b.deleteTopic("orders");
+        var trash = b.client().trash();
+        await(() -> trash.list("orders").getEntriesList().stream().anyMatch(entry -> entry.getRecords() == 90));
+
+        var report = trash.restore(TrashRestore.of("orders"), Duration.ofMinutes(1), _ -> {});
+
+        assertEquals(
+                OffsetGaps.UNIT, report.topics().getFirst().getPartitions(0).getGapOffsets());
+        var options = ConsumerOptions.builder()
+                .partition("orders", 0, StartAt.earliest())
+                .maxPollRecords(4);
+        try (var consumer = b.client().consumer(options.build())) {
+            for (int left = 90; left > 0; ) {
+                left -= consumer.poll(Duration.ofSeconds(5)).size();
+                assertEquals(left, b.client().metrics().lag());
+            }
+        }
     }
 
     private static void assertWaiting(VirtualNode node, long added) {
