@@ -34,7 +34,7 @@ public final class SiteCheck {
         return clientId.startsWith("weirlog-rehearsal");
     }
 
-    /// Keeps a rehearsal and production apart (Y12). A rehearsal serves nobody before it has its savepoint.
+    /// Keeps a rehearsal and production apart (Y13). A rehearsal serves nobody before it has its savepoint.
     ///
     /// @param rehearses whether the client asks for a rehearsal
     public static Optional<Problem> ofRehearsal(MetadataImage image, boolean rehearses) {

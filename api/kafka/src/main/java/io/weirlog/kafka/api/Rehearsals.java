@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Keeps a rehearsal and production apart (Y12).
+/// Keeps a rehearsal and production apart (Y13).
 final class Rehearsals {
     private Rehearsals() {}
 

@@ -1,6 +1,7 @@
 package io.weirlog.mirror.core;
 
 import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.storage.v1.MirrorPhase;
 import io.weirlog.wire.MirrorMark;
@@ -10,7 +11,7 @@ import java.util.List;
 ///
 /// | Target | Source | Result |
 /// |---|---|---|
-/// | primary, changing its role, or closed by itself | any | wait |
+/// | primary, changing its role, rehearsing, or closed by itself | any | wait |
 /// | any | standby, or being promoted | wait |
 /// | standby of this source | primary or demoted | follow |
 /// | demoted, or standby of another | demoted | wait |
@@ -35,6 +36,9 @@ sealed interface Admission {
         }
         if (target.site().isClosed() && target.state().phase() == MirrorPhase.MIRROR_PHASE_UNSPECIFIED) {
             return new Wait("the target is closed, but was not demoted: run weirlog mirror status there");
+        }
+        if (target.site().role() == SiteImage.Role.REHEARSING) {
+            return new Wait("the target rehearses a failover, until weirlog mirror demote ends that");
         }
         if (!mayFollow(target.state())) {
             return new Wait(

@@ -1,5 +1,6 @@
 package io.weirlog.mirror.core;
 
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.mirror.state.Changes;
 import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
@@ -109,7 +110,7 @@ public final class MirrorMachine {
             stateChangedMillis = now.millis();
         }
         targetState = target.state();
-        isTargetClosed = target.site().isClosed();
+        isTargetClosed = target.site().isClosed() || target.site().role() == SiteImage.Role.REHEARSING;
         hasSeenTarget = true;
     }
 

@@ -55,7 +55,9 @@ public final class Demotion {
     private List<String> plan(RoleChange change) throws RoleChangeFailed {
         var plan = new ArrayList<String>();
         change.require(() -> {
-            if (hasWork(change, change.log.read())) {
+            if (Rehearsal.isOn(change.site)) {
+                plan.addAll(List.of(Rehearsal.ENDS, "The cluster is a standby again, and its mirror goes on."));
+            } else if (hasWork(change, change.log.read())) {
                 change.requireRights();
                 new BrokerRoll(change, stoppedBrokers).requireAnswers();
                 var open = change.catalog.topics().values().stream()
@@ -80,6 +82,7 @@ public final class Demotion {
     /// @param notes gets a sentence for each wait and each warning
     public void run(Consumer<String> notes) throws RoleChangeFailed {
         var change = new RoleChange(site, timeout, notes);
+        Rehearsal.end(change, () -> {});
         if (plan(change).isEmpty()) {
             return;
         }

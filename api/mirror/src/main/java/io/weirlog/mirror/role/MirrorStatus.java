@@ -4,6 +4,7 @@ import static io.weirlog.server.explain.text.FindingTexts.count;
 import static io.weirlog.server.explain.text.FindingTexts.names;
 import static io.weirlog.server.explain.text.FindingTexts.time;
 
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.mirror.site.Catalog;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.site.TopicView;
@@ -23,7 +24,8 @@ import java.util.Optional;
 
 /// What `weirlog mirror status` shows.
 ///
-/// @param role `primary`, `demoted` or `standby`. A cluster counts as primary during its demotion and its promotion
+/// @param role `primary`, `demoted`, `standby` or `rehearsing`. A cluster counts as primary during its demotion and its
+/// promotion
 /// @param problems sentences; with any of them the command exits with 1
 /// @param notes sentences that need no action
 public record MirrorStatus(
@@ -44,6 +46,9 @@ public record MirrorStatus(
                     "demoted", Optional.empty(), List.of(), List.of(RoleChange.superseded(record)), List.of());
         }
         var standby = new Standby(state);
+        if (record.current().role() == SiteImage.Role.REHEARSING) {
+            return ofRehearsal(standby, lagMax);
+        }
         return switch (standby.state().phase()) {
             case MIRROR_PHASE_STANDBY -> ofStandby(standby, ownTopics(site, state), lagMax);
             case MIRROR_PHASE_DEMOTED,
@@ -67,6 +72,19 @@ public record MirrorStatus(
                 .filter(topic -> !topic.isClosed())
                 .map(TopicView::name)
                 .toList();
+    }
+
+    private static MirrorStatus ofRehearsal(Standby standby, Duration lagMax) {
+        var paused = List.of("nothing is copied during the rehearsal: " + Rehearsal.REMEDY);
+        boolean isRecent = standby.recoveryPoint()
+                .filter(point -> Standby.age(point).compareTo(lagMax) <= 0)
+                .isPresent();
+        return new MirrorStatus(
+                "rehearsing",
+                standby.recoveryPoint(),
+                List.of(),
+                isRecent ? List.of() : paused,
+                isRecent ? paused : List.of());
     }
 
     private static MirrorStatus ofOwnTopics(Standby standby, Collection<TopicView> topics) {

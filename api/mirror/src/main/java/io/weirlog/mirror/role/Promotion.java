@@ -46,7 +46,11 @@ public final class Promotion {
         var change = new RoleChange(site, timeout, _ -> {});
         var plan = new ArrayList<String>();
         change.step(() -> {
-            if (hasWork(change, change.log.read())) {
+            if (Rehearsal.isOn(change.site)) {
+                refuseUnlessForced();
+                var _ = change.log.read();
+                plan.addAll(PromotionPlan.afterRehearsal(change));
+            } else if (hasWork(change, change.log.read())) {
                 change.requireRights();
                 plan.addAll(PromotionPlan.of(change, isForced, remedies));
             }
@@ -58,6 +62,7 @@ public final class Promotion {
     /// @throws RoleChangeFailed also if the cluster is promoted, but has not taken over everything
     public void run(Consumer<String> notes) throws RoleChangeFailed {
         var change = new RoleChange(site, timeout, notes);
+        Rehearsal.end(change, this::refuseUnlessForced);
         var isNeeded = new AtomicBoolean();
         change.step(() -> isNeeded.set(hasWork(change, change.log.read())));
         if (!isNeeded.get()) {
@@ -78,15 +83,9 @@ public final class Promotion {
             if (state.phase() == MirrorPhase.MIRROR_PHASE_PROMOTING) {
                 return Optional.of(state.role().toBuilder());
             }
-            return Optional.of(inItsTerm(state, Objects.requireNonNull(before.get()))
-                    .setPhase(MirrorPhase.MIRROR_PHASE_PROMOTING)
-                    .setPromotion(UUID.randomUUID().toString())
-                    .setSourceDemotion(isForced ? "" : finalCheckpoint.confirm(state))
-                    .setWasStandby(state.phase() == MirrorPhase.MIRROR_PHASE_STANDBY)
-                    .clearPrepared()
-                    .clearUnpreparedTopics()
-                    .clearUnpreparedQueues()
-                    .clearSubjectsOpen());
+            return Optional.of(begun(
+                    inItsTerm(state, Objects.requireNonNull(before.get())),
+                    isForced ? "" : finalCheckpoint.confirm(state)));
         });
         if (!hasWork) {
             return;
@@ -110,6 +109,24 @@ public final class Promotion {
                 .setPair(role.getPair().isEmpty() ? site.pair() : role.getPair())
                 .clearPrimary()
                 .clearServes();
+    }
+
+    /// @param sourceDemotion empty for a failover
+    static MirrorRole.Builder begun(MirrorRole.Builder role, String sourceDemotion) {
+        return role.setWasStandby(role.getPhase() == MirrorPhase.MIRROR_PHASE_STANDBY)
+                .setPhase(MirrorPhase.MIRROR_PHASE_PROMOTING)
+                .setPromotion(UUID.randomUUID().toString())
+                .setSourceDemotion(sourceDemotion)
+                .clearPrepared()
+                .clearUnpreparedTopics()
+                .clearUnpreparedQueues()
+                .clearSubjectsOpen();
+    }
+
+    private void refuseUnlessForced() throws RoleChangeFailed {
+        if (!isForced) {
+            throw new RoleChangeFailed("this cluster rehearses a failover: " + Rehearsal.REMEDY + " first");
+        }
     }
 
     private boolean hasWork(RoleChange change, MirrorState state) throws RoleChangeFailed {

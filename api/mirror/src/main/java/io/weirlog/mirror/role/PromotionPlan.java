@@ -20,6 +20,9 @@ import java.util.SortedMap;
 
 /// Says what a promotion would do and lose. It changes nothing, and a partition without a leader does not stop it.
 final class PromotionPlan {
+    private static final String SOURCE_IS_AHEAD =
+            "The source's later records may be missing here. The source closes itself once a mirror reaches it.";
+
     private final RoleChange change;
     private final Standby standby;
     private final SortedMap<String, TopicView> topics;
@@ -41,7 +44,9 @@ final class PromotionPlan {
         }
         switch (change.role().getPhase()) {
             case MIRROR_PHASE_STANDBY -> {
-                plan.addRecoveryPoint(isForced);
+                plan.addRecoveryPoint();
+                plan.sentences.add(
+                        isForced ? SOURCE_IS_AHEAD : "Waits until this cluster has all that the demoted source has.");
                 plan.addLosses(isForced);
             }
             case MIRROR_PHASE_PROMOTING -> plan.sentences.add("An unfinished promotion goes on.");
@@ -51,25 +56,43 @@ final class PromotionPlan {
                                 ? "Takes over from the other site, which was promoted. The records that only it has are missing here."
                                 : "Undoes the demotion. If the other site has been promoted, both take records until a mirror reaches them.");
         }
-        plan.add("These topics take the delayed jobs of the source's topics with their names", remedies.namesakes());
-        if (remedies.acceptsLoss()) {
-            plan.sentences.add(
-                    "Drops the delayed jobs that it cannot put, and gives up the queues that it cannot set up.");
-        }
+        plan.addRemedies(remedies);
         plan.addTopics();
         return plan.sentences;
     }
 
-    private void addRecoveryPoint(boolean isForced) {
+    static List<String> ofRehearsal(RoleChange change, Remedies remedies) {
+        var plan = new PromotionPlan(change);
+        plan.addRecoveryPoint();
+        plan.addLosses(true);
+        plan.addRemedies(remedies);
+        plan.addTopics();
+        plan.sentences.add("Serves only the clients that ask for a rehearsal. The primary notices nothing.");
+        plan.sentences.add("Nothing is copied until `weirlog mirror demote` ends the rehearsal.");
+        return plan.sentences;
+    }
+
+    /// The rehearsal has changed the state, so only its end could tell the losses.
+    static List<String> afterRehearsal(RoleChange change) {
+        var plan = new PromotionPlan(change);
+        plan.addRecoveryPoint();
+        plan.sentences.addAll(List.of(SOURCE_IS_AHEAD, Rehearsal.ENDS, "Then opens the standby to all clients."));
+        return plan.sentences;
+    }
+
+    private void addRemedies(Remedies remedies) {
+        add("These topics take the delayed jobs of the source's topics with their names", remedies.namesakes());
+        if (remedies.acceptsLoss()) {
+            sentences.add("Drops the delayed jobs that it cannot put, and gives up the queues that it cannot set up.");
+        }
+    }
+
+    private void addRecoveryPoint() {
         sentences.add(standby.recoveryPoint()
                 .map(point -> "The recovery point is " + point.truncatedTo(ChronoUnit.SECONDS) + ", "
                         + time(Standby.age(point)) + " ago.")
                 .orElse("There is no recovery point yet: topics may be incomplete, and groups and queues may lack"
                         + " their positions."));
-        sentences.add(
-                isForced
-                        ? "The source's later records may be missing here. The source closes itself once a mirror reaches it."
-                        : "Waits until this cluster has all that the demoted source has.");
     }
 
     private void addLosses(boolean isForced) {

@@ -78,10 +78,7 @@ final class RoleChange {
 
     /// @param timeout the limit of each wait. Work that makes progress may take longer
     RoleChange(Site given, Duration timeout, Consumer<String> notes) {
-        this.site = new Site(given.client(), () -> {
-            given.checkCancelled();
-            return isOverdue() || isOvertaken(given);
-        });
+        this.site = given.until(() -> isOverdue() || isOvertaken(given));
         this.log = new StateLog(site);
         this.catalog = new Catalog(site, TopicView::isMirrorable);
         this.timeout = timeout;
@@ -325,6 +322,7 @@ final class RoleChange {
     RoleChangeFailed failed(String reason) {
         return new RoleChangeFailed(reason
                 + unfinished(log.state().phase())
+                        .filter(_ -> !role().getRehearsal())
                         .map(advice -> ". Now " + advice)
                         .orElse(""));
     }

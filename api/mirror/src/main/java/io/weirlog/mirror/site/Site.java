@@ -32,6 +32,7 @@ public final class Site extends ServiceCalls {
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 
     private final WeirlogClient client;
+    private final boolean rehearses;
 
     /// @param client should have `sameCluster`, because an address may be redirected to the other site
     public Site(WeirlogClient client) {
@@ -40,8 +41,30 @@ public final class Site extends ServiceCalls {
 
     /// @param cancelled makes all further calls fail
     public Site(WeirlogClient client, BooleanSupplier cancelled) {
-        super(marked(client.channel()), ATTEMPT_MAX, PATIENCE, cancelled);
+        this(client, cancelled, false);
+    }
+
+    private Site(WeirlogClient client, BooleanSupplier cancelled, boolean rehearses) {
+        super(marked(client.channel(), rehearses), ATTEMPT_MAX, PATIENCE, cancelled);
         this.client = client;
+        this.rehearses = rehearses;
+    }
+
+    /// Returns the same calls, which also fail once `cancelled` is true.
+    public Site until(BooleanSupplier cancelled) {
+        return new Site(client, orCancelled(cancelled), rehearses);
+    }
+
+    /// Returns calls that change nothing unless the cluster has a rehearsal.
+    public Site rehearsing() {
+        return new Site(client, orCancelled(() -> false), true);
+    }
+
+    private BooleanSupplier orCancelled(BooleanSupplier cancelled) {
+        return () -> {
+            checkCancelled();
+            return cancelled.getAsBoolean();
+        };
     }
 
     public WeirlogClient client() {
@@ -99,12 +122,15 @@ public final class Site extends ServiceCalls {
 
     /// Returns a channel to this broker, or to another one while this one cannot be reached.
     public Channel at(String address) {
-        return marked(client.channel(address));
+        return marked(client.channel(address), rehearses);
     }
 
-    private static Channel marked(Channel channel) {
+    private static Channel marked(Channel channel, boolean rehearses) {
         var headers = new Metadata();
         headers.put(SiteStates.MIRROR_HEADER, "true");
+        if (rehearses) {
+            headers.put(SiteStates.REHEARSAL_HEADER, "true");
+        }
         return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 }

@@ -42,9 +42,14 @@ public record SiteRecord(DescribeClusterResponse cluster, MirrorState state) {
         var role = state.role();
         var pair = pair(role, stored);
         boolean isAhead = stored.term() > role.getTerm() && stored.pair().equals(pair);
-        return isAhead || state.get(Kind.ROLE).isEmpty() || stored.role() == Role.REHEARSING || role.getRehearsal()
+        return isAhead || state.get(Kind.ROLE).isEmpty() || isRehearsed()
                 ? new SiteImage(stored.role(), stored.term(), pair, stored.primary(), stored.version())
                 : new SiteImage(role(role), role.getTerm(), pair, role.getPrimary(), stored.version());
+    }
+
+    /// The record never follows a rehearsal's state, which a lagging broker may show even after the rehearsal.
+    private boolean isRehearsed() {
+        return stored().role() == Role.REHEARSING || state.role().getRehearsal();
     }
 
     /// An entry of 0.6.0 has no pair, and neither has a primary that has never changed its role.
@@ -99,6 +104,7 @@ public record SiteRecord(DescribeClusterResponse cluster, MirrorState state) {
                 .setSite(SiteStates.of(current()))
                 .setRequestId(Uuids.bytes(UUID.randomUUID()));
         return !cluster.hasSite()
+                || isRehearsed()
                 || site.find(ClusterServiceGrpc.getAlterSiteMethod(), request.build(), OUTDATED)
                         .isPresent();
     }

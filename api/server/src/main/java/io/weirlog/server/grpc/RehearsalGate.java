@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Lets a rehearsal serve only the clients that ask for it, and refuses those clients at any other time (Y12). Calls
+/// Lets a rehearsal serve only the clients that ask for it, and refuses those clients at any other time (Y13). Calls
 /// that only monitor pass for all clients, and operators can still run the cluster.
 record RehearsalGate(Supplier<MetadataImage> metadata) implements ServerInterceptor {
     /// The methods that read or change what the end of a rehearsal discards.

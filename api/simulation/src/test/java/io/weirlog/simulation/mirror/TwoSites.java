@@ -10,6 +10,7 @@ import io.weirlog.mirror.core.MirrorOptions;
 import io.weirlog.mirror.role.Demotion;
 import io.weirlog.mirror.role.MirrorStatus;
 import io.weirlog.mirror.role.Promotion;
+import io.weirlog.mirror.role.Rehearsal;
 import io.weirlog.mirror.role.Remedies;
 import io.weirlog.mirror.role.RoleChangeFailed;
 import io.weirlog.mirror.site.Site;
@@ -77,6 +78,12 @@ final class TwoSites implements AutoCloseable {
 
     void promote(VirtualCluster cluster, boolean isForced, Remedies remedies) throws RoleChangeFailed {
         new Promotion(site(cluster), isForced, TIMEOUT, remedies).run(notes::add);
+    }
+
+    void rehearse(VirtualCluster cluster) throws RoleChangeFailed {
+        var rehearsal = new Rehearsal(site(cluster), TIMEOUT, Remedies.NONE);
+        notes.addAll(rehearsal.plan());
+        rehearsal.run(notes::add);
     }
 
     /// Expects a failure, and each of these texts in its message or in the notes.
