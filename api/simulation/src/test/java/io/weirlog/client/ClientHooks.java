@@ -34,7 +34,7 @@ public final class ClientHooks {
 
     /// The connection has no TLS and no login, and does not check which cluster it reaches.
     @Replaces(Connections.class)
-    public static ManagedChannel build(Connections connections, Address address, Runnable onSlowFrame) {
+    public static ManagedChannel build(Connections connections, Address address, int site, Runnable onSlowFrame) {
         var headers = new Metadata();
         headers.put(
                 Metadata.Key.of("weirlog-client-id", Metadata.ASCII_STRING_MARSHALLER),
