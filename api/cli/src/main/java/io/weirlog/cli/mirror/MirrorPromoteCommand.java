@@ -1,6 +1,7 @@
 package io.weirlog.cli.mirror;
 
 import io.weirlog.mirror.role.Promotion;
+import io.weirlog.mirror.role.Rehearsal;
 import io.weirlog.mirror.role.Remedies;
 import io.weirlog.mirror.role.RoleChangeFailed;
 import io.weirlog.mirror.site.Site;
@@ -23,8 +24,14 @@ final class MirrorPromoteCommand extends RoleChangeCommand {
     @Option(
             names = "--force",
             description =
-                    "Take the last checkpoint, and wait neither for the source nor for 'weirlog mirror run'. The source's newest records may be missing. In a demoted cluster, this undoes the demotion.")
+                    "Take the last checkpoint, and wait neither for the source nor for 'weirlog mirror run'. The source's newest records may be missing. In a demoted cluster, this undoes the demotion. A rehearsal is ended first.")
     private boolean force;
+
+    @Option(
+            names = "--rehearse",
+            description =
+                    "Act as after a failover, but serve only the clients that ask for a rehearsal. The primary notices nothing. Nothing is copied until 'weirlog mirror demote' ends the rehearsal, and discards all that it has written.")
+    private boolean rehearse;
 
     @Option(
             names = "--put-jobs",
@@ -44,21 +51,47 @@ final class MirrorPromoteCommand extends RoleChangeCommand {
     }
 
     private Promotion promotion(Site site, Duration timeout) {
-        return new Promotion(site, force, timeout, new Remedies(new TreeSet<>(namesakes), acceptLoss));
+        return new Promotion(site, force, timeout, remedies());
+    }
+
+    private Rehearsal rehearsal(Site site, Duration timeout) {
+        return new Rehearsal(site, timeout, remedies());
+    }
+
+    private Remedies remedies() {
+        return new Remedies(new TreeSet<>(namesakes), acceptLoss);
+    }
+
+    @Override
+    void check() {
+        if (force && rehearse) {
+            throw usageError("--rehearse and --force exclude each other: a rehearsal never waits for the source");
+        }
+    }
+
+    @Override
+    Words words() {
+        return rehearse ? new Words("Rehearse a failover in", "began a rehearsal in") : super.words();
     }
 
     @Override
     List<String> plan(Site site, Duration timeout) throws RoleChangeFailed {
-        return promotion(site, timeout).plan();
+        return rehearse
+                ? rehearsal(site, timeout).plan()
+                : promotion(site, timeout).plan();
     }
 
     @Override
     void run(Site site, Duration timeout, Consumer<String> notes) throws RoleChangeFailed {
-        promotion(site, timeout).run(notes);
+        if (rehearse) {
+            rehearsal(site, timeout).run(notes);
+        } else {
+            promotion(site, timeout).run(notes);
+        }
     }
 
     @Override
     String role() {
-        return "primary";
+        return rehearse ? "rehearsing" : "primary";
     }
 }

@@ -43,6 +43,16 @@ abstract class RoleChangeCommand extends ClientCommand {
         this.done = done;
     }
 
+    /// The words before "the cluster", in the question and in the last line.
+    record Words(String question, String result) {}
+
+    Words words() {
+        return new Words(verb, done);
+    }
+
+    /// Refuses options that do not fit together.
+    void check() {}
+
     abstract List<String> plan(Site site, Duration timeout) throws RoleChangeFailed;
 
     abstract void run(Site site, Duration timeout, Consumer<String> notes) throws RoleChangeFailed;
@@ -55,6 +65,7 @@ abstract class RoleChangeCommand extends ClientCommand {
         if (timeout.compareTo(TIMEOUT_MIN) < 0) {
             throw usageError("--timeout must be at least " + Units.showDuration(TIMEOUT_MIN));
         }
+        check();
         var requestTimeout = Collections.min(List.of(timeout, REQUEST_MAX));
         try (var client = bootstrap.siteClient(builder -> builder.requestTimeout(requestTimeout))) {
             var site = MirrorStatusCommand.reached(client);
@@ -67,14 +78,15 @@ abstract class RoleChangeCommand extends ClientCommand {
             var shown = output.json() ? streams().err() : streams().out();
             plan.forEach(sentence -> shown.println(ErrorLines.oneLine(sentence)));
             streams().out().flush();
-            confirmation.require(streams(), verb + " the cluster at " + bootstrap.addresses() + "?", done);
+            confirmation.require(
+                    streams(), words().question() + " the cluster at " + bootstrap.addresses() + "?", done);
             var notes = new ArrayList<String>();
             run(site, timeout, note -> {
                 notes.add(note);
                 streams().report(note);
             });
             print(
-                    () -> done + " the cluster at " + SafeText.of(bootstrap.addresses()),
+                    () -> words().result() + " the cluster at " + SafeText.of(bootstrap.addresses()),
                     () -> json(role(), plan, notes));
             return ExitCode.OK;
         } catch (RoleChangeFailed | ProblemException e) {

@@ -83,6 +83,14 @@ class MirrorCommandsTest {
                     status.get("topics").toString());
             Await.await(() -> metrics(log).contains("weirlog_mirror_topics{state=\"following\"} 1"));
             assertFails(1, "the recovery point is", mirror("status --max-lag 1ms" + atTarget));
+            assertFails(2, "exclude each other", mirror("promote --rehearse --force" + atTarget));
+            assertTrue(mirror("promote --rehearse --yes" + atTarget)
+                    .succeeded()
+                    .out()
+                    .contains("began a rehearsal in"));
+            assertTrue(mirror("status" + atTarget).out().startsWith("role: rehearsing"));
+            assertTrue(mirror("demote --yes" + atTarget).succeeded().out().contains("ended the rehearsal in"));
+
             assertFails(1, "waiting for the source's demotion", mirror("promote --yes --timeout 2s" + atTarget));
 
             assertTrue(Console.runWithInput("y\n", ("mirror demote" + atSource).split(" ", -1))
