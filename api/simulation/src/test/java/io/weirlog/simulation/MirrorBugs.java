@@ -110,6 +110,11 @@ public final class MirrorBugs {
                                 "Y17",
                                 former(MIRROR + "role.LateTransactions", "abort", "commits", "noCommits"),
                                 Set.of(FAILOVER, MIRRORED_TRANSACTIONS, MIRRORED_GROUP, MIRRORED_QUEUE));
+                    case FORMER_PRIMARY_STAYS_OPEN ->
+                        new Known(
+                                "Y12",
+                                new Patch.Returns(MIRROR + "state.SiteRecord", "learn", false),
+                                Set.of(MirrorTrait.FAILOVER, MirrorTrait.WAY_BACK));
                     case COPY_EXPIRES ->
                         new Known(
                                 "Y7",

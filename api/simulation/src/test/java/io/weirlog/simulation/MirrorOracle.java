@@ -31,6 +31,7 @@ final class MirrorOracle implements MirrorSite.Listener {
             TopicConfigs.REPLICAS_GROW);
 
     final MirrorWorkOracle work;
+    final MirrorRoleOracle roles;
     final MirrorTransactionOracle transactions;
     final MirrorForkOracle fork = new MirrorForkOracle();
     /// The topics that a person has asked to delete.
@@ -49,11 +50,13 @@ final class MirrorOracle implements MirrorSite.Listener {
     MirrorOracle(MirrorSim sim) {
         this.sim = sim;
         this.work = new MirrorWorkOracle(sim);
+        this.roles = new MirrorRoleOracle(sim);
         this.transactions = new MirrorTransactionOracle(sim);
     }
 
     @Override
     public void metadataChanged(MirrorSite site) {
+        roles.metadataChanged(site);
         for (var topic : site.living().toList()) {
             topic.sourceId().ifPresent(source -> sources.put(topic.id, source));
             if (!topic.isOpen()) {

@@ -218,6 +218,7 @@ final class MirrorSim {
     private void demoteLostSite() {
         faults.calm();
         faults.bringBack(first);
+        oracle.roles.awaitClosed(first);
         MirrorAdmin.finishRestore(this, first);
         commands.insist(() -> commands.demote(first));
         oracle.isForced = false;

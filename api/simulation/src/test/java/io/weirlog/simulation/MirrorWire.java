@@ -34,6 +34,8 @@ final class MirrorWire implements ClientInterceptor {
             "CommitOffsets",
             "DeleteOffsets",
             "Append",
+            "AlterSite",
+            "ReportSite",
             "RegisterSchema",
             "DeleteSchemas",
             "AlterSchemaSettings");

@@ -285,6 +285,8 @@ public enum Bug {
     STANDBY_GROUP_DELETED,
     /// Y17: a promotion aborts only the open transactions.
     LATE_COMMITS_KEPT,
+    /// Y12: no mirror tells a former primary of the later term.
+    FORMER_PRIMARY_STAYS_OPEN,
     /// Y7: a copy applies its own retention.
     COPY_EXPIRES
 }

@@ -59,10 +59,13 @@ class MirrorHistoriesTest {
             sites.awaitCheckpoint(there);
 
             var mark = mark(sites);
+            // A mirror would close the primary.
+            there.close();
+            back.close();
             sites.promote(sites.b, true);
             sites.demote(sites.b);
             a.append("orders", 0, "three");
-            sites.awaitCheckpoint(there);
+            sites.awaitCheckpoint(sites.run(sites.a, sites.b));
 
             assertNotEquals(mark, mark(sites));
             assertEquals("", reason(sites));

@@ -123,7 +123,7 @@ class MirroredQueuesTest {
         assertEquals(List.of("leased", "ready"), finishAll(b));
         assertEquals(1, kick(b));
         assertEquals(List.of("dead"), finishAll(b));
-        assertEquals(List.of(), finishAll(a), "the former primary is paused");
+        assertPaused(sites.a);
     }
 
     @Test
@@ -269,7 +269,7 @@ class MirroredQueuesTest {
         settle(a, take(a, 1), JobOutcome.JOB_OUTCOME_DONE);
 
         sites.demote(sites.a);
-        assertEquals(List.of(), finishAll(a));
+        assertPaused(sites.a);
         sites.promote(sites.a, true);
 
         assertEquals(List.of("ready"), finishAll(a));
@@ -423,13 +423,27 @@ class MirroredQueuesTest {
             var dying = new StandbyReaders(new Site(b.client(), () -> left.getAndDecrement() <= 0), log);
             assertThrows(ProblemException.class, () -> dying.setUp(topics, extents, Set.of()));
             if (queues(b).listQueues(ListQueuesRequest.getDefaultInstance()).getQueuesCount() > 0) {
-                assertEquals(List.of(), finishAll(b));
+                assertPaused(sites.b);
             }
         }
         sites.promote(sites.b, true);
 
         assertEquals(definition(a, "q"), definition(b, "q"));
         assertEquals(List.of("ready"), finishAll(b));
+    }
+
+    /// Asks as the mirror, because the cluster's role refuses a worker before the queue does.
+    private void assertPaused(VirtualCluster cluster) {
+        var request = TakeRequest.newBuilder()
+                .setQueue(queueName)
+                .setMaxJobs(100)
+                .setMaxWait(ProtoTimes.duration(3_000))
+                .build();
+        assertEquals(
+                List.of(),
+                sites.site(cluster)
+                        .call(QueueServiceGrpc.getTakeMethod(), request)
+                        .getJobsList());
     }
 
     private void switchTo(VirtualCluster next, VirtualCluster former) throws Exception {
