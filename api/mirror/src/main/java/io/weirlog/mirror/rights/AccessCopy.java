@@ -4,14 +4,18 @@ import com.google.common.collect.Lists;
 import io.grpc.Status;
 import io.weirlog.metadata.codec.AccessCodec;
 import io.weirlog.metadata.command.AccessRequest;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.mirror.core.AccessReport;
 import io.weirlog.mirror.site.Site;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.backup.RestoreProblems;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AclOperation;
+import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ImportAccessRequest;
 import io.weirlog.v1.SiteRole;
@@ -98,7 +102,7 @@ public final class AccessCopy {
         var differences = new ArrayList<String>();
         // A new rule may hide a part of the source from the mirror, and no call would fail.
         reader.needsToSeeAll();
-        if (clusters.getLast().getSite().getRole() != SiteRole.SITE_ROLE_STANDBY) {
+        if (!Feature.COPIED_ACCESS.isIn(clusters.getLast().getFeatureLevel())) {
             differences.addAll(reader.missing());
             plan.differences().forEach(one -> differences.add(one + ". It follows after weirlog cluster upgrade"));
             settled = Optional.of(new AccessReport(differences, List.of()));
@@ -134,6 +138,7 @@ public final class AccessCopy {
     private List<String> take(List<AccessSteps.Step> steps) {
         var present = Optional.of(ours.image().sharing().imports());
         if (!imports.equals(present)) {
+            awaitRole();
             claim.run();
             imports = present;
             send(List.of()).ifPresent(refusal -> {
@@ -156,6 +161,16 @@ public final class AccessCopy {
             }
         }
         return refusals;
+    }
+
+    /// The mirror's first survey makes the target a standby.
+    private void awaitRole() {
+        var early =
+                ServerProblems.unavailable(ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE, "the target is no standby");
+        var _ = target.call(
+                ClusterServiceGrpc.getDescribeClusterMethod(),
+                DescribeClusterRequest.getDefaultInstance(),
+                cluster -> Stream.of(early).filter(_ -> cluster.getSite().getRole() != SiteRole.SITE_ROLE_STANDBY));
     }
 
     /// Returns the refusal of the steps' content, if any.

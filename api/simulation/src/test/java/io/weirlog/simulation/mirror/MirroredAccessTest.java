@@ -96,8 +96,9 @@ class MirroredAccessTest {
         sites.awaitCheckpoint(sites.follow());
 
         assertEquals(Set.of(valid, expired), Set.copyOf(west.listTokens()));
-        var notes = sites.status(sites.b).notes().toString();
-        assertTrue(notes.contains("the source cannot change or revoke: shop"), notes);
+        var status = sites.status(sites.b);
+        assertEquals(List.of(), status.problems());
+        assertTrue(status.notes().toString().contains("the source cannot change or revoke: shop"), status::toString);
     }
 
     @Test
