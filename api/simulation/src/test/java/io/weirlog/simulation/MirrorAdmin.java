@@ -38,6 +38,9 @@ final class MirrorAdmin {
                 if (sim.has(MirrorTrait.MIRRORED_CHANGES)) {
                     change();
                 }
+                if (sim.has(MirrorTrait.MIRRORED_LOGINS)) {
+                    sim.oracle.logins.change(site, random);
+                }
                 if (sim.has(MirrorTrait.MIRRORED_DELETIONS)) {
                     deleteRecords();
                 }

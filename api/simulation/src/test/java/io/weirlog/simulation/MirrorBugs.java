@@ -6,6 +6,7 @@ import static io.weirlog.simulation.MirrorTrait.HASTY_SWITCH;
 import static io.weirlog.simulation.MirrorTrait.LATE_CALLS;
 import static io.weirlog.simulation.MirrorTrait.MIRRORED_DELETIONS;
 import static io.weirlog.simulation.MirrorTrait.MIRRORED_GROUP;
+import static io.weirlog.simulation.MirrorTrait.MIRRORED_LOGINS;
 import static io.weirlog.simulation.MirrorTrait.MIRRORED_QUEUE;
 import static io.weirlog.simulation.MirrorTrait.MIRRORED_SCHEMAS;
 import static io.weirlog.simulation.MirrorTrait.MIRRORED_TRANSACTIONS;
@@ -115,6 +116,16 @@ public final class MirrorBugs {
                                 "Y12",
                                 new Patch.Returns(MIRROR + "state.SiteRecord", "learn", false),
                                 Set.of(MirrorTrait.FAILOVER, MirrorTrait.WAY_BACK));
+                    case REVOKED_LOGIN_STAYS ->
+                        new Known(
+                                "Y16",
+                                new Patch.Returns(MIRROR + "rights.AccessPlan", "isShared", false),
+                                Set.of(MIRRORED_LOGINS));
+                    case OWN_LOGIN_REMOVED ->
+                        new Known(
+                                "Y16",
+                                new Patch.Returns(MIRROR + "rights.AccessPlan", "isShared", true),
+                                Set.of(MIRRORED_LOGINS));
                     case COPY_EXPIRES ->
                         new Known(
                                 "Y7",

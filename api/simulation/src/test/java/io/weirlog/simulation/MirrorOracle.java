@@ -31,6 +31,7 @@ final class MirrorOracle implements MirrorSite.Listener {
             TopicConfigs.REPLICAS_GROW);
 
     final MirrorWorkOracle work;
+    final MirrorLogins logins;
     final MirrorRoleOracle roles;
     final MirrorTransactionOracle transactions;
     final MirrorForkOracle fork = new MirrorForkOracle();
@@ -50,12 +51,14 @@ final class MirrorOracle implements MirrorSite.Listener {
     MirrorOracle(MirrorSim sim) {
         this.sim = sim;
         this.work = new MirrorWorkOracle(sim);
+        this.logins = new MirrorLogins(sim);
         this.roles = new MirrorRoleOracle(sim);
         this.transactions = new MirrorTransactionOracle(sim);
     }
 
     @Override
     public void metadataChanged(MirrorSite site) {
+        logins.metadataChanged(site);
         roles.metadataChanged(site);
         for (var topic : site.living().toList()) {
             topic.sourceId().ifPresent(source -> sources.put(topic.id, source));
@@ -161,6 +164,7 @@ final class MirrorOracle implements MirrorSite.Listener {
     public void stored(MirrorSite site, String name, MirrorEntry entry) {
         if (entry.hasCheckpoint()) {
             sim.world.count("mirror: checkpoint");
+            logins.checkpointStored(site, entry.getCheckpoint().getRecoveryMillis());
             checkWhole(site, entry.getCheckpoint().getRecoveryMillis());
         }
         if (entry.getRole().getPhase() == MirrorPhase.MIRROR_PHASE_PROMOTING && site.checkpoint.isPresent()) {

@@ -58,7 +58,9 @@ enum MirrorTrait implements Ingredient {
     /// The second site has no workers while it is the primary for a time.
     IDLE_WORKERS(25),
     /// The primary's group has a member, and [StandbyPrograms] read in the standby.
-    GROUP_MEMBERS(45);
+    GROUP_MEMBERS(45),
+    /// Passwords, tokens and rules change: see [MirrorLogins].
+    MIRRORED_LOGINS(35);
 
     private static final long STREAM = 0x9E3779B97F4A7C15L;
 

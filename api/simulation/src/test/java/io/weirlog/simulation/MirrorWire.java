@@ -36,6 +36,7 @@ final class MirrorWire implements ClientInterceptor {
             "Append",
             "AlterSite",
             "ReportSite",
+            "ImportAccess",
             "RegisterSchema",
             "DeleteSchemas",
             "AlterSchemaSettings");

@@ -287,6 +287,10 @@ public enum Bug {
     LATE_COMMITS_KEPT,
     /// Y12: no mirror tells a former primary of the later term.
     FORMER_PRIMARY_STAYS_OPEN,
+    /// Y16: a standby keeps the logins and rules that its source has removed.
+    REVOKED_LOGIN_STAYS,
+    /// Y16: the mirror removes the logins that were made in the standby.
+    OWN_LOGIN_REMOVED,
     /// Y7: a copy applies its own retention.
     COPY_EXPIRES
 }
