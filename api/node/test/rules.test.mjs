@@ -81,6 +81,7 @@ function faultyCluster(seed, log) {
   };
   return {
     counters: new Counters(),
+    sites: { site: 0 },
     leaders: async () => ({ topicId: Buffer.alloc(16), partitions: [{ partition: 0 }] }),
     call: async (_, { producerEpoch = -1 }) => ({ producerId: '7', producerEpoch: producerEpoch + 1 }),
     retry: (attempt, limits) => attempt({ call }, limits),
