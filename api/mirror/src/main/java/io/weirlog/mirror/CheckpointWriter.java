@@ -1,8 +1,9 @@
 package io.weirlog.mirror;
 
-import com.google.common.collect.Lists;
 import io.weirlog.mirror.core.Checkpoint;
+import io.weirlog.mirror.core.Removals;
 import io.weirlog.mirror.readers.DelayedJobs;
+import io.weirlog.mirror.readers.ErasedParcels;
 import io.weirlog.mirror.readers.Readers;
 import io.weirlog.mirror.schemas.SchemaMirror;
 import io.weirlog.mirror.site.Site;
@@ -10,29 +11,22 @@ import io.weirlog.mirror.state.Changes;
 import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.mirror.state.StateLog;
-import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.MirrorEnds;
-import io.weirlog.v1.AdminServiceGrpc;
-import io.weirlog.v1.DeleteRecordsPartition;
-import io.weirlog.v1.DeleteRecordsRequest;
-import io.weirlog.v1.DeletedRecords;
-import io.weirlog.v1.Problem;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /// Stores a checkpoint in the target. It blocks.
 ///
 /// A promotion may follow any step. So the ends come before the positions that rest on them, and the recovery point
-/// after those. The starts move last, when the results of all work before them are stored.
+/// after those. The starts move last, when the results of all work before them are stored. Only the deletions of topics
+/// and the erasures precede the recovery point, which vouches for them (Y14).
 ///
 /// @param delayScan stores the source's new delayed jobs
 record CheckpointWriter(Site target, StateLog log, SchemaMirror schemas, Runnable delayScan) {
-    private static final int DELETIONS_PER_REQUEST = 1_000;
 
     /// @param decided the target's state when the copy had reached the checkpoint
     void store(Checkpoint checkpoint, MirrorState decided) {
-        var changes = new Changes();
+        var changes =
+                new Changes().replaceAll(Kind.TRASHED, checkpoint.removals().twins(), log.state());
         var registry = schemas.checkpoint(checkpoint.sourceState());
         if (!log.state().get(Kind.SCHEMAS).equals(Optional.of(registry))) {
             changes.put(Kind.SCHEMAS, registry);
@@ -54,6 +48,10 @@ record CheckpointWriter(Site target, StateLog log, SchemaMirror schemas, Runnabl
         // Even without a change, this write ends a process that another one has replaced, before it commits.
         log.state().get(Kind.ROLE).filter(_ -> changes.isEmpty()).ifPresent(role -> changes.put(Kind.ROLE, role));
         log.write(changes);
+        if (!checkpoint.isWhole()) {
+            remove(checkpoint.removals());
+            return;
+        }
         var refused = Readers.store(
                 target, log, checkpoint.positions(), checkpoint.summary().getRecoveryMillis(), checkpoint.topics());
         checkpoint
@@ -61,6 +59,7 @@ record CheckpointWriter(Site target, StateLog log, SchemaMirror schemas, Runnabl
                 .commits()
                 .ifPresent(commits -> Settlement.announce(target, commits, checkpoint.topics()));
         DelayedJobs.settle(log, checkpoint.positions().delays());
+        remove(checkpoint.removals());
         var stored = log.update(state -> new Changes()
                 .put(
                         Kind.CHECKPOINT,
@@ -75,19 +74,15 @@ record CheckpointWriter(Site target, StateLog log, SchemaMirror schemas, Runnabl
         if (!deletions.isEmpty()) {
             // The starts were read after the checkpoint's scan, so work before them may have delayed more jobs (Y3).
             delayScan.run();
-            moveStarts(deletions);
+            new Deletions(target).deleteRecords(deletions, false);
         }
     }
 
-    /// A partition that refuses, as under a hold, fails alone. The next checkpoint asks it again.
-    private void moveStarts(List<DeleteRecordsPartition> deletions) {
-        var refusals = new ArrayList<Problem>();
-        for (var some : Lists.partition(deletions, DELETIONS_PER_REQUEST)) {
-            var request = DeleteRecordsRequest.newBuilder().addAllPartitions(some);
-            target.call(AdminServiceGrpc.getDeleteRecordsMethod(), request.build()).getResultsList().stream()
-                    .filter(DeletedRecords::hasProblem)
-                    .forEach(result -> refusals.add(result.getProblem()));
+    private void remove(Removals removals) {
+        if (!removals.topics().isEmpty() || !removals.records().isEmpty()) {
+            delayScan.run();
         }
-        ProblemException.throwIfPresent(refusals.stream().findFirst());
+        new Deletions(target).apply(removals);
+        ErasedParcels.remove(log, removals.erasedOriginals());
     }
 }

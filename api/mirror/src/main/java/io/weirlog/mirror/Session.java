@@ -174,6 +174,7 @@ final class Session implements AutoCloseable {
                 target.call(
                         AdminServiceGrpc.getAlterTopicMethod(),
                         request.toBuilder().setRequestId(id).build());
+            case Change.Delete(var request) -> new Deletions(target).deleteTopic(request);
             case Change.Grow(var request) ->
                 target.call(
                         AdminServiceGrpc.getCreatePartitionsMethod(),
@@ -224,7 +225,7 @@ final class Session implements AutoCloseable {
                 () -> {
                     // The recovery point covers the logins and rights too.
                     var _ = access.copy();
-                    new CheckpointWriter(target, log, schemas, () -> DelayedJobs.copyNew(source, log, options::copies))
+                    new CheckpointWriter(target, log, schemas, () -> DelayedJobs.copyNew(source, log, surveyor::copies))
                             .store(checkpoint, decided);
                 },
                 failure -> new Event.Stored(log.state(), failure));

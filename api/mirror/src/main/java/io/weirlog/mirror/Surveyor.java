@@ -1,5 +1,7 @@
 package io.weirlog.mirror;
 
+import com.google.protobuf.ByteString;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.mirror.core.ClusterView;
 import io.weirlog.mirror.core.Event;
@@ -22,10 +24,11 @@ import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.DescribeArchiveRequest;
 import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.DescribeClusterResponse;
-import java.util.Collections;
+import io.weirlog.v1.TopicFate;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /// Reads both clusters for the machine. Its methods block, and one runs at a time.
@@ -33,6 +36,7 @@ final class Surveyor {
     private final MirrorOptions options;
     private final Side source;
     private final Side target;
+    private final SkippedTopics skipped;
     private final CommitSurvey commits;
 
     /// The lower feature level of the two clusters in the last survey; empty before the first.
@@ -58,7 +62,9 @@ final class Surveyor {
         }
 
         ClusterView view(boolean withTopics, boolean withExtents) {
-            var topics = withTopics ? catalog.topics() : Collections.<String, TopicView>emptySortedMap();
+            var topics = new TreeMap<String, TopicView>(withTopics ? catalog.topics() : Map.of());
+            topics.keySet().removeIf(skipped::isOwn);
+            var fates = withExtents ? catalog.fates() : Map.<ByteString, TopicFate>of();
             var extents = withExtents ? catalog.extents(topics.values()) : Map.<String, Extent>of();
             var cluster = site.call(
                     ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance());
@@ -70,7 +76,7 @@ final class Surveyor {
                     isRecovering,
                     hasArchive,
                     record.seenFromOutside());
-            return new ClusterView(traits, log.state(), topics, extents);
+            return new ClusterView(traits, log.state(), topics, extents, fates);
         }
 
         void learn(Side other) {
@@ -94,11 +100,17 @@ final class Surveyor {
         this.options = options;
         this.source = new Side("source", source, new StateLog(source));
         this.target = new Side("target", target, targetLog);
-        commits = new CommitSurvey(source, targetLog, () -> DelayedJobs.copyNew(source, targetLog, options::copies));
+        skipped = new SkippedTopics(target, targetLog);
+        commits = new CommitSurvey(source, targetLog, () -> DelayedJobs.copyNew(source, targetLog, this::copies));
     }
 
     CommitSurvey commits() {
         return commits;
+    }
+
+    /// Returns whether the topic with this name is copied. Any thread may call it.
+    boolean copies(String topic) {
+        return options.copies(topic) && !skipped.isOwn(topic);
     }
 
     Event look() {
@@ -144,6 +156,7 @@ final class Surveyor {
         long begunMillis = System.currentTimeMillis();
         long begunOffset = target.log.state().end();
         var before = source.ask(source.log::read);
+        skipped.openOwn(before);
         var positions = Optional.<Positions>empty();
         var problem = "";
         try {
@@ -162,11 +175,14 @@ final class Surveyor {
         }
         var demotion = demotion(before)
                 .filter(id -> demotion(source.ask(source.log::read)).equals(Optional.of(id)));
-        boolean isTiered = hasTieredTopic(original);
+        boolean needsArchive = concernsArchive(original);
         var copy = target.ask(() -> {
-            target.hasArchive = target.hasArchive || (isTiered && hasArchive(target.site));
+            target.hasArchive = target.hasArchive || (needsArchive && hasArchive(target.site));
             return target.view(true, true);
         });
+        if (Feature.SITES.isIn(copy.traits().featureLevel())) {
+            skipped.note(source.catalog.unselected());
+        }
         publish();
         introduce();
         int lowerLevel =
@@ -183,10 +199,12 @@ final class Surveyor {
         return Optional.of(state.role().getDemotion()).filter(_ -> state.phase() == MirrorPhase.MIRROR_PHASE_DEMOTED);
     }
 
-    private static boolean hasTieredTopic(ClusterView cluster) {
+    /// Returns whether a topic is archived, or has declined that.
+    private static boolean concernsArchive(ClusterView cluster) {
+        var key = TopicConfigs.REMOTE_STORAGE_ENABLE;
         return cluster.topics().values().stream()
                 .anyMatch(topic ->
-                        topic.config(TopicConfigs.REMOTE_STORAGE_ENABLE).equals("true"));
+                        topic.config(key).equals("true") || topic.overridden().contains(key));
     }
 
     private static boolean hasArchive(Site site) {

@@ -230,10 +230,13 @@ public final class TrashRules {
         }
         var configs = new TreeMap<>(target.get().configs());
         configs.remove(TopicConfigs.IMPORTING);
+        // The trash of a promoted standby has closed copies. They come back open, as its other copies are.
+        boolean isPromoted = state.site().term() > 0 && state.site().role() == SiteImage.Role.PRIMARY;
         state.trash()
                 .deletedTopic(source)
                 .ifPresent(original -> configs.putAll(TopicConfigs.mirrorAfterRestore(
-                        original.configs(), original.name().equals(target.get().name()))));
+                        original.configs(),
+                        !isPromoted && original.name().equals(target.get().name()))));
         return ConfigRules.altered(state, target.get(), configs);
     }
 

@@ -3,6 +3,7 @@ package io.weirlog.cli.migrate;
 import io.weirlog.client.TopicConfig;
 import io.weirlog.kafka.migrate.ConfigNames;
 import io.weirlog.kafka.migrate.SourceTopic;
+import io.weirlog.mirror.core.FollowedConfigs;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,7 +95,7 @@ final class CopyConfigs {
             throw new MigrationFailed(
                     key + " is " + inKafka + " in Kafka and " + config.value() + " in the copy: choose one with -c");
         }
-        return !RETENTIONS.contains(key) || limit(config.value()) > limit(inKafka);
+        return !RETENTIONS.contains(key) || FollowedConfigs.limit(config.value()) > FollowedConfigs.limit(inKafka);
     }
 
     private Result result(Map<String, String> present, Proof proof, Set<String> chosen) {
@@ -103,18 +104,7 @@ final class CopyConfigs {
         var all = new TreeMap<>(present);
         all.putAll(carried);
         all.putAll(given);
-        Map.of(
-                        ConfigNames.LOCAL_RETENTION_MS,
-                        ConfigNames.RETENTION_MS,
-                        ConfigNames.LOCAL_RETENTION_BYTES,
-                        ConfigNames.RETENTION_BYTES)
-                .forEach((local, total) -> {
-                    // A chosen retention may be below Kafka's local one, which the cluster would refuse.
-                    if (carried.containsKey(local)
-                            && limit(carried.get(local)) > limit(all.getOrDefault(total, "-1"))) {
-                        carried.put(local, "-2");
-                    }
-                });
+        FollowedConfigs.fitLocalRetention(carried, all);
         var changes = new TreeMap<>(carried);
         changes.entrySet()
                 .removeIf(one ->
@@ -134,14 +124,5 @@ final class CopyConfigs {
                     "it is no longer tiered in Kafka. The copy stays tiered, because only the archive may have some records");
         }
         return new Result(changes, proof.withConfigs(carried, chosen));
-    }
-
-    private static long limit(String value) {
-        try {
-            long number = Long.parseLong(value);
-            return number == -1 ? Long.MAX_VALUE : number;
-        } catch (NumberFormatException refusedByTheCluster) {
-            return Long.MAX_VALUE;
-        }
     }
 }

@@ -12,12 +12,16 @@ import java.util.TreeSet;
 /// A reading of the source that the copy has reached.
 ///
 /// @param deletions move the copies' starts to those of the source
+/// @param isWhole false if the copy of one of the source's topics is stopped. That topic may lack the results of any
+///     reader, so only the removals follow then, and no position, start or recovery point (Y3)
 public record Checkpoint(
         MirrorCheckpoint summary,
         Positions positions,
         MirrorState sourceState,
         List<CopiedTopic> topics,
-        List<DeleteRecordsPartition> deletions) {
+        List<DeleteRecordsPartition> deletions,
+        Removals removals,
+        boolean isWhole) {
 
     /// Returns the checkpoint's topics that have stopped, or got a new copy, between two states of the target.
     ///

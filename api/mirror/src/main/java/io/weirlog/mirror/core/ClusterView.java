@@ -1,9 +1,11 @@
 package io.weirlog.mirror.core;
 
+import com.google.protobuf.ByteString;
 import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.TopicView;
 import io.weirlog.mirror.state.MirrorState;
+import io.weirlog.v1.TopicFate;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -12,8 +14,19 @@ import java.util.SortedMap;
 ///
 /// @param topics those that the mirror copies
 /// @param extents lacks the topics of which a partition has not answered
+/// @param fates by topic id; read after the topics, and before the extents. Nodes of 0.6.0 report none
 public record ClusterView(
-        Traits traits, MirrorState state, SortedMap<String, TopicView> topics, Map<String, Extent> extents) {
+        Traits traits,
+        MirrorState state,
+        SortedMap<String, TopicView> topics,
+        Map<String, Extent> extents,
+        Map<ByteString, TopicFate> fates) {
+
+    /// A view without the fates.
+    public ClusterView(
+            Traits traits, MirrorState state, SortedMap<String, TopicView> topics, Map<String, Extent> extents) {
+        this(traits, state, topics, extents, Map.of());
+    }
 
     /// @param site has the cluster's own addresses as `primary`
     public record Traits(String identity, int featureLevel, boolean isRecovering, boolean hasArchive, SiteImage site) {}
@@ -28,6 +41,10 @@ public record ClusterView(
 
     Optional<TopicView> topic(String name) {
         return Optional.ofNullable(topics.get(name));
+    }
+
+    TopicFate fate(ByteString id) {
+        return fates.getOrDefault(id, TopicFate.getDefaultInstance());
     }
 
     Optional<Extent> extent(String name) {

@@ -71,9 +71,10 @@ final class FollowedPartition {
 
     /// Lets the lane fill the gaps that are stored as counted, and returns whether others wait for a write.
     boolean fill(long storedEnd, List<Effect> effects) {
-        if (isCopying && lane != null && storedEnd > fillableEnd) {
-            fillableEnd = storedEnd;
-            effects.add(new Effect.Fill(lane, storedEnd));
+        long end = Math.min(storedEnd, countedEnd);
+        if (isCopying && lane != null && end > fillableEnd) {
+            fillableEnd = end;
+            effects.add(new Effect.Fill(lane, end));
         }
         return storedEnd < countedEnd;
     }
@@ -117,6 +118,10 @@ final class FollowedPartition {
 
     void equal(LaneEvent.Equal equal, List<Effect> effects) {
         hasHoles |= equal.end().getCheckedOffset() > checked.getCheckedOffset();
+        if (equal.end().getCheckedOffset() < checked.getCheckedOffset()) {
+            // The target has lost records, which the next gap may include. It is better to count an old gap twice.
+            countedEnd = Math.min(countedEnd, equal.end().getCheckedOffset());
+        }
         checked = equal.end();
         isCopying = true;
         effects.add(new Effect.Copy(equal.lane(), checked));
@@ -127,7 +132,8 @@ final class FollowedPartition {
     }
 
     void copied(LaneEvent.Copied copied) {
-        checked = copied.end();
+        // A gap has no leader epoch, and the next comparison needs that of the last record.
+        checked = checked.toBuilder().mergeFrom(copied.end()).build();
         hasHoles |= copied.hasHoles();
         works();
     }

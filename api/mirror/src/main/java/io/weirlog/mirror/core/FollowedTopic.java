@@ -12,6 +12,7 @@ import io.weirlog.storage.v1.MirroredTopicState;
 import io.weirlog.v1.Problem;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,8 @@ final class FollowedTopic {
     private MirroredTopic.Builder entry;
     private Verdict verdict = new Verdict.Await();
     private Optional<TopicView> copy = Optional.empty();
+    /// The id of the source's topic with this name in the latest survey.
+    private Optional<ByteString> originalId = Optional.empty();
 
     /// What all topics of a process share.
     interface Context {
@@ -54,6 +57,7 @@ final class FollowedTopic {
     }
 
     void surveyed(TopicRules rules, Time now, List<Effect> effects) {
+        originalId = rules.source().topic(name).map(TopicView::id);
         if (change.outdates(context.survey())) {
             // The survey may show the topic before the change. Its leaders still count.
             rules.source().topic(name).ifPresent(original -> lanes.closeDoubtful(original, entry, rules, effects));
@@ -67,7 +71,10 @@ final class FollowedTopic {
                 entry.getDiverged() ? new Verdict.Stop(entry.getReason()) : rules.decide(name));
         change.plan(prepare(rules));
         var original = rules.source().topic(name).filter(_ -> isCopied());
-        original.ifPresent(one -> entry.setSourceTopicId(one.id()).setSourceGeneration(one.generation()));
+        original.ifPresent(one -> {
+            entry.setSourceTopicId(one.id()).setSourceGeneration(one.generation());
+            rules.configs().noteDifferences(rules.withoutOptions(one), copy, entry);
+        });
         if (original.isEmpty() || hasLasted(change.refusal())) {
             close(effects);
             return;
@@ -112,6 +119,7 @@ final class FollowedTopic {
                 lanes.grow(copy.orElseThrow().partitions());
                 yield Optional.of(adjustment);
             }
+            case Verdict.Replace(var deletion) -> Optional.of(deletion);
             case Verdict.Ignore _, Verdict.Await _, Verdict.Follow _, Verdict.Stop _, Verdict.Orphan _ ->
                 Optional.empty();
         };
@@ -121,14 +129,18 @@ final class FollowedTopic {
         lanes.close(effects);
     }
 
-    /// Starts the due change. A creation or a reversal waits until its entry is stored, for a promotion to find.
+    /// Starts the due change once its entry is stored, for a promotion to find. An adjustment waits only for the
+    /// entry's configs, because its offsets keep changing.
     ///
     /// @return whether the entry must be stored first
     boolean applyChange(@Nullable MirroredTopic stored, List<Effect> effects) {
         if (!change.isDue()) {
             return false;
         }
-        if (!(verdict instanceof Verdict.Adjust) && !entry().equals(stored)) {
+        var known = Objects.requireNonNullElse(stored, MirroredTopic.getDefaultInstance());
+        if (verdict instanceof Verdict.Adjust
+                ? !entry.getOwnConfigsMap().equals(known.getOwnConfigsMap())
+                : !entry().equals(stored)) {
             return true;
         }
         effects.add(new Effect.Apply(name, change.begin()));
@@ -139,7 +151,9 @@ final class FollowedTopic {
     ///
     /// @return whether others wait until the entry is stored
     boolean fillGaps(@Nullable MirroredTopic stored, List<Effect> effects) {
-        var counted = stored != null && stored.getTopicId().equals(entry.getTopicId())
+        var counted = stored != null
+                        && stored.getTopicId().equals(entry.getTopicId())
+                        && stored.getMissedOffsets() == entry.getMissedOffsets()
                 ? stored.getPartitionsList()
                 : List.<MirroredPartition>of();
         return lanes.fillGaps(counted, effects);
@@ -187,9 +201,27 @@ final class FollowedTopic {
 
     /// Returns whether the target's topic is the source's copy, or about to become it.
     private boolean isCopied() {
-        return !(verdict instanceof Verdict.Ignore
-                || verdict instanceof Verdict.Stop
-                || verdict instanceof Verdict.Orphan);
+        return !(verdict instanceof Verdict.Ignore || verdict instanceof Verdict.Stop || isOrphaned());
+    }
+
+    private boolean isOrphaned() {
+        return verdict instanceof Verdict.Orphan || verdict instanceof Verdict.Replace;
+    }
+
+    /// Returns whether the copy is to follow the deletion of its original.
+    boolean isDoomed() {
+        return verdict instanceof Verdict.Replace
+                || (verdict instanceof Verdict.Orphan(boolean isDeleted) && isDeleted);
+    }
+
+    /// Returns whether the source has lost or deleted the topic while a change kept the verdict from showing it.
+    boolean isOutdated() {
+        return originalId.isEmpty() && isCopied();
+    }
+
+    /// Returns whether the source still has this topic.
+    boolean isOwed(TopicView original) {
+        return originalId.equals(Optional.of(original.id()));
     }
 
     boolean isCopyOf(TopicView original) {
@@ -197,7 +229,7 @@ final class FollowedTopic {
     }
 
     MirroredTopicState state() {
-        if (verdict instanceof Verdict.Orphan) {
+        if (isOrphaned()) {
             return MirroredTopicState.MIRRORED_TOPIC_STATE_ORPHANED;
         }
         return stopReason().isPresent()
@@ -219,9 +251,12 @@ final class FollowedTopic {
         if (verdict instanceof Verdict.Await) {
             return Optional.of("a partition of the target's topic " + name + " has no leader that answers");
         }
+        if (state() == MirroredTopicState.MIRRORED_TOPIC_STATE_STOPPED) {
+            return originalId.map(_ -> "topic " + name + " is stopped, and no checkpoint may leave it out");
+        }
         return refusals()
                 .findFirst()
-                .filter(_ -> state() == MirroredTopicState.MIRRORED_TOPIC_STATE_FOLLOWING)
+                .filter(_ -> originalId.isPresent())
                 .map(refusal -> "topic " + name + ", " + refusal.message());
     }
 
@@ -261,10 +296,13 @@ final class FollowedTopic {
     }
 
     MirroredTopic entry() {
-        var reason = verdict instanceof Verdict.Orphan
-                ? "the source has no such topic, so it stays closed. To remove it, run: "
-                        + ShellCommand.format("weirlog topic delete %s", name)
-                : stopReason().orElse("");
+        var reason = stopReason().orElse("");
+        if (isDoomed()) {
+            reason = "the source has deleted the topic, and its copy is about to follow";
+        } else if (isOrphaned()) {
+            reason = "the source has no such topic, so it stays closed. To remove it, run: "
+                    + ShellCommand.format("weirlog topic delete %s", name);
+        }
         return entry.clone()
                 .setState(state())
                 .setReason(reason)

@@ -110,13 +110,16 @@ final class Following implements FollowedTopic.Context {
     void tick(Time now, List<Effect> effects) {
         // A promotion takes a copy without an entry for an orphan, so no checkpoint may precede the entries.
         boolean lacksEntry = !written.keySet().containsAll(topics.keySet());
-        boolean isAwaited = lacksEntry || isAccessUnwritten;
+        boolean isAwaited = isAccessUnwritten;
         for (var topic : topics.entrySet()) {
             var stored = written.get(topic.getKey());
+            // A promotion leaves an orphan closed, so a late deletion meets no topic that has taken records (Y5).
+            lacksEntry |=
+                    topic.getValue().isDoomed() && !topic.getValue().entry().equals(stored);
             isAwaited |= topic.getValue().applyChange(stored, effects);
             isAwaited |= topic.getValue().fillGaps(stored, effects);
         }
-        if (writing.isDue(isAwaited && !hasWriteFailed ? 0 : intervalMillis(), now)) {
+        if (writing.isDue((isAwaited || lacksEntry) && !hasWriteFailed ? 0 : intervalMillis(), now)) {
             write(now, effects);
         }
         // A checkpoint and a reading both change the stored delayed jobs, so they take turns.
@@ -213,11 +216,13 @@ final class Following implements FollowedTopic.Context {
     void stored(Event.Stored stored, List<Effect> effects) {
         var checkpoint = storing.orElseThrow();
         long millis = checkpoint.summary().getRecoveryMillis();
-        if (recoveryMillis(stored.state()).equals(OptionalLong.of(millis))) {
+        if (checkpoint.isWhole()
+                ? recoveryMillis(stored.state()).equals(OptionalLong.of(millis))
+                : stored.failure().isEmpty()) {
             for (var copied : checkpoint.topics()) {
                 Optional.ofNullable(topics.get(copied.copy().name())).ifPresent(topic -> topic.stored(copied, millis));
             }
-            if (recoveryMillis(lastStored).isEmpty()) {
+            if (checkpoint.isWhole() && recoveryMillis(lastStored).isEmpty()) {
                 effects.add(new Effect.Note("the first checkpoint is stored"));
             }
         }

@@ -93,6 +93,7 @@ record Reading(long number, Survey survey, Positions positions, Set<String> igno
         var copied = new ArrayList<CopiedTopic>();
         var deletions = new ArrayList<DeleteRecordsPartition>();
         boolean isReached = true;
+        boolean isWhole = topics.values().stream().noneMatch(FollowedTopic::isOutdated);
         for (var original : survey.source().topics().values()) {
             var name = original.name();
             if (survey.sourceDemotion().isPresent() && !isSealed(original)) {
@@ -112,6 +113,7 @@ record Reading(long number, Survey survey, Positions positions, Set<String> igno
                     || !topic.isCopyOf(original)
                     || extent.isEmpty()) {
                 summary.addStoppedTopics(name);
+                isWhole &= !topic.isOwed(original);
             } else {
                 var copy = topic.reached(number, original, extent.get(), now, effects);
                 isReached &= copy.isPresent();
@@ -121,10 +123,24 @@ record Reading(long number, Survey survey, Positions positions, Set<String> igno
                 }
             }
         }
-        return isReached
-                ? Optional.of(new Checkpoint(
-                        summary.build(), positions, survey.source().state(), copied, deletions))
-                : Optional.empty();
+        if (!isReached) {
+            return Optional.empty();
+        }
+        return Optional.of(new Checkpoint(
+                summary.build(),
+                positions,
+                survey.source().state(),
+                copied,
+                deletions,
+                removals(topics, copied),
+                isWhole));
+    }
+
+    private Removals removals(Map<String, FollowedTopic> topics, List<CopiedTopic> copied) {
+        var doomed = survey.target().topics().values().stream()
+                .filter(copy -> Stream.ofNullable(topics.get(copy.name())).anyMatch(FollowedTopic::isDoomed))
+                .toList();
+        return new RemovalRules(survey.source(), survey.target()).removals(doomed, copied);
     }
 
     /// An orphan keeps its mark through a demotion.

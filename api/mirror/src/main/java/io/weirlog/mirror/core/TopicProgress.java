@@ -10,7 +10,6 @@ import io.weirlog.storage.v1.MirrorCheckpoint;
 import io.weirlog.storage.v1.MirroredTopic;
 import io.weirlog.storage.v1.MirroredTopicState;
 import io.weirlog.v1.DeleteRecordsPartition;
-import io.weirlog.wire.MirrorMark;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -113,13 +112,7 @@ final class TopicProgress {
         var starts = topic.extent().starts();
         return IntStream.range(0, starts.size())
                 .filter(number -> starts.get(number) > start(number))
-                .mapToObj(number -> DeleteRecordsPartition.newBuilder()
-                        .setTopic(name)
-                        .setTopicId(topic.copy().id())
-                        .setPartition(number)
-                        .setOffset(starts.get(number))
-                        .setIfMirror(topic.copy().config(MirrorMark.CONFIG))
-                        .build())
+                .mapToObj(number -> topic.deletion(number, starts.get(number)))
                 .toList();
     }
 

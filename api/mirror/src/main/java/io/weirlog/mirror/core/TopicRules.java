@@ -22,7 +22,7 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Compares a topic of the source with the target's topic of the same name. No verdict deletes anything (Y7).
+/// Compares a topic of the source with the target's topic of the same name.
 ///
 /// | Source | Target | Verdict |
 /// |---|---|---|
@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 /// | being restored or migrated | none | ignore |
 /// | any other | none | create |
 /// | any | its copy | adjust, or follow |
+/// | created again, or restored | the copy of the deleted one | replace |
 /// | promoted from it | demoted, not beyond the fork, with all its records and no more partitions | reverse |
 /// | any | any other | stop |
 record TopicRules(ClusterView source, ClusterView target, FollowedConfigs configs, OptionalInt replicas) {
@@ -39,7 +40,10 @@ record TopicRules(ClusterView source, ClusterView target, FollowedConfigs config
         var original = source.topic(name);
         var copy = target.topic(name);
         if (original.isEmpty()) {
-            return copy.filter(TopicRules::isClosedByMirror).isPresent() ? new Verdict.Orphan() : new Verdict.Ignore();
+            return copy.filter(TopicRules::isClosedByMirror)
+                    .<Verdict>map(own -> new Verdict.Orphan(
+                            new RemovalRules(source, target).deletion(own).isPresent()))
+                    .orElseGet(Verdict.Ignore::new);
         }
         if (copy.isEmpty()) {
             boolean isFilling = original.get().isClosed() && !original.get().isMarked(MirrorMark.State.DEMOTED);
@@ -52,11 +56,16 @@ record TopicRules(ClusterView source, ClusterView target, FollowedConfigs config
         if (!isClosedByMirror(copy)) {
             return stop(copy, "this cluster has an open topic of its own with this name");
         }
+        var removals = new RemovalRules(source, target);
+        var deletion = removals.deletion(copy);
+        if (deletion.isPresent() && !removals.original(copy).equals(Optional.of(original.id()))) {
+            return new Verdict.Replace(new Change.Delete(deletion.get()));
+        }
         if (!copy.isMarked(MirrorMark.State.COPY)) {
             return reverse(original, copy);
         }
         if (!copy.mark().flatMap(MirrorMark::source).equals(mark(original, 0).source())) {
-            return stop(copy, "the source's topic has another id: it was created again, or restored");
+            return stop(copy, "the source's topic has another id, and the source may have lost the former one");
         }
         if (copy.partitions() > original.partitions()) {
             return stop(
@@ -69,16 +78,25 @@ record TopicRules(ClusterView source, ClusterView target, FollowedConfigs config
                     .setIfMirror(copy.config(MirrorMark.CONFIG))
                     .build()));
         }
-        var changes = configs.changes(original, copy);
+        var changes = configs.changes(withoutOptions(original), copy);
         return changes.isEmpty() ? new Verdict.Follow() : new Verdict.Adjust(alter(copy, changes));
     }
 
+    /// Takes back the values that the source's own mirror has given to a topic while that was a copy (Y15).
+    TopicView withoutOptions(TopicView original) {
+        return source.state()
+                .get(Kind.TOPIC, original.name())
+                .map(entry -> FollowedConfigs.withoutOptions(original, entry))
+                .orElse(original);
+    }
+
     private Verdict create(TopicView original) {
+        boolean awaitsCompaction = source.fate(original.id()).getAwaitsCompaction();
         var request = CreateTopicRequest.newBuilder()
                 .setName(original.name())
                 .setPartitions(original.partitions())
                 .setLenientConfigs(true)
-                .putAllConfigs(configs.ofNewCopy(original))
+                .putAllConfigs(configs.ofNewCopy(withoutOptions(original), awaitsCompaction))
                 .putConfigs(TopicConfigs.IMPORTING, "true")
                 .putConfigs(MirrorMark.CONFIG, mark(original, 0).text());
         replicas.ifPresent(request::setReplicationFactor);
@@ -143,7 +161,7 @@ record TopicRules(ClusterView source, ClusterView target, FollowedConfigs config
         return new Verdict.Reverse(alter(own, Map.of(MirrorMark.CONFIG, mark)), fork.getMillis(), isHandedOver);
     }
 
-    private static List<String> beyond(MirrorEnds fork, Extent own) {
+    static List<String> beyond(MirrorEnds fork, Extent own) {
         var ranges = new ArrayList<String>();
         for (int partition = 0; partition < own.ends().size(); partition++) {
             long common = partition < fork.getOffsetsCount() ? fork.getOffsets(partition) : 0;

@@ -23,5 +23,11 @@ sealed interface Verdict {
 
     record Stop(String reason) implements Verdict {}
 
-    record Orphan() implements Verdict {}
+    /// The source has no such topic.
+    ///
+    /// @param isDeleted whether the source has recorded the deletion, which the next checkpoint then follows
+    record Orphan(boolean isDeleted) implements Verdict {}
+
+    /// The source has deleted the original, and has another topic with its name.
+    record Replace(Change.Delete change) implements Verdict {}
 }

@@ -1,5 +1,6 @@
 package io.weirlog.mirror.readers;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.weirlog.common.TopicId;
 import io.weirlog.mirror.site.Site;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
@@ -39,6 +41,7 @@ final class ParcelCopy {
     private final Site source;
     private final StateLog log;
     private final Predicate<String> selected;
+    private final Set<ByteString> erased;
     private final TopicId topic;
 
     /// The scan advances these, each in the thread of its step.
@@ -57,6 +60,7 @@ final class ParcelCopy {
         this.selected = selected;
         topic = Uuids.topicId(steps.getTopicId()).orElseThrow();
         var state = log.state();
+        erased = ErasedParcels.dropped(state);
         progress = ParcelEntries.delays(state, "").toBuilder();
         if (!progress.getTopicId().equals(steps.getTopicId())) {
             progress.clear().setTopicId(steps.getTopicId());
@@ -99,6 +103,9 @@ final class ParcelCopy {
             noteProgress(step);
             var skipped = new TreeMap<String, Long>();
             for (var one : parcels) {
+                if (erased.contains(one.getParcel().getTopicId())) {
+                    continue;
+                }
                 if (selected.test(one.getParcel().getTopic())) {
                     buffer.computeIfAbsent(step, _ -> new ArrayList<>()).add(one);
                     bufferBytes += one.getSerializedSize();
@@ -134,6 +141,7 @@ final class ParcelCopy {
     private void flush() {
         log.update(state -> {
             var changes = new Changes();
+            ErasedParcels.list(state, buffer.values(), changes);
             var settled = ParcelEntries.delays(state, ParcelEntries.SETTLED);
             var tails = Site.concurrently(buffer.keySet(), step -> tail(state, step, settled));
             long number = state.end();

@@ -20,6 +20,7 @@ import java.util.function.ToLongFunction;
 /// parcels/kept/NUMBER   parcels that a promotion has failed to put
 /// delays/               how far the steps are read
 /// delays/settled        the scan of the last checkpoint. The parcels before its cursors have left their steps
+/// delays/topics         the topics of the parcels, for [ErasedParcels]
 /// delays/put            how far the promotion has put the parcels
 /// ```
 ///

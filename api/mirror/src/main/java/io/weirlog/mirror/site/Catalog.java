@@ -5,6 +5,8 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.Positions;
 import io.weirlog.server.ServerProblems;
@@ -18,7 +20,7 @@ import io.weirlog.v1.ListOffsetsRequest;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.StartPosition;
 import io.weirlog.v1.Topic;
-import io.weirlog.v1.TopicSummary;
+import io.weirlog.v1.TopicFate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -41,7 +43,10 @@ public final class Catalog {
     private final Predicate<String> selected;
     private final Interner<String> texts = Interners.newWeakInterner();
     private SortedMap<String, TopicView> topics = Collections.emptySortedMap();
+    private Map<String, ByteString> unselected = Map.of();
     private long metadataIndex;
+    private Map<ByteString, TopicFate> fates = Map.of();
+    private long fatesIndex;
 
     public Catalog(Site site, Predicate<String> selected) {
         this.site = site;
@@ -54,22 +59,47 @@ public final class Catalog {
         if (listing.index() != metadataIndex) {
             var described = new TreeMap<String, TopicView>();
             topics = site.retry(() -> complete(described, listing));
+            unselected = listing.unselected();
             metadataIndex = listing.index();
         }
         return topics;
     }
 
-    private record Listing(List<String> names, long index) {}
+    /// Returns the ids of the topics that the last call of [#topics] has left out, by their names.
+    public Map<String, ByteString> unselected() {
+        return unselected;
+    }
+
+    /// Returns the deletions and erasures by topic id, with all that the last call of [#topics] has shown.
+    public Map<ByteString, TopicFate> fates() {
+        if (fatesIndex != metadataIndex) {
+            var request = ListTopicsRequest.newBuilder()
+                    .setPageSize(1)
+                    .setNewest(true)
+                    .setWithFates(true);
+            var response = site.call(AdminServiceGrpc.getListTopicsMethod(), request.build());
+            fates = Maps.uniqueIndex(response.getFatesList(), TopicFate::getTopicId);
+            fatesIndex = metadataIndex;
+        }
+        return fates;
+    }
+
+    private record Listing(List<String> names, Map<String, ByteString> unselected, long index) {}
 
     private Listing list() {
         var request = ListTopicsRequest.newBuilder().setPageSize(PAGE_SIZE).setNewest(true);
         var pages = site.pages(AdminServiceGrpc.getListTopicsMethod(), request.build())
                 .toList();
-        var names = pages.stream()
-                .flatMap(page -> page.getTopicsList().stream())
-                .map(TopicSummary::getName)
-                .filter(selected);
-        return new Listing(names.toList(), pages.getFirst().getMetadataIndex());
+        var names = new ArrayList<String>();
+        var others = new TreeMap<String, ByteString>();
+        pages.stream().flatMap(page -> page.getTopicsList().stream()).forEach(topic -> {
+            if (selected.test(topic.getName())) {
+                names.add(topic.getName());
+            } else {
+                others.put(topic.getName(), topic.getTopicId());
+            }
+        });
+        return new Listing(names, others, pages.getFirst().getMetadataIndex());
     }
 
     /// Describes the listed topics that `described` lacks.

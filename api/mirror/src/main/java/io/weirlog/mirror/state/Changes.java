@@ -1,5 +1,6 @@
 package io.weirlog.mirror.state;
 
+import com.google.common.collect.Maps;
 import io.weirlog.storage.v1.MirrorEntry;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -27,6 +28,15 @@ public final class Changes {
 
     public Changes removeAll(Kind<?> kind, MirrorState state) {
         state.all(kind).keySet().forEach(name -> remove(kind, name));
+        return this;
+    }
+
+    /// Makes these the only entries of their kind, and writes only the differences.
+    public <T> Changes replaceAll(Kind<T> kind, Map<String, T> wanted, MirrorState state) {
+        var difference = Maps.difference(wanted, state.all(kind));
+        difference.entriesOnlyOnRight().keySet().forEach(name -> remove(kind, name));
+        difference.entriesOnlyOnLeft().forEach((name, value) -> put(kind, name, value));
+        difference.entriesDiffering().forEach((name, values) -> put(kind, name, values.leftValue()));
         return this;
     }
 

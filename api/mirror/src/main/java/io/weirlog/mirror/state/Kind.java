@@ -39,6 +39,14 @@ public record Kind<T>(
     /// The ends of each topic before the gap of its last promotion, if that has left one.
     public static final Kind<MirrorEnds> GAP = new Kind<>("gap", MirrorEntry::getEnds, MirrorEntry.Builder::setEnds);
 
+    /// The source's topics that `--skip-topic` leaves out. Each has only its id.
+    public static final Kind<MirrorEnds> SKIPPED =
+            new Kind<>("skipped", MirrorEntry::getEnds, MirrorEntry.Builder::setEnds);
+
+    /// By the id of a topic that this cluster has deleted as a primary, the id of its copy in the source's trash.
+    public static final Kind<MirrorEnds> TRASHED =
+            new Kind<>("trashed", MirrorEntry::getEnds, MirrorEntry.Builder::setEnds);
+
     /// The source's queues, with the ids of this cluster's topics.
     public static final Kind<CheckpointReader> QUEUE =
             new Kind<>("queue", MirrorEntry::getQueue, MirrorEntry.Builder::setQueue);

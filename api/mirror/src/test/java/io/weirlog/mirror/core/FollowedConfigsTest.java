@@ -18,14 +18,42 @@ class FollowedConfigsTest {
 
     @Test
     void aNewCopyDeclinesTheArchiveOnlyIfItsSourceHas() {
-        assertEquals(OFF, given(Map.of()).ofNewCopy(DECLINED));
-        assertEquals(Map.of(), given(Map.of()).ofNewCopy(topic(OFF, Set.of())));
-        assertEquals(ON, given(ON).ofNewCopy(DECLINED));
+        assertEquals(OFF, given(Map.of()).ofNewCopy(DECLINED, false));
+        assertEquals(Map.of(), given(Map.of()).ofNewCopy(topic(OFF, Set.of()), false));
+        assertEquals(ON, given(ON).ofNewCopy(DECLINED, false));
     }
 
     @Test
-    void aCopyThatIsArchivedStaysSo() {
-        assertEquals(Map.of(), given(Map.of()).changes(DECLINED, topic(ON, Set.of())));
+    void anArchiveEndsOnlyIfTheSourceDeclinesItAndThenTheDisksGetAllRecords() {
+        var copy = topic(ON, Set.of());
+        assertEquals(Map.of(), given(Map.of()).changes(topic(OFF, Set.of()), copy));
+        assertEquals(
+                Map.of(
+                        ARCHIVED,
+                        "false",
+                        "remote.log.delete.on.disable",
+                        "true",
+                        "local.retention.ms",
+                        "-2",
+                        "local.retention.bytes",
+                        "-2"),
+                given(Map.of("local.retention.ms", "1")).changes(DECLINED, copy));
+    }
+
+    @Test
+    void anArchivedCopyLeavesTheArchiveToFollowItsSourceIntoCompaction() {
+        var source = topic(Map.of(ARCHIVED, "false", "cleanup.policy", "compact"), Set.of());
+        var changes = given(Map.of()).changes(source, topic(ON, Set.of()));
+        assertEquals("false", changes.get(ARCHIVED));
+        assertEquals("compact", changes.get("cleanup.policy"));
+    }
+
+    @Test
+    void aGivenRetentionLowersTheLocalOneOfTheSource() {
+        var source = topic(Map.of(ARCHIVED, "true", "local.retention.ms", "9000"), Set.of("local.retention.ms"));
+        assertEquals(
+                Map.of("retention.ms", "5000", "local.retention.ms", "-2"),
+                given(Map.of("retention.ms", "5000")).ofNewCopy(source, false));
     }
 
     private static FollowedConfigs given(Map<String, String> configs) {

@@ -54,6 +54,24 @@ class FollowedTopicTest implements FollowedTopic.Context {
     }
 
     @Test
+    void recordsThatTheTargetLosesBeforeACountedGapAreCountedBeforeTheGapIsFilled() {
+        var lane = openAt(4);
+        topic.on(new LaneEvent.Missed(lane, 4, 8), now(), effects);
+        var stored = topic.entry();
+        topic.on(new LaneEvent.Broken(lane, ServerProblems.shuttingDown()), now(), effects);
+
+        lane = openAt(1);
+        topic.on(new LaneEvent.Missed(lane, 1, 8), now(), effects);
+        effects.clear();
+
+        assertTrue(topic.entry().getMissedOffsets() >= 7, topic.entry()::toString);
+        assertTrue(topic.fillGaps(stored, effects));
+        assertEquals(List.of(), effects);
+        assertFalse(topic.fillGaps(topic.entry(), effects));
+        assertEquals(List.of(new Effect.Fill(lane, 8)), effects);
+    }
+
+    @Test
     void aNewLeaderVoidsAReadingThatTheCopyHasNotReached() {
         var lane = openAt(9);
         var reading =
@@ -74,7 +92,9 @@ class FollowedTopicTest implements FollowedTopic.Context {
                 new Positions(List.of(), MirrorDelays.getDefaultInstance()),
                 MirrorState.EMPTY,
                 List.of(new CopiedTopic(copy.id(), 0, copy, EXTENT)),
-                List.of());
+                List.of(),
+                Removals.NONE,
+                true);
 
         assertEquals(Set.of("orders"), checkpoint.stoppedBetween(state(1, ""), state(1, "diverged")));
         assertEquals(Set.of("orders"), checkpoint.stoppedBetween(state(1, ""), state(2, "")));

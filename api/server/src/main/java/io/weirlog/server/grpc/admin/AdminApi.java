@@ -50,6 +50,7 @@ import io.weirlog.v1.ListTopicConfigsResponse;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.ListTopicsResponse;
 import io.weirlog.v1.TopicSummary;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -120,7 +121,11 @@ public final class AdminApi {
                 .async(
                         AdminServiceGrpc.getCreateTopicMethod(),
                         request -> createTopic(RequestedConfigs.parsed(request)))
-                .async(AdminServiceGrpc.getDeleteTopicMethod(), this::deleteTopic)
+                .async(
+                        AdminServiceGrpc.getDeleteTopicMethod(),
+                        request -> request.hasIfMirror()
+                                ? topics.onceNewest(() -> deleteCopy(request))
+                                : deleteTopic(request))
                 .async(AdminServiceGrpc.getAlterTopicMethod(), request -> alterTopic(RequestedConfigs.parsed(request)))
                 .async(AdminServiceGrpc.getCreatePartitionsMethod(), this::createPartitions)
                 .async(
@@ -278,6 +283,17 @@ public final class AdminApi {
                 .build();
     }
 
+    /// A person may open an orphaned copy after a promotion, which leaves its mark as it is.
+    private CompletableFuture<DeleteTopicResponse> deleteCopy(DeleteTopicRequest request) {
+        var name = request.getName();
+        var topic = topics.require(name, request.getTopicId(), OptionalInt.empty());
+        ProblemException.throwIfPresent(MirrorProblems.mismatch(topics.image(), Map.of(name, request.getIfMirror())));
+        if (!RestoredTopics.isClosed(topic)) {
+            throw new ProblemException(MirrorProblems.mismatch(name, "topic '" + name + "' is open to writers"));
+        }
+        return deleteTopic(request);
+    }
+
     private CompletableFuture<DeleteTopicResponse> deleteTopic(DeleteTopicRequest request) {
         if (InternalTopics.isInternal(request.getName())) {
             throw new ProblemException(ServerProblems.internalTopic(request.getName()));
@@ -330,6 +346,7 @@ public final class AdminApi {
         return ListTopicsResponse.newBuilder()
                 .addAllTopics(page.items())
                 .setNextPageToken(page.nextToken())
+                .addAllFates(request.getWithFates() ? TopicFates.of(image, rights) : List.of())
                 .setMetadataIndex(image.index())
                 .build();
     }
