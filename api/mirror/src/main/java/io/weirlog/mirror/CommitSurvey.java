@@ -205,7 +205,7 @@ final class CommitSurvey {
                                             at(starts.getOrDefault(topic.id(), List.of()), number)));
                             extents.put(name, new Extent(earlier.toList(), extent.ends()));
                         }));
-        return new ClusterView(original.traits(), original.state(), original.topics(), extents);
+        return new ClusterView(original.traits(), original.state(), original.topics(), extents, original.fates());
     }
 
     private static Map<ByteString, List<Long>> byId(List<TopicBounds> topics) {
