@@ -37,6 +37,10 @@ record CheckpointWriter(Site target, StateLog log, SchemaMirror schemas, Runnabl
                     .setSourceTopicId(topic.sourceId())
                     .setSourceGeneration(topic.sourceGeneration())
                     .addAllOffsets(topic.extent().ends());
+            checkpoint
+                    .sourceState()
+                    .get(Kind.HANDOVER, topic.copy().name())
+                    .ifPresent(handover -> ends.setNextGeneration(handover.getNextGeneration()));
             var former = log.state().get(Kind.ENDS, topic.copy().name());
             if (!former.map(one -> one.toBuilder().clearMillis().build()).equals(Optional.of(ends.build()))) {
                 changes.put(

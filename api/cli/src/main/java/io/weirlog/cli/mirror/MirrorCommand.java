@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
             MirrorStatusCommand.class,
             MirrorDemoteCommand.class,
             MirrorPromoteCommand.class,
+            MirrorFailbackCommand.class,
             CopyConnectionCommand.class
         })
 public final class MirrorCommand {}

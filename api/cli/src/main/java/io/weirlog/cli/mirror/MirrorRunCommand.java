@@ -43,7 +43,7 @@ final class MirrorRunCommand extends BaseCommand {
     private static final Duration INTERVAL_MAX = Duration.ofHours(1);
     private static final long LOOK_MILLIS = 200;
     /// A topic's largest batch with its envelope. A message beyond the limit would end the stream of a whole broker.
-    private static final int MESSAGE_BYTES_MAX = 65 << 20;
+    static final int MESSAGE_BYTES_MAX = 65 << 20;
 
     @Mixin
     private final SourceOption from = new SourceOption();

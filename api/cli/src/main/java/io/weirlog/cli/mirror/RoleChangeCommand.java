@@ -21,7 +21,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// What `demote` and `promote` share: they show a plan, ask, and report their waits.
+/// What `demote`, `promote` and `failback` share: they show a plan, ask, and report their waits.
 abstract class RoleChangeCommand extends ClientCommand {
     private static final Duration REQUEST_MAX = Duration.ofSeconds(30);
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
@@ -60,6 +60,9 @@ abstract class RoleChangeCommand extends ClientCommand {
     /// Returns the role after [#run], as `status` names it.
     abstract String role();
 
+    /// Releases what [#plan] has opened.
+    void ended() {}
+
     @Override
     public final Integer call() throws CommandFailed {
         if (timeout.compareTo(TIMEOUT_MIN) < 0) {
@@ -67,7 +70,8 @@ abstract class RoleChangeCommand extends ClientCommand {
         }
         check();
         var requestTimeout = Collections.min(List.of(timeout, REQUEST_MAX));
-        try (var client = bootstrap.siteClient(builder -> builder.requestTimeout(requestTimeout))) {
+        try (var client = bootstrap.siteClient(builder ->
+                builder.requestTimeout(requestTimeout).maxMessageBytes(MirrorRunCommand.MESSAGE_BYTES_MAX))) {
             var site = MirrorStatusCommand.reached(client);
             var plan = plan(site, timeout);
             if (plan.isEmpty()) {
@@ -91,6 +95,8 @@ abstract class RoleChangeCommand extends ClientCommand {
             return ExitCode.OK;
         } catch (RoleChangeFailed | ProblemException e) {
             throw new CommandFailed(String.valueOf(e.getMessage()), e);
+        } finally {
+            ended();
         }
     }
 

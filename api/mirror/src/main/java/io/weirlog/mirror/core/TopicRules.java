@@ -1,6 +1,7 @@
 package io.weirlog.mirror.core;
 
 import io.weirlog.common.ShellCommand;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.TopicView;
@@ -13,14 +14,11 @@ import io.weirlog.v1.CreatePartitionsRequest;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.wire.MirrorMark;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /// Compares a topic of the source with the target's topic of the same name.
 ///
@@ -104,37 +102,44 @@ record TopicRules(ClusterView source, ClusterView target, FollowedConfigs config
     }
 
     private Verdict reverse(TopicView original, TopicView own) {
-        // The target has a fork too if it was promoted for a drill. Its copy may have lagged then, for any time.
-        var forks = Stream.concat(
-                        fork(source, original, own).stream(),
-                        fork(target, own, original).stream()
-                                .map(fork -> fork.toBuilder().clearMillis().build()))
-                .toList();
-        if (forks.isEmpty()) {
-            return stop(own, "the source's topic is not a copy of this cluster's");
+        var fork = Forks.shared(source.state(), original, target.state(), own);
+        if (fork.isEmpty()) {
+            return awaitFailback(own, "the source's topic is not a copy of this cluster's");
         }
         var extent = target.extent(own.name());
         if (extent.isEmpty()) {
             return new Verdict.Await();
         }
-        for (var fork : forks) {
-            if (beyond(fork, extent.get()).isEmpty()) {
-                return own.partitions() > original.partitions()
-                        ? stopWider(original, own)
-                        : reverseIfWhole(original, own, extent.get(), fork);
-            }
+        var tail = beyond(fork.get(), extent.get());
+        if (!tail.isEmpty()) {
+            return awaitFailback(own, "only this cluster has the offsets " + some(tail));
         }
-        var latest = Collections.max(
-                forks,
-                Comparator.comparingLong(fork -> fork.getOffsetsList().stream()
-                        .mapToLong(Long::longValue)
-                        .sum()));
-        return stop(own, "only this cluster has the offsets " + some(beyond(latest, extent.get())));
+        if (canFailBack()
+                && source.state()
+                        .get(Kind.HANDOVER, own.name())
+                        .filter(one -> !one.getDone())
+                        .isPresent()) {
+            return awaitFailback(own, "both clusters have delayed jobs of this topic, or a failback is unfinished");
+        }
+        return own.partitions() > original.partitions()
+                ? stopWider(original, own)
+                : reverseIfWhole(original, own, extent.get(), fork.get());
+    }
+
+    private boolean canFailBack() {
+        return Feature.FAILOVER_GAPS.isIn(
+                Math.min(source.traits().featureLevel(), target.traits().featureLevel()));
+    }
+
+    private Verdict awaitFailback(TopicView own, String cause) {
+        return canFailBack()
+                ? new Verdict.Stop(cause + ". Run `weirlog mirror failback` in this cluster")
+                : stop(own, cause);
     }
 
     /// The added partitions are empty, but no topic can shrink. The topic stays demoted until the source has grown.
-    private static Verdict stopWider(TopicView original, TopicView own) {
-        return stop(
+    private Verdict stopWider(TopicView original, TopicView own) {
+        return awaitFailback(
                 own,
                 "this cluster's topic has " + own.partitions() + " partitions, and the source's "
                         + original.partitions()
@@ -155,7 +160,7 @@ record TopicRules(ClusterView source, ClusterView target, FollowedConfigs config
                 .mapToObj(one -> starts.get(one) + " to " + (extent.starts().get(one) - 1) + " of partition " + one)
                 .toList();
         if (!deleted.isEmpty()) {
-            return stop(own, "only this cluster has deleted the offsets " + some(deleted));
+            return awaitFailback(own, "only this cluster has deleted the offsets " + some(deleted));
         }
         var mark = mark(original, own.generation()).text();
         return new Verdict.Reverse(alter(own, Map.of(MirrorMark.CONFIG, mark)), fork.getMillis(), isHandedOver);
@@ -164,20 +169,13 @@ record TopicRules(ClusterView source, ClusterView target, FollowedConfigs config
     static List<String> beyond(MirrorEnds fork, Extent own) {
         var ranges = new ArrayList<String>();
         for (int partition = 0; partition < own.ends().size(); partition++) {
-            long common = partition < fork.getOffsetsCount() ? fork.getOffsets(partition) : 0;
+            long common = Forks.offset(fork, partition);
             long end = own.ends().get(partition);
             if (end > common) {
                 ranges.add(common + " to " + (end - 1) + " of partition " + partition);
             }
         }
         return ranges;
-    }
-
-    private static Optional<MirrorEnds> fork(ClusterView promoted, TopicView copy, TopicView original) {
-        return promoted.state()
-                .get(Kind.FORK, copy.name())
-                .filter(fork -> fork.getTopicId().equals(copy.id())
-                        && fork.getSourceTopicId().equals(original.id()));
     }
 
     /// Returns whether the source has taken all of this topic's delayed jobs at its promotion.

@@ -37,7 +37,7 @@ public final class DelayedJobs {
                 .orElse(MirrorDelays.getDefaultInstance());
     }
 
-    private static Optional<Topic> steps(Site source) {
+    static Optional<Topic> steps(Site source) {
         var found = source.find(
                 AdminServiceGrpc.getDescribeTopicMethod(),
                 DescribeTopicRequest.newBuilder()

@@ -106,9 +106,9 @@ final class ParcelPuts {
         var lanes = new LinkedHashMap<Lane, List<DelayParcel>>();
         for (var parcel : parcels) {
             var target = target(parcel).orElse(null);
-            if (target == null) {
+            if (target == null && !isVoid(parcel)) {
                 failures.add(new Failure(parcel, Optional.empty()));
-            } else if (!isVoid(parcel, target)) {
+            } else if (target != null && !isVoid(parcel, target)) {
                 var lane = new Lane(
                         target,
                         parcel.getPartition() % target.topic().partitions(),
@@ -125,6 +125,11 @@ final class ParcelPuts {
     /// A promotion in the source has put the parcels of earlier generations again.
     private static boolean isVoid(DelayParcel parcel, Target target) {
         return parcel.getGeneration() < target.generation();
+    }
+
+    /// A failback may have deleted the parcel's topic, whose generation then continues in the new copy.
+    private boolean isVoid(DelayParcel parcel) {
+        return targets.stream().anyMatch(one -> one.topic().name().equals(parcel.getTopic()) && isVoid(parcel, one));
     }
 
     private List<Failure> putInOrder(Lane lane, List<DelayParcel> parcels) {

@@ -5,6 +5,7 @@ import io.weirlog.common.OffsetGaps;
 import io.weirlog.log.ContiguousBatches;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.mirror.readers.TakenJobs;
 import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.mirror.site.TopicView;
@@ -38,15 +39,26 @@ record ForkGaps(RoleChange change) {
                 && change.role().getSourceDemotion().isEmpty();
     }
 
+    private boolean hasLevel() {
+        return Feature.FAILOVER_GAPS.isIn(change.cluster().getFeatureLevel());
+    }
+
+    /// Records the fork of the delayed jobs. Call it before the first one is put.
+    void recordJobs() {
+        if (isFailover() && hasLevel()) {
+            TakenJobs.record(change.log);
+        }
+    }
+
     /// Records where the gaps of these topics begin, and tells the operator.
     void plan(List<TopicView> topics, Map<String, Extent> extents, Changes changes) {
         if (!change.role().getPrepared()) {
-            changes.removeAll(Kind.GAP, change.log.state());
+            List.of(Kind.GAP, Kind.TAKEN, Kind.HANDOVER).forEach(kind -> changes.removeAll(kind, change.log.state()));
         }
         if (!isFailover() || topics.isEmpty()) {
             return;
         }
-        boolean hasGaps = Feature.FAILOVER_GAPS.isIn(change.cluster().getFeatureLevel());
+        boolean hasGaps = hasLevel();
         for (var topic : topics) {
             var ends = Objects.requireNonNull(extents.get(topic.name())).ends();
             change.notes.accept("topic '%s' lacks the source's records from these offsets on: %s"

@@ -134,6 +134,7 @@ final class Opening {
             left.keySet().retainAll(Set.copyOf(closed));
             closed.forEach(name -> left.putIfAbsent(name, barrier.waiting().getOrDefault(name, "it is not ready")));
             readers.resume();
+            gaps.recordJobs();
             leftovers.putJobs(topics);
         });
         return left;

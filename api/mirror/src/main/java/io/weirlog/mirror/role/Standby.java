@@ -76,7 +76,9 @@ record Standby(MirrorState state) {
         boolean replacesJobs = topic.isMarked(MirrorMark.State.COPY)
                 && entry(topic).filter(MirroredTopic::getHandedOver).isPresent()
                 && checkpointEnds(topic).isPresent();
-        return MirrorMark.promoted(topic.generation() + (replacesJobs ? 1 : 0));
+        int afterFailback =
+                checkpointEnds(topic).map(MirrorEnds::getNextGeneration).orElse(0);
+        return MirrorMark.promoted(Math.max(afterFailback, topic.generation() + (replacesJobs ? 1 : 0)));
     }
 
     /// Returns the reasons of the stopped topics.

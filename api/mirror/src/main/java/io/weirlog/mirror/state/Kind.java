@@ -6,6 +6,7 @@ import io.weirlog.storage.v1.MirrorCommits;
 import io.weirlog.storage.v1.MirrorDelays;
 import io.weirlog.storage.v1.MirrorEnds;
 import io.weirlog.storage.v1.MirrorEntry;
+import io.weirlog.storage.v1.MirrorHandover;
 import io.weirlog.storage.v1.MirrorParcels;
 import io.weirlog.storage.v1.MirrorPause;
 import io.weirlog.storage.v1.MirrorProcess;
@@ -75,6 +76,14 @@ public record Kind<T>(
     /// A [MirrorState] has these entries without their parcels, which [StateLog#parcels] reads.
     public static final Kind<MirrorParcels> PARCELS =
             new Kind<>("parcels", MirrorEntry::getParcels, MirrorEntry.Builder::setParcels);
+
+    /// The ids of the parcels that the last failover has taken over, in entries like those of [#PARCELS].
+    public static final Kind<MirrorParcels> TAKEN =
+            new Kind<>("taken", MirrorEntry::getParcels, MirrorEntry.Builder::setParcels);
+
+    /// How far a failback has come with each topic of the former primary.
+    public static final Kind<MirrorHandover> HANDOVER =
+            new Kind<>("handover", MirrorEntry::getHandover, MirrorEntry.Builder::setHandover);
 
     /// The source's registry at the last checkpoint.
     public static final Kind<MirrorSchemas> SCHEMAS =

@@ -12,6 +12,7 @@ import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.CopiedParcel;
 import io.weirlog.storage.v1.MirrorCheckpoint;
 import io.weirlog.storage.v1.MirrorEntry;
+import io.weirlog.storage.v1.MirrorParcels;
 import io.weirlog.storage.v1.MirrorPhase;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AppendRequest;
@@ -153,7 +154,11 @@ public final class StateLog {
     ///
     /// @throws StateConflict if the entry has been replaced
     public List<CopiedParcel> parcels(String name) {
-        return state.offsetOf(Kind.PARCELS, name)
+        return parcels(Kind.PARCELS, name);
+    }
+
+    public List<CopiedParcel> parcels(Kind<MirrorParcels> kind, String name) {
+        return state.offsetOf(kind, name)
                 .flatMap(this::recordAt)
                 .flatMap(StateLog::entry)
                 .orElseThrow(StateConflict::new)

@@ -1,0 +1,190 @@
+package io.weirlog.simulation.mirror;
+
+import static io.weirlog.fixture.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.weirlog.mirror.role.Failback;
+import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.fixture.NodeCalls;
+import io.weirlog.server.fixture.SomeRequests;
+import io.weirlog.simulation.VirtualNode;
+import io.weirlog.simulation.VirtualTime;
+import io.weirlog.v1.AccessServiceGrpc;
+import io.weirlog.v1.AclOperation;
+import io.weirlog.v1.AclResourceType;
+import io.weirlog.v1.AclRule;
+import io.weirlog.v1.AlterRulesRequest;
+import io.weirlog.v1.ListRulesRequest;
+import io.weirlog.v1.QueueServiceGrpc;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// The way back after a failover from `a` to `b`.
+@Tag("slow")
+@VirtualTime
+@SuppressWarnings("NullAway.Init")
+class FailbackTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private TwoSites sites;
+    private VirtualNode a;
+    private VirtualNode b;
+
+    @BeforeEach
+    void start() {
+        sites = new TwoSites();
+        a = sites.a.node(1);
+        b = sites.b.node(1);
+    }
+
+    @AfterEach
+    void stop() {
+        sites.close();
+    }
+
+    @Test
+    void savesTheTailOfEveryPartitionAndCopiesNothingAgain() throws Exception {
+        a.create("orders", 24);
+        IntStream.range(0, 24).forEach(number -> a.append("orders", number, "copied"));
+        copy();
+        IntStream.range(0, 24).forEach(number -> a.append("orders", number, "lost " + number, "too"));
+        var id = a.describe("orders").getTopicId();
+        sites.promote(sites.b, true);
+        b.append("orders", 23, "new");
+        var denial = AclRule.newBuilder()
+                .setResourceType(AclResourceType.ACL_RESOURCE_TYPE_TOPIC)
+                .setResource("ord")
+                .setPrefix(true)
+                .setPrincipal("User:eve")
+                .setHost("*")
+                .setOperation(AclOperation.ACL_OPERATION_READ)
+                .setDeny(true)
+                .build();
+        var access = AccessServiceGrpc.newBlockingStub(b.channel);
+        access.alterRules(AlterRulesRequest.newBuilder()
+                .addAdd(denial)
+                .setForce(true)
+                .setLenient(true)
+                .build());
+        sites.assertFails(
+                () -> new Failback(sites.site(sites.b), sites.site(sites.a), TIMEOUT, Set.of()).run(_ -> {}),
+                "Exchange the two");
+        var plan = failback().plan();
+
+        failback().run(sites.notes::add);
+
+        var saved = savedName("orders");
+        for (int number = 0; number < 24; number++) {
+            var range = "the offsets 1 to 2 of partition " + number + " of topic 'orders'";
+            assertTrue(plan.contains("Moves " + range + " to topic '" + saved + "' of the primary."), plan::toString);
+            assertTrue(sites.notes.contains("saved " + range + " in topic '" + saved + "'"), sites.notes::toString);
+            assertEquals(List.of("lost " + number, "too"), NodeCalls.values(b.fetch(saved, number, 1)));
+        }
+        assertTrue(access.listRules(ListRulesRequest.getDefaultInstance()).getRulesList().stream()
+                .anyMatch(rule -> rule.getDeny() && rule.getResource().equals(saved)));
+        assertEquals(List.of(), failback().plan());
+        sites.awaitCheckpoint(sites.run(sites.b, sites.a));
+        assertEquals(id, a.describe("orders").getTopicId());
+        assertEquals(List.of("copied", "new"), a.committedValues("orders", 23));
+    }
+
+    @Test
+    void aTopicThatNoCutMakesACopyIsSavedAndCopiedAgain() throws Exception {
+        a.create("table", 1, Map.of("cleanup.policy", "compact"));
+        a.create("grown", 1);
+        appendKeyed("copied");
+        copy();
+        appendKeyed("lost");
+        a.admin().createPartitions(SomeRequests.partitionsRequest("grown", 2));
+        a.append("grown", 1, "wide");
+        a.create("young", 1);
+        a.append("young", 0, "first");
+        sites.promote(sites.b, true);
+
+        failback().run(sites.notes::add);
+
+        assertEquals(List.of("lost"), NodeCalls.values(b.fetch(savedName("table"), 0, 1)));
+        assertEquals(List.of("wide"), b.values(savedName("grown"), 1));
+        assertEquals(List.of("first"), b.values(savedName("young"), 0));
+        sites.awaitCheckpoint(sites.run(sites.b, sites.a));
+        assertEquals(List.of("copied"), a.committedValues("table", 0));
+        assertTrue(a.image().topic("young").isEmpty());
+        assertEquals(List.of(), sites.status(sites.a).problems());
+    }
+
+    @Test
+    void noDelayedJobRunsInBothSitesAndNoneIsLost() throws Exception {
+        a.create("mail", 1);
+        a.create("grown", 1);
+        put("mail", 15, "due in b");
+        put("mail", 60, "due in a");
+        put("grown", 60, "of a deleted topic");
+        copy();
+        put("mail", 16, "not copied");
+        a.admin().createPartitions(SomeRequests.partitionsRequest("grown", 2));
+        sites.promote(sites.b, true);
+        sites.demote(sites.a);
+        var back = sites.run(sites.b, sites.a);
+        await(() -> sites.status(sites.a).topics().stream()
+                .anyMatch(topic -> topic.name().equals("mail") && topic.reason().contains("weirlog mirror failback")));
+
+        failback().run(sites.notes::add);
+
+        assertTrue(sites.notes.contains("put 1 delayed job into topic 'mail'"), sites.notes::toString);
+        await(() -> b.committedValues("mail", 0).size() == 2);
+        sites.awaitCheckpoint(back);
+        sites.demote(sites.b);
+        sites.promote(sites.a, false);
+        // The jobs that `a` still has for its deleted topic must not stop another switch.
+        sites.awaitCheckpoint(sites.run(sites.a, sites.b));
+        sites.demote(sites.a);
+        sites.promote(sites.b, false);
+        sites.b.runFor(Duration.ofSeconds(60));
+        assertEquals(List.of("due in b", "not copied", "due in a"), b.committedValues("mail", 0));
+        assertEquals(List.of("of a deleted topic"), b.committedValues("grown", 0));
+    }
+
+    @Test
+    void refusesAClusterThatWasNeverTheOtherSite() {
+        a.create("orders", 1);
+
+        sites.assertFails(() -> failback().run(_ -> {}), "neither cluster has been the other's standby");
+
+        a.append("orders", 0, "still open");
+    }
+
+    private void copy() throws Exception {
+        try (var mirror = sites.follow()) {
+            sites.awaitCheckpoint(mirror);
+        }
+    }
+
+    private Failback failback() {
+        return new Failback(sites.site(sites.a), sites.site(sites.b), TIMEOUT, Set.of());
+    }
+
+    private String savedName(String topic) {
+        return "tail-" + b.image().site().term() + "." + topic;
+    }
+
+    private void appendKeyed(String value) {
+        var record = io.weirlog.v1.Record.newBuilder()
+                .setKey(ByteString.copyFromUtf8("key"))
+                .setValue(ByteString.copyFromUtf8(value));
+        a.producer().append(SomeRequests.appendRequest("table", 0, SomeRequests.listOf(record)));
+    }
+
+    private void put(String topic, int seconds, String value) {
+        var request = SomeRequests.putRequest(topic, value).toBuilder().setDelay(ProtoTimes.duration(seconds * 1_000L));
+        QueueServiceGrpc.newBlockingStub(a.channel).put(request.build());
+    }
+}
