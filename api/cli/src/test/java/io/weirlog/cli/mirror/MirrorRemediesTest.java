@@ -68,6 +68,32 @@ class MirrorRemediesTest {
         }
     }
 
+    @Test
+    void aFailbackNamesWhatItSavesAndHasNothingToDoAgain() throws Exception {
+        try (var east = NodeSetup.in(folder.resolve("a")).start();
+                var west = NodeSetup.in(folder.resolve("b")).start()) {
+            east.create("orders", 1);
+            mirror(west, "demote").succeeded();
+            var options = MirrorOptions.every(Duration.ofMillis(200));
+            try (var mirror = new Mirror(new Site(east.client()), new Site(west.client()), options, _ -> {})) {
+                await(() -> mirror.progress().recoveryMillis().isPresent());
+            }
+            east.append("orders", 0, "lost");
+            var promoted = mirror(west, "promote --force").succeeded().err();
+            assertTrue(promoted.contains("records from these offsets on: 0:0"), promoted);
+            assertFails(west, "failback --from " + east.clientAddress(), "Exchange the two");
+
+            var failback = "failback --from " + west.clientAddress();
+            var said = mirror(east, failback).succeeded().err();
+
+            assertTrue(
+                    said.contains("saved the offsets 0 to 0 of partition 0 of topic 'orders' in topic 'tail-1.orders'"),
+                    said);
+            assertEquals(List.of("lost"), west.values("tail-1.orders", 0));
+            assertTrue(mirror(east, failback).succeeded().out().contains("nothing to do"));
+        }
+    }
+
     private static void delay(TestNode node, String topic) {
         node.create(topic, 1);
         node.client().queues().put(List.of(ProducerRecord.of(topic, "job")), Duration.ofHours(1));

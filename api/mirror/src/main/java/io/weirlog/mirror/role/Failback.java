@@ -175,7 +175,14 @@ public final class Failback {
         former.require(() -> {
             var state = former.log.read();
             var primaryState = primary.log.read();
-            var own = former.catalog.topics().values().stream().filter(selected).toList();
+            // A topic that the primary's mirror has skipped stays this site's own.
+            var own = former.catalog.topics().values().stream()
+                    .filter(selected)
+                    .filter(topic -> primaryState
+                            .get(Kind.SKIPPED, topic.name())
+                            .filter(one -> one.getSourceTopicId().equals(topic.id()))
+                            .isEmpty())
+                    .toList();
             var originals = primary.catalog.topics();
             var namesakes = own.stream()
                     .flatMap(topic -> Stream.ofNullable(originals.get(topic.name())))

@@ -154,6 +154,32 @@ class FailbackTest {
     }
 
     @Test
+    void savesOnlyTheTransactionThatTheFailoverHasAbortedAndLeavesNoneOpen() throws Exception {
+        a.create("ledger", 1);
+        var early = a.transactions().initTransactions(SomeRequests.initRequest("early"));
+        var late = a.transactions().initTransactions(SomeRequests.initRequest("late"));
+        a.producer().append(SomeRequests.transactionalAppend("ledger", NodeCalls.records("kept"), "early", early));
+        a.producer().append(SomeRequests.transactionalAppend("ledger", NodeCalls.records("lost"), "late", late));
+        a.append("ledger", 0, "plain");
+        a.transactions()
+                .endTransaction(
+                        SomeRequests.commitTransaction("early", early.getProducerId(), early.getProducerEpoch()));
+        copy();
+        a.transactions()
+                .endTransaction(SomeRequests.commitTransaction("late", late.getProducerId(), late.getProducerEpoch()));
+        var id = a.describe("ledger").getTopicId();
+        sites.promote(sites.b, true);
+        b.append("ledger", 0, "new");
+
+        failback().run(sites.notes::add);
+
+        assertEquals(List.of("lost"), NodeCalls.values(b.fetch(savedName("ledger"), 0, 1)));
+        sites.awaitCheckpoint(sites.run(sites.b, sites.a));
+        assertEquals(List.of("kept", "plain", "new"), a.committedValues("ledger", 0));
+        assertEquals(id, a.describe("ledger").getTopicId());
+    }
+
+    @Test
     void refusesAClusterThatWasNeverTheOtherSite() {
         a.create("orders", 1);
 
