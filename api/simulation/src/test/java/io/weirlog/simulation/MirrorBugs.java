@@ -126,6 +126,21 @@ public final class MirrorBugs {
                                 "Y16",
                                 new Patch.Returns(MIRROR + "rights.AccessPlan", "isShared", true),
                                 Set.of(MIRRORED_LOGINS));
+                    case CUT_IGNORED ->
+                        new Known(
+                                "Y13",
+                                new Patch.Returns("io.weirlog.replication.partition.RoleManager", "beginsCut", false),
+                                Set.of(MirrorTrait.REHEARSAL));
+                    case PRIMARY_SERVES_REHEARSAL ->
+                        new Known(
+                                "Y13",
+                                new Patch.Returns("io.weirlog.server.grpc.RehearsalGate", "passes", true),
+                                Set.of(MirrorTrait.REHEARSAL));
+                    case REHEARSAL_EXPIRES_RECORDS ->
+                        new Known(
+                                "Y13",
+                                new Patch.Returns("io.weirlog.metadata.MetadataImage", "holdsRecords", false),
+                                Set.of(MirrorTrait.REHEARSAL));
                     case COPY_EXPIRES ->
                         new Known(
                                 "Y7",

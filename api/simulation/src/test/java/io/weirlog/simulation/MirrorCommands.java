@@ -2,6 +2,7 @@ package io.weirlog.simulation;
 
 import io.weirlog.mirror.role.Demotion;
 import io.weirlog.mirror.role.Promotion;
+import io.weirlog.mirror.role.Rehearsal;
 import io.weirlog.mirror.role.Remedies;
 import io.weirlog.mirror.role.RoleChangeFailed;
 import io.weirlog.mirror.site.Site;
@@ -63,6 +64,16 @@ final class MirrorCommands {
             var promotion = new Promotion(calls, isForced, TIMEOUT, remedies);
             promotion.plan().forEach(notes);
             promotion.run(notes);
+        });
+    }
+
+    boolean rehearse(MirrorSite site) {
+        var remedies = new Remedies(Set.of(), lastFailure.contains("--accept-loss"));
+        lastFailure = "";
+        return run("rehearse", site, (calls, notes) -> {
+            var rehearsal = new Rehearsal(calls, TIMEOUT, remedies);
+            rehearsal.plan().forEach(notes);
+            rehearsal.run(notes);
         });
     }
 

@@ -126,6 +126,14 @@ final class MirrorSim {
         if (has(UNDONE_DEMOTION)) {
             demoteAndUndo();
         }
+        if (has(MirrorTrait.REHEARSAL)) {
+            // A write that a paused broker passes on after the whole promotion is beyond Y13.
+            var isEnded = !has(FAILOVER) || faults.mayReorder() || random.nextBoolean();
+            new MirrorRehearsal(this, commands, second).play(isEnded);
+            if (isEnded) {
+                work(0, 1_500);
+            }
+        }
         if (has(FAILOVER)) {
             failOver(users);
         } else {

@@ -47,6 +47,7 @@ final class MirrorSite {
     final Map<String, MirroredTopic> mirrored = new TreeMap<>();
     final Map<String, CheckpointReader> queues = new TreeMap<>();
 
+    final MirrorRehearsalOracle rehearsals = new MirrorRehearsalOracle(this);
     private final String name;
     private final Map<TopicId, WatchedTopic> watched = new LinkedHashMap<>();
     private long metadataIndex;
@@ -125,7 +126,14 @@ final class MirrorSite {
         }
     }
 
+    List<WatchedLog> watchedLogs(TopicId id) {
+        return Optional.ofNullable(watched.get(id)).map(topic -> topic.logs).orElse(List.of());
+    }
+
     private void look(SimLife life) {
+        if (rehearsals.hides(life)) {
+            return;
+        }
         if (cluster.sim.metadata.latest().index() != metadataIndex) {
             follow(MetadataImage.of(cluster.sim.metadata.latest()));
         }
@@ -160,6 +168,7 @@ final class MirrorSite {
     }
 
     void committed(WatchedLog log, WatchedLog.Entry entry) {
+        rehearsals.committed(log, entry);
         world.note(log.topic.name, log.partition, entry.offset(), entry.record().timestampMillis());
         if (!log.topic.name.equals(MirrorMark.STATE_TOPIC)) {
             listener.committed(log, entry);

@@ -60,7 +60,9 @@ enum MirrorTrait implements Ingredient {
     /// The primary's group has a member, and [StandbyPrograms] read in the standby.
     GROUP_MEMBERS(45),
     /// Passwords, tokens and rules change: see [MirrorLogins].
-    MIRRORED_LOGINS(35);
+    MIRRORED_LOGINS(35),
+    /// The standby rehearses a failover before the first change of roles. See [MirrorRehearsal].
+    REHEARSAL(20);
 
     private static final long STREAM = 0x9E3779B97F4A7C15L;
 

@@ -142,7 +142,7 @@ final class WatchedLog {
         if (replica instanceof PartitionView.Open opened && !topic.isCopy()) {
             ownStart = Math.max(ownStart, opened.start().value());
         }
-        if (!(replica instanceof PartitionView.Leading view)) {
+        if (!(replica instanceof PartitionView.Leading view) || topic.site.rehearsals.isStale(id, view)) {
             return;
         }
         var watermark = view.highWatermark().value();

@@ -291,6 +291,12 @@ public enum Bug {
     REVOKED_LOGIN_STAYS,
     /// Y16: the mirror removes the logins that were made in the standby.
     OWN_LOGIN_REMOVED,
+    /// Y13: a replica takes its role without obeying a cut.
+    CUT_IGNORED,
+    /// Y13: the brokers do not ask whether a client rehearses.
+    PRIMARY_SERVES_REHEARSAL,
+    /// Y13: retention goes on during a rehearsal.
+    REHEARSAL_EXPIRES_RECORDS,
     /// Y7: a copy applies its own retention.
     COPY_EXPIRES
 }

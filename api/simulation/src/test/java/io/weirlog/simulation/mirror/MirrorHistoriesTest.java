@@ -1,7 +1,6 @@
 package io.weirlog.simulation.mirror;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -31,7 +30,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A mirror after drills, pauses and changed configs.
+/// A mirror after rehearsals, pauses and changed configs.
 @Tag("slow")
 @VirtualTime
 class MirrorHistoriesTest {
@@ -42,7 +41,7 @@ class MirrorHistoriesTest {
             "segment.ms", "1000");
 
     @Test
-    void aDrillAfterTwoSwitchesCopiesNothingAgain() throws Exception {
+    void aRehearsalAfterTwoSwitchesCopiesNothingAgain() throws Exception {
         try (var sites = new TwoSites()) {
             var a = sites.a.node(1);
             a.create("orders", 1);
@@ -59,15 +58,12 @@ class MirrorHistoriesTest {
             sites.awaitCheckpoint(there);
 
             var mark = mark(sites);
-            // A mirror would close the primary.
-            there.close();
-            back.close();
-            sites.promote(sites.b, true);
+            sites.rehearse(sites.b);
             sites.demote(sites.b);
             a.append("orders", 0, "three");
-            sites.awaitCheckpoint(sites.run(sites.a, sites.b));
+            sites.awaitCheckpoint(there);
 
-            assertNotEquals(mark, mark(sites));
+            assertEquals(mark, mark(sites));
             assertEquals("", reason(sites));
             assertEquals(List.of("one", "two", "three"), sites.b.node(1).values("orders", 0));
         }
@@ -99,10 +95,10 @@ class MirrorHistoriesTest {
     }
 
     @Test
-    void aTombstoneThatExpiresBeforeADrillIsNoticed() throws Exception {
+    void aTombstoneThatExpiresBeforeARehearsalIsNoticed() throws Exception {
         try (var sites = new TwoSites()) {
             copyAKeyAndLoseItsTombstone(sites);
-            sites.promote(sites.b, true);
+            sites.rehearse(sites.b);
             sites.demote(sites.b);
 
             sites.awaitCheckpoint(sites.run(sites.a, sites.b));
