@@ -4,6 +4,7 @@ import static io.weirlog.simulation.MirrorTrait.FAILOVER;
 import static io.weirlog.simulation.MirrorTrait.GROUP_MEMBERS;
 import static io.weirlog.simulation.MirrorTrait.HASTY_SWITCH;
 import static io.weirlog.simulation.MirrorTrait.LATE_CALLS;
+import static io.weirlog.simulation.MirrorTrait.MIRRORED_DELAYS;
 import static io.weirlog.simulation.MirrorTrait.MIRRORED_DELETIONS;
 import static io.weirlog.simulation.MirrorTrait.MIRRORED_GROUP;
 import static io.weirlog.simulation.MirrorTrait.MIRRORED_LOGINS;
@@ -86,6 +87,16 @@ public final class MirrorBugs {
                                 "Y6",
                                 former(MIRROR + "role.FinalCheckpoint", "lack", "getSourceDemotion", "anyDemotion"),
                                 Set.of(HASTY_SWITCH));
+                    case FAILBACK_SAVES_NOTHING ->
+                        new Known(
+                                "Y9",
+                                new Patch.Returns(MIRROR + "role.Failback$Work", "savesTail", false),
+                                Set.of(FAILOVER, WAY_BACK, SLOW_STREAMS));
+                    case FAILOVER_FORGETS_JOBS ->
+                        new Known(
+                                "Y9",
+                                new Patch.Returns(MIRROR + "readers.TakenJobs", "areKnown", true),
+                                Set.of(FAILOVER, WAY_BACK, MIRRORED_QUEUE, MIRRORED_DELAYS));
                     case FAILOVER_WITHOUT_GAP ->
                         new Known(
                                 "Y8",

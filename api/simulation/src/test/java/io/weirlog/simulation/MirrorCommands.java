@@ -1,6 +1,7 @@
 package io.weirlog.simulation;
 
 import io.weirlog.mirror.role.Demotion;
+import io.weirlog.mirror.role.Failback;
 import io.weirlog.mirror.role.Promotion;
 import io.weirlog.mirror.role.Rehearsal;
 import io.weirlog.mirror.role.Remedies;
@@ -77,6 +78,21 @@ final class MirrorCommands {
         });
     }
 
+    boolean failBack(MirrorSite site) {
+        var primary = sim.other(site);
+        sim.oracle.fork.failbackBegins(site, sim.oracle.doomed);
+        boolean hasEnded = run("failback", site, (calls, notes) -> {
+            var failback = new Failback(calls, MirrorSim.connect(primary), TIMEOUT, site.cluster.stoppedNodes());
+            failback.plan().forEach(notes);
+            failback.run(notes);
+        });
+        if (hasEnded) {
+            sim.oracle.fork.failbackEnded(primary);
+            sim.world.count("mirror: failback");
+        }
+        return hasEnded;
+    }
+
     /// Runs the command again after each kill.
     private boolean run(String name, MirrorSite site, Command command) {
         for (var kills = sim.has(MirrorTrait.COMMAND_KILLS) ? sim.random.nextInt(3) : 0; ; kills--) {
@@ -135,6 +151,10 @@ final class MirrorCommands {
     /// Deletes the topics that have diverged, and the subject that has a conflict. [MirrorOracle] has seen their
     /// causes.
     void deleteStopped(MirrorSite standby) {
+        if (standby.mirrored.values().stream()
+                .anyMatch(entry -> entry.getReason().contains("weirlog mirror failback"))) {
+            var _ = failBack(standby);
+        }
         for (var topic : standby.living().toList()) {
             var entry = standby.mirrored.get(topic.name);
             if (entry != null && advisesDeletion(entry) && entry.getTopicId().equals(Uuids.bytes(topic.id))) {

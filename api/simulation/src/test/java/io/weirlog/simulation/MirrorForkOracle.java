@@ -7,10 +7,13 @@ import io.weirlog.common.TopicId;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.simulation.WatchedLog.Entry;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/// Judges what a failover leaves behind, by Y8.
+/// Judges what a failover leaves behind, by Y8 and Y9.
 final class MirrorForkOracle {
     /// The gaps of each topic when it was last seen closed.
     private final Map<TopicId, OffsetGaps> gapsBefore = new HashMap<>();
@@ -19,6 +22,65 @@ final class MirrorForkOracle {
 
     /// The end of each log when it was last seen as a copy.
     private final Map<WatchedLog, Long> copiedEnds = new HashMap<>();
+
+    /// The records that a former primary still had when its failback began, by their logs.
+    private final Map<WatchedLog, List<Entry>> owned = new LinkedHashMap<>();
+
+    /// The delayed jobs that a primary has delivered since the only failover.
+    private final Set<String> delivered = new HashSet<>();
+
+    private int failovers;
+
+    void failedOver() {
+        failovers++;
+    }
+
+    /// Allows the failback to cut and to delete the site's own topics.
+    void failbackBegins(MirrorSite former, Set<TopicId> doomed) {
+        for (var topic : former.living().filter(topic -> !topic.isCopy()).toList()) {
+            topic.mayBeCut = true;
+            doomed.add(topic.id);
+            topic.logs.forEach(log -> owned.putIfAbsent(log, List.copyOf(log.committed.values())));
+        }
+    }
+
+    /// Y9: each record that the failback has removed is in the primary at its offset, in its topic or among the tails.
+    void failbackEnded(MirrorSite primary) {
+        owned.forEach((log, entries) -> {
+            var places = primary.topics.values().stream()
+                    .filter(topic -> topic.name.equals(log.topic.name) || topic.name.endsWith("." + log.topic.name))
+                    .flatMap(topic -> topic.log(log.partition).stream())
+                    .toList();
+            long lacking = places.stream()
+                    .filter(place -> place.topic.name.equals(log.topic.name))
+                    .mapToLong(place -> place.start)
+                    .max()
+                    .orElse(0);
+            for (var entry : entries) {
+                boolean isKept = !log.topic.isDeleted && log.has(entry);
+                boolean hasExpired = entry.offset() < Math.max(log.start, lacking) || log.isCompactable(entry);
+                check(
+                        isKept
+                                || hasExpired
+                                || log.topic.isFrail()
+                                || places.stream().anyMatch(place -> place.has(entry)),
+                        "Y9: the failback has removed %s from %s without saving it",
+                        entry,
+                        log);
+            }
+            log.topic.mayBeCut = false;
+        });
+        owned.clear();
+    }
+
+    /// Y9: a failover may repeat a delivery of the lost site, but no later switch repeats one.
+    void delivered(WatchedTopic topic, Entry job) {
+        check(
+                failovers != 1 || delivered.add(job.value()),
+                "Y9: %s gets the delayed job %s, which has run since the failover",
+                topic,
+                job);
+    }
 
     void closed(WatchedTopic topic) {
         gapsBefore.put(topic.id, TopicConfigs.gaps(topic.configs));

@@ -143,7 +143,7 @@ final class MirrorSim {
             users = use(!has(IDLE_WORKERS));
             if (has(FAILOVER)) {
                 work(200, 1_500);
-                demoteLostSite();
+                failBack();
             }
             faults.runMirrors(primary);
             work(500, 2_500);
@@ -218,17 +218,19 @@ final class MirrorSim {
         oracle.work.failedOver(standby, standby.lastCheckpoint);
         oracle.transactions.failedOver(standby);
         queue.failedOver();
+        oracle.fork.failedOver();
         world.count("mirror: failover");
         primary = standby;
         faults.promoted();
     }
 
-    private void demoteLostSite() {
+    private void failBack() {
         faults.calm();
         faults.bringBack(first);
         oracle.roles.awaitClosed(first);
         MirrorAdmin.finishRestore(this, first);
-        commands.insist(() -> commands.demote(first));
+        commands.insist(() -> commands.failBack(first));
+        oracle.work.failedBack(first);
         oracle.isForced = false;
     }
 

@@ -106,7 +106,23 @@ final class MirrorWorkOracle {
         return hasFailedOver && entry.key().equals(MirrorClients.SHARED_SUBJECT);
     }
 
+    /// Y9: a failback hands over each job that the former primary has not delivered.
+    void failedBack(MirrorSite former) {
+        if (sim.primary().topic(MirrorWorkers.JOBS).filter(this::wasLeftOut).isEmpty()) {
+            var waiting = new TreeSet<>(delayed);
+            former.topics.values().stream()
+                    .filter(topic -> topic.name.equals(MirrorWorkers.JOBS))
+                    .flatMap(topic -> topic.logs.stream())
+                    .flatMap(log -> log.ever.stream())
+                    .forEach(record -> waiting.remove(new Entry(record, 0, false).value()));
+            waiting.forEach(job -> owed.putIfAbsent(job, former.nowMillis()));
+        }
+    }
+
     private void checkDeliveredOnce(WatchedTopic topic, Entry entry) {
+        if (delayed.contains(entry.value())) {
+            sim.oracle.fork.delivered(topic, entry);
+        }
         if (!hasFailedOver && delayed.contains(entry.value())) {
             sim.world.count("mirror: delayed job delivered");
             var times = topic.entries()

@@ -203,8 +203,13 @@ final class WatchedLog {
 
     private void cutTo(long offset) {
         if (offset < end) {
-            check(topic.isFrail(), "Y7: %s has lost the offsets from %s to before %s", this, offset, end);
-            topic.site.world.count("mirror: committed records lost");
+            check(
+                    topic.isFrail() || topic.mayBeCut,
+                    "Y7: %s has lost the offsets from %s to before %s",
+                    this,
+                    offset,
+                    end);
+            topic.site.world.count(topic.mayBeCut ? "mirror: tail cut" : "mirror: committed records lost");
             topic.site.world.say(() -> this + " loses the offsets from " + offset);
             for (var abort : aborts.tailMap(offset).values()) {
                 abort.committed().forEach(entry -> committed.put(entry.offset(), entry));
@@ -213,8 +218,9 @@ final class WatchedLog {
             aborts.tailMap(offset).clear();
             transactions.tailMap(offset).clear();
             committed.tailMap(offset).clear();
+            open.values().forEach(records -> records.removeIf(record -> record.offset() >= offset));
             end = offset;
-            lostMillis = topic.site.nowMillis();
+            lostMillis = topic.mayBeCut && !topic.isFrail() ? lostMillis : topic.site.nowMillis();
         }
     }
 

@@ -21,6 +21,8 @@ final class WatchedTopic {
     Optional<MirrorMark> mark = Optional.empty();
     boolean wasCompacted;
     boolean isDeleted;
+    /// Whether a failback is at work on the topic.
+    boolean mayBeCut;
 
     WatchedTopic(MirrorSite site, TopicImage image) {
         this.site = site;
