@@ -1,5 +1,7 @@
 package io.weirlog.client;
 
+import io.weirlog.wire.ImportStream;
+import io.grpc.ManagedChannel;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.weirlog.record.RecordBatch;
@@ -42,18 +44,19 @@ public final class PartitionImport implements AutoCloseable {
     private final UnaryCalls calls;
     private final MetadataCache metadata;
     private final Duration lookupTimeout;
-    private final DataPlane dataPlane = new DataPlane(BufferSource.HEAP);
     private final ImportWindow window;
     /// The topic id from the first lookup, which guards against a topic recreated under the same name.
     private ByteString topicId = ByteString.EMPTY;
 
-    private @Nullable ImportStream stream;
+    private @Nullable Connected stream;
     private boolean open;
     private int batchBytesMax;
     /// How many streams have failed since a batch was last acknowledged.
     private int attempts;
     /// The time of the last acknowledgement, or of the first send after an idle period.
     private long progressNanos = System.nanoTime();
+
+    private record Connected(Address address, ManagedChannel channel, ImportStream events) {}
 
     /// @param position where the partition's log ends
     PartitionImport(PartitionRef partition, long position, UnaryCalls calls, MetadataCache metadata) {
@@ -107,12 +110,12 @@ public final class PartitionImport implements AutoCloseable {
     /// Closes the stream. Unacknowledged batches may or may not be in the log.
     @Override
     public void close() {
-        leave("the import is over");
+        leave();
     }
 
-    private void leave(String why) {
+    private void leave() {
         if (stream != null) {
-            stream.cancel(why);
+            stream.events().close();
             stream = null;
             open = false;
         }
@@ -126,9 +129,9 @@ public final class PartitionImport implements AutoCloseable {
                 begin();
                 return;
             }
-            var event = current.take(timeoutNanos);
+            var event = current.events().take(timeoutNanos);
             if (event.isEmpty()) {
-                if (System.nanoTime() - current.heardNanos() > SILENCE_MAX.toNanos()) {
+                if (System.nanoTime() - current.events().heardNanos() > SILENCE_MAX.toNanos()) {
                     calls.connections().silent(current.address());
                     again(Problems.problem(
                             Status.Code.UNAVAILABLE,
@@ -147,11 +150,12 @@ public final class PartitionImport implements AutoCloseable {
                         ErrorReason.ERROR_REASON_SHUTTING_DOWN,
                         current.address() + " is shutting down"));
             } else if (event.get() instanceof ImportStream.Ended ended) {
-                calls.connections().failed(current.address(), current.channel(), ended.problem());
-                if (!RetryPolicy.DEFAULT.isRetriable(ended.problem())) {
-                    throw WeirlogException.of(ended.problem());
+                var problem = WeirlogException.explain("the connection to " + current.address() + " broke", ended.failure());
+                calls.connections().failed(current.address(), current.channel(), problem);
+                if (!RetryPolicy.DEFAULT.isRetriable(problem)) {
+                    throw WeirlogException.of(problem);
                 }
-                again(ended.problem());
+                again(problem);
             }
         } catch (InterruptedException e) {
             throw WeirlogException.interrupted("importing into " + partition, e);
@@ -169,14 +173,11 @@ public final class PartitionImport implements AutoCloseable {
                 .flatMap(leader -> Address.tryParse(leader.address()))
                 .filter(calls.connections()::isWorthTrying)
                 .orElseGet(calls.connections()::any);
-        var opened = new ImportStream(address, calls.connections().channel(address));
-        opened.open(
-                dataPlane,
-                ProduceInitial.newBuilder()
-                        .setClientId(calls.connections().config().clientId())
-                        .setTimeout(ToProto.duration(APPEND_TIMEOUT))
-                        .build());
-        stream = opened;
+        var channel = calls.connections().channel(address);
+        var initial = ProduceInitial.newBuilder()
+                .setClientId(calls.connections().config().clientId())
+                .setTimeout(ToProto.duration(APPEND_TIMEOUT));
+        stream = new Connected(address, channel, new ImportStream(channel, initial.build()));
     }
 
     private void opened(ProduceInitialized initialized) {
@@ -200,13 +201,13 @@ public final class PartitionImport implements AutoCloseable {
                             + " in one request: raise max.request.bytes there",
                     Map.of("size_bytes", Integer.toString(bytes), "max_bytes", Integer.toString(batchBytesMax))));
         }
-        current.send(
+        current.events().send(
                 batch.request()
                         .setTopic(partition.topic())
                         .setTopicId(topicId)
                         .setPartition(partition.partition())
                         .build(),
-                Payload.of(batch.bytes().duplicate()));
+                batch.bytes());
     }
 
     private void answered(AppendResult result) throws InterruptedException {
@@ -230,7 +231,7 @@ public final class PartitionImport implements AutoCloseable {
 
     /// Closes the stream and backs off. The next stream resends all unacknowledged batches.
     private void again(Problem problem) throws InterruptedException {
-        leave("retrying");
+        leave();
         attempts++;
         if (System.nanoTime() - progressNanos >= PATIENCE.toNanos()) {
             throw WeirlogException.of(problem);

@@ -1,5 +1,10 @@
 package io.weirlog.server.restore;
 
+import java.util.concurrent.TimeUnit;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.AppendResult;
+import io.weirlog.v1.ProduceInitial;
+import io.weirlog.wire.ImportStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.weirlog.log.ContiguousBatches;
 import io.weirlog.log.ImportableBatch;
@@ -96,7 +101,7 @@ final class PartitionCopy {
     private long copy(long end, Source source) throws IOException {
         // The log may have more than was acknowledged, and the trash may have freed those records.
         window = windowAt(Math.max(window.acknowledgedEnd(), logEnd()));
-        try (var stream = new AppendStream(calls.services())) {
+        try (var stream = new ImportStream(calls.services(), ProduceInitial.newBuilder().setClientId("restore").build())) {
             var credit = new RoomCredit(bytes -> {
                 // The room must count all earlier batches, and only committed ones free a segment.
                 drain(stream);
@@ -124,30 +129,50 @@ final class PartitionCopy {
         return window.acknowledgedEnd();
     }
 
-    private void drain(AppendStream stream) {
+    private void drain(ImportStream stream) {
         while (!window.isEmpty()) {
             awaitResult(stream);
         }
     }
 
-    private void send(AppendStream stream, ByteBuffer batch) {
+    private void send(ImportStream stream, ByteBuffer batch) {
         calls.checkCancelled();
         while (!window.hasRoom(batch.remaining())) {
             awaitResult(stream);
         }
-        var bytes = UnsafeByteOperations.unsafeWrap(batch);
-        stream.send(window.add(bytes.asReadOnlyByteBuffer())
+        stream.send(window.add(batch)
                 .request()
                 .setTopic(topic.name())
                 .setTopicId(Uuids.bytes(topic.id()))
                 .setPartition(partition)
-                .setBatch(bytes)
-                .build());
+                .build(), batch);
     }
 
-    private void awaitResult(AppendStream stream) {
-        ProblemException.throwIfPresent(window.answered(stream.nextResult())
+    private void awaitResult(ImportStream stream) {
+        ProblemException.throwIfPresent(window.answered(nextResult(stream))
                 .map(failed -> failed.needsResend() ? ServerProblems.retryable(failed.problem()) : failed.problem()));
+    }
+
+    private static AppendResult nextResult(ImportStream stream) {
+        try {
+            while (true) {
+                switch (stream.take(TimeUnit.SECONDS.toNanos(ClusterCalls.ATTEMPT_SECONDS)).orElseThrow(PartitionCopy::unanswered)) {
+                    case ImportStream.Answered(var result) -> {
+                        return result;
+                    }
+                    case ImportStream.Ended(var failure) -> throw failure;
+                    case ImportStream.Opened _, ImportStream.Draining _ -> {}
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw unanswered();
+        }
+    }
+
+    private static ProblemException unanswered() {
+        return new ProblemException(
+                ServerProblems.unavailable(ErrorReason.ERROR_REASON_TIMED_OUT, "an append got no answer"));
     }
 
     private static ImportWindow windowAt(long position) {
