@@ -1,5 +1,20 @@
 package io.weirlog.simulation.mirror;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.TreeSet;
+import java.util.Set;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.storage.v1.CheckpointReader;
+import io.weirlog.mirror.site.Site;
+import io.weirlog.mirror.state.Changes;
+import io.weirlog.mirror.state.Kind;
+import io.weirlog.mirror.state.Staging;
+import io.weirlog.mirror.state.StateLog;
+import io.weirlog.record.RecordBatch;
+import io.weirlog.v1.RecordForm;
+import io.weirlog.v1.GroupsServiceGrpc;
+import io.weirlog.wire.MirrorMark;
 import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -130,6 +145,90 @@ class MirroredTransactionsTest {
     }
 
     @Test
+    void aPromotionCommitsTheOffsetsOfAnInterruptedCheckpoint() throws Exception {
+        start(new TwoSites(), "input", "results");
+        a.write("input", 0, 0, 3);
+        process(a, 0);
+        followRarely().close();
+        var mark = b.image().topic("input").orElseThrow().configs().getOrDefault(MirrorMark.CONFIG, "");
+        var former = SomeRequests.commitRequest("readers", "input", 0).toBuilder().putIfMirror("input", mark);
+        var site = sites.site(sites.b);
+        site.call(GroupsServiceGrpc.getCommitOffsetsMethod(), former.build());
+        var log = new StateLog(site);
+        var checkpoint = log.read().get(Kind.CHECKPOINT).orElseThrow().toBuilder();
+        log.write(new Changes()
+                .put(Kind.CHECKPOINT, checkpoint.setRecoveryMillis(checkpoint.getRecoveryMillis() - 1).build()));
+        assertEquals(0, position(b));
+
+        sites.promote(sites.b, true);
+
+        assertEquals(List.of("r0"), committed(b, "results"));
+        assertEquals(1, position(b));
+    }
+
+    @Test
+    void largeChangesOfTheStateTakeEffectTogether() throws Exception {
+        start(new TwoSites());
+        sites.demote(sites.b);
+        var counts = new TreeSet<Integer>();
+        for (int calls = 0; !counts.contains(3); calls++) {
+            var left = new AtomicInteger(calls);
+            var log = new StateLog(sites.site(sites.b));
+            var dying = new StateLog(new Site(b.client(), () -> left.getAndDecrement() <= 0), log.read());
+            var large = CheckpointReader.newBuilder().setName("x".repeat(600_000)).build();
+            var changes = new Changes().put(Kind.GROUP, "a", large).put(Kind.GROUP, "b", large).put(Kind.GROUP, "c", large);
+            assertThrows(ProblemException.class, () -> new Staging(dying).update(_ -> changes));
+            var _ = log.read();
+            new Staging(log).finish();
+            counts.add(log.state().count(Kind.GROUP));
+        }
+        assertEquals(Set.of(0, 3), counts);
+    }
+
+    @Test
+    void aDelayedJobWhoseDeliveryIsAbortedIsDeliveredAgain() throws Exception {
+        start(new TwoSites(), "jobs");
+        var put = SomeRequests.putRequest("jobs", "due").toBuilder().setDelay(ProtoTimes.duration(10_000));
+        QueueServiceGrpc.newBlockingStub(a.channel).put(put.build());
+        var mirror = followRarely();
+        await(() -> committed(b, "jobs").equals(List.of("due")));
+
+        failOver(mirror);
+
+        sites.b.runFor(Duration.ofSeconds(2));
+        assertEquals(List.of("due"), committed(b, "jobs"));
+        assertTrue(sites.notes.stream().anyMatch(note -> note.contains("are aborted")), sites.notes::toString);
+    }
+
+    @Test
+    void aTransactionWhoseMarkerIsCompactedAwayDoesNotStayOpen() throws Exception {
+        start(new TwoSites(
+                new VirtualCluster(1, 1).with(StorageKeys.LOG_CLEANER_BACKOFF_MS, "200"), new VirtualCluster(1, 1)));
+        a.create("state", 1, Map.of(
+                "cleanup.policy", "compact", "segment.ms", "200", "min.cleanable.dirty.ratio", "0", "delete.retention.ms", "200"));
+        write(a, "first", "state");
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+        var transaction = begin(a, "state", "aborted");
+        awaitCopy("state");
+        mirror.close();
+        transaction.accept(TransactionOutcome.TRANSACTION_OUTCOME_ABORT);
+        for (int update = 0; update < 8; update++) {
+            begin(a, "state", "v" + update).accept(TransactionOutcome.TRANSACTION_OUTCOME_COMMIT);
+            sites.a.runFor(Duration.ofSeconds(1));
+        }
+        var uncommitted = SomeRequests.fetchOf("state", 0, 3).setForm(RecordForm.RECORD_FORM_BATCHES);
+        var batches = a.fetchAvailable(uncommitted.build()).getPartitions(0).getBatches();
+        assertTrue(RecordBatch.of(batches.asReadOnlyByteBuffer()).baseOffset() > 3, "the source has kept the marker");
+
+        sites.awaitCheckpoint(sites.run(sites.a, sites.b));
+
+        var values = committed(b, "state");
+        assertEquals("v7", values.getLast());
+        assertFalse(values.contains("aborted"), values::toString);
+    }
+
+    @Test
     void compactionAndTheArchiveWaitForTheCheckpoint() throws Exception {
         start(new TwoSites(
                 new VirtualCluster(1, 1),
@@ -214,7 +313,7 @@ class MirroredTransactionsTest {
     private static Consumer<TransactionOutcome> begin(VirtualNode node, String topic, String value) {
         var producer = node.transactions().initTransactions(SomeRequests.initRequest("writer"));
         var result = node.producer()
-                .append(SomeRequests.transactionalAppend(topic, NodeCalls.records(value), "writer", producer));
+                .append(SomeRequests.transactionalAppend(topic, SomeRequests.listOf(record(value)), "writer", producer));
         assertTrue(result.getResults(0).hasAppended(), result::toString);
         var end = SomeRequests.commitTransaction("writer", producer.getProducerId(), producer.getProducerEpoch());
         return outcome -> node.transactions()
@@ -224,16 +323,18 @@ class MirroredTransactionsTest {
                         .build());
     }
 
+    private static Record.Builder record(String value) {
+        return Record.newBuilder().setKey(ByteString.copyFromUtf8("key")).setValue(ByteString.copyFromUtf8(value));
+    }
+
     private static void write(VirtualNode node, String value, String... topics) {
         node.transactions().write(request(value, topics).build());
     }
 
     private static WriteRequest.Builder request(String value, String... topics) {
         var request = WriteRequest.newBuilder().setRequestId(Uuids.bytes(UUID.randomUUID()));
-        var record =
-                Record.newBuilder().setKey(ByteString.copyFromUtf8("key")).setValue(ByteString.copyFromUtf8(value));
         for (var topic : topics) {
-            request.addRecords(TopicRecords.newBuilder().setTopic(topic).addRecords(record));
+            request.addRecords(TopicRecords.newBuilder().setTopic(topic).addRecords(record(value)));
         }
         return request;
     }
