@@ -229,6 +229,24 @@ class MirroredTransactionsTest {
     }
 
     @Test
+    void theEndOfARehearsalTakesItsAbortsBack() throws Exception {
+        start(new TwoSites(), "orders");
+        var mirror = followRarely();
+        write(a, "late", "orders");
+        var transaction = begin(a, "orders", "open");
+        awaitCopy("orders");
+        mirror.close();
+
+        sites.rehearse(sites.b);
+        assertTrue(sites.notes.stream().anyMatch(note -> note.contains("are aborted")), sites.notes::toString);
+        sites.demote(sites.b);
+
+        transaction.accept(TransactionOutcome.TRANSACTION_OUTCOME_COMMIT);
+        sites.awaitCheckpoint(sites.run(sites.a, sites.b));
+        assertEquals(List.of("late", "open"), committed(b, "orders"));
+    }
+
+    @Test
     void compactionAndTheArchiveWaitForTheCheckpoint() throws Exception {
         start(new TwoSites(
                 new VirtualCluster(1, 1),
