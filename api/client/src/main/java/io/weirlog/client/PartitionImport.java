@@ -1,8 +1,7 @@
 package io.weirlog.client;
 
-import io.weirlog.wire.ImportStream;
-import io.grpc.ManagedChannel;
 import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.v1.AppendResult;
@@ -10,10 +9,8 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.ProduceInitial;
 import io.weirlog.v1.ProduceInitialized;
-import io.weirlog.wire.BufferSource;
-import io.weirlog.wire.DataPlane;
+import io.weirlog.wire.ImportStream;
 import io.weirlog.wire.ImportWindow;
-import io.weirlog.wire.Payload;
 import io.weirlog.wire.Problems;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -150,7 +147,8 @@ public final class PartitionImport implements AutoCloseable {
                         ErrorReason.ERROR_REASON_SHUTTING_DOWN,
                         current.address() + " is shutting down"));
             } else if (event.get() instanceof ImportStream.Ended ended) {
-                var problem = WeirlogException.explain("the connection to " + current.address() + " broke", ended.failure());
+                var problem =
+                        WeirlogException.explain("the connection to " + current.address() + " broke", ended.failure());
                 calls.connections().failed(current.address(), current.channel(), problem);
                 if (!RetryPolicy.DEFAULT.isRetriable(problem)) {
                     throw WeirlogException.of(problem);
@@ -201,13 +199,14 @@ public final class PartitionImport implements AutoCloseable {
                             + " in one request: raise max.request.bytes there",
                     Map.of("size_bytes", Integer.toString(bytes), "max_bytes", Integer.toString(batchBytesMax))));
         }
-        current.events().send(
-                batch.request()
-                        .setTopic(partition.topic())
-                        .setTopicId(topicId)
-                        .setPartition(partition.partition())
-                        .build(),
-                batch.bytes());
+        current.events()
+                .send(
+                        batch.request()
+                                .setTopic(partition.topic())
+                                .setTopicId(topicId)
+                                .setPartition(partition.partition())
+                                .build(),
+                        batch.bytes());
     }
 
     private void answered(AppendResult result) throws InterruptedException {

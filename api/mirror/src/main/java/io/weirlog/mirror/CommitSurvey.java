@@ -117,7 +117,7 @@ final class CommitSurvey {
         for (int snapshots = 0; snapshots < SNAPSHOTS_MAX; snapshots++) {
             last = source.callOnce(
                     MirrorServiceGrpc.getSnapshotCommitsMethod(), SnapshotCommitsRequest.getDefaultInstance());
-            var later = delayScan.get();
+            var later = last.getHasDelays() ? delayScan.get() : delays;
             if (!hasSkipped(delays, later)) {
                 var changed =
                         last.getReadersList().stream().map(CommitSurvey::reader).toList();

@@ -8,6 +8,7 @@ import io.weirlog.mirror.readers.DelayedJobs;
 import io.weirlog.mirror.readers.StandbyReaders;
 import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.TopicView;
+import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.server.backup.RestoreProblems;
 import io.weirlog.server.request.ProblemException;
@@ -47,6 +48,9 @@ final class PromotionPlan {
                 plan.addRecoveryPoint();
                 plan.sentences.add(
                         isForced ? SOURCE_IS_AHEAD : "Waits until this cluster has all that the demoted source has.");
+                if (isForced && change.log.state().get(Kind.COMMITS).isPresent()) {
+                    plan.sentences.add("Aborts the transactions that have committed after the recovery point.");
+                }
                 plan.addLosses(isForced);
             }
             case MIRROR_PHASE_PROMOTING -> plan.sentences.add("An unfinished promotion goes on.");

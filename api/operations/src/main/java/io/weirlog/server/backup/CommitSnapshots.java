@@ -51,7 +51,9 @@ public final class CommitSnapshots {
                     .addAllStable(bounds(Positions.LATEST, Isolation.ISOLATION_READ_COMMITTED));
             TransactionsTopic.in(topics.image())
                     .ifPresentOrElse(coordinators -> readPaused(coordinators, snapshot), () -> readUnpaused(snapshot));
-            return snapshot.build();
+            return snapshot.setHasDelays(
+                            topics.image().topic(InternalTopics.DELAYED).isPresent())
+                    .build();
         });
     }
 

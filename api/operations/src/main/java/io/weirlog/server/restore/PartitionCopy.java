@@ -1,11 +1,5 @@
 package io.weirlog.server.restore;
 
-import java.util.concurrent.TimeUnit;
-import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.AppendResult;
-import io.weirlog.v1.ProduceInitial;
-import io.weirlog.wire.ImportStream;
-import com.google.protobuf.UnsafeByteOperations;
 import io.weirlog.log.ContiguousBatches;
 import io.weirlog.log.ImportableBatch;
 import io.weirlog.metadata.image.TopicImage;
@@ -19,12 +13,17 @@ import io.weirlog.server.backup.RestoreProblems;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.trash.RoomCredit;
 import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.DeleteRecordsRequest;
+import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Isolation;
 import io.weirlog.v1.ListOffsetsRequest;
+import io.weirlog.v1.ProduceInitial;
+import io.weirlog.wire.ImportStream;
 import io.weirlog.wire.ImportWindow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
@@ -101,7 +100,9 @@ final class PartitionCopy {
     private long copy(long end, Source source) throws IOException {
         // The log may have more than was acknowledged, and the trash may have freed those records.
         window = windowAt(Math.max(window.acknowledgedEnd(), logEnd()));
-        try (var stream = new ImportStream(calls.services(), ProduceInitial.newBuilder().setClientId("restore").build())) {
+        try (var stream = new ImportStream(
+                calls.services(),
+                ProduceInitial.newBuilder().setClientId("restore").build())) {
             var credit = new RoomCredit(bytes -> {
                 // The room must count all earlier batches, and only committed ones free a segment.
                 drain(stream);
@@ -140,12 +141,14 @@ final class PartitionCopy {
         while (!window.hasRoom(batch.remaining())) {
             awaitResult(stream);
         }
-        stream.send(window.add(batch)
-                .request()
-                .setTopic(topic.name())
-                .setTopicId(Uuids.bytes(topic.id()))
-                .setPartition(partition)
-                .build(), batch);
+        stream.send(
+                window.add(batch)
+                        .request()
+                        .setTopic(topic.name())
+                        .setTopicId(Uuids.bytes(topic.id()))
+                        .setPartition(partition)
+                        .build(),
+                batch);
     }
 
     private void awaitResult(ImportStream stream) {
@@ -156,7 +159,8 @@ final class PartitionCopy {
     private static AppendResult nextResult(ImportStream stream) {
         try {
             while (true) {
-                switch (stream.take(TimeUnit.SECONDS.toNanos(ClusterCalls.ATTEMPT_SECONDS)).orElseThrow(PartitionCopy::unanswered)) {
+                switch (stream.take(TimeUnit.SECONDS.toNanos(ClusterCalls.ATTEMPT_SECONDS))
+                        .orElseThrow(PartitionCopy::unanswered)) {
                     case ImportStream.Answered(var result) -> {
                         return result;
                     }

@@ -1,29 +1,21 @@
 package io.weirlog.simulation.mirror;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.TreeSet;
-import java.util.Set;
-import io.weirlog.server.request.ProblemException;
-import io.weirlog.storage.v1.CheckpointReader;
-import io.weirlog.mirror.site.Site;
-import io.weirlog.mirror.state.Changes;
-import io.weirlog.mirror.state.Kind;
-import io.weirlog.mirror.state.Staging;
-import io.weirlog.mirror.state.StateLog;
-import io.weirlog.record.RecordBatch;
-import io.weirlog.v1.RecordForm;
-import io.weirlog.v1.GroupsServiceGrpc;
-import io.weirlog.wire.MirrorMark;
 import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.mirror.Mirror;
 import io.weirlog.mirror.core.MirrorOptions;
+import io.weirlog.mirror.site.Site;
+import io.weirlog.mirror.state.Changes;
+import io.weirlog.mirror.state.Kind;
+import io.weirlog.mirror.state.Staging;
+import io.weirlog.mirror.state.StateLog;
+import io.weirlog.record.RecordBatch;
 import io.weirlog.server.Positions;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.Uuids;
@@ -31,12 +23,15 @@ import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.server.fixture.SomeRequests;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
+import io.weirlog.storage.v1.CheckpointReader;
 import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.GroupOffsets;
+import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.Isolation;
 import io.weirlog.v1.Job;
 import io.weirlog.v1.JobReceipts;
@@ -45,15 +40,20 @@ import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.QueueTopic;
 import io.weirlog.v1.Record;
+import io.weirlog.v1.RecordForm;
 import io.weirlog.v1.TakeRequest;
 import io.weirlog.v1.TopicRecords;
 import io.weirlog.v1.TransactionOutcome;
 import io.weirlog.v1.WriteRequest;
+import io.weirlog.wire.MirrorMark;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -151,13 +151,18 @@ class MirroredTransactionsTest {
         process(a, 0);
         followRarely().close();
         var mark = b.image().topic("input").orElseThrow().configs().getOrDefault(MirrorMark.CONFIG, "");
-        var former = SomeRequests.commitRequest("readers", "input", 0).toBuilder().putIfMirror("input", mark);
+        var former =
+                SomeRequests.commitRequest("readers", "input", 0).toBuilder().putIfMirror("input", mark);
         var site = sites.site(sites.b);
         site.call(GroupsServiceGrpc.getCommitOffsetsMethod(), former.build());
         var log = new StateLog(site);
         var checkpoint = log.read().get(Kind.CHECKPOINT).orElseThrow().toBuilder();
         log.write(new Changes()
-                .put(Kind.CHECKPOINT, checkpoint.setRecoveryMillis(checkpoint.getRecoveryMillis() - 1).build()));
+                .put(
+                        Kind.CHECKPOINT,
+                        checkpoint
+                                .setRecoveryMillis(checkpoint.getRecoveryMillis() - 1)
+                                .build()));
         assertEquals(0, position(b));
 
         sites.promote(sites.b, true);
@@ -175,8 +180,12 @@ class MirroredTransactionsTest {
             var left = new AtomicInteger(calls);
             var log = new StateLog(sites.site(sites.b));
             var dying = new StateLog(new Site(b.client(), () -> left.getAndDecrement() <= 0), log.read());
-            var large = CheckpointReader.newBuilder().setName("x".repeat(600_000)).build();
-            var changes = new Changes().put(Kind.GROUP, "a", large).put(Kind.GROUP, "b", large).put(Kind.GROUP, "c", large);
+            var large =
+                    CheckpointReader.newBuilder().setName("x".repeat(600_000)).build();
+            var changes = new Changes()
+                    .put(Kind.GROUP, "a", large)
+                    .put(Kind.GROUP, "b", large)
+                    .put(Kind.GROUP, "c", large);
             assertThrows(ProblemException.class, () -> new Staging(dying).update(_ -> changes));
             var _ = log.read();
             new Staging(log).finish();
@@ -204,8 +213,18 @@ class MirroredTransactionsTest {
     void aTransactionWhoseMarkerIsCompactedAwayDoesNotStayOpen() throws Exception {
         start(new TwoSites(
                 new VirtualCluster(1, 1).with(StorageKeys.LOG_CLEANER_BACKOFF_MS, "200"), new VirtualCluster(1, 1)));
-        a.create("state", 1, Map.of(
-                "cleanup.policy", "compact", "segment.ms", "200", "min.cleanable.dirty.ratio", "0", "delete.retention.ms", "200"));
+        a.create(
+                "state",
+                1,
+                Map.of(
+                        "cleanup.policy",
+                        "compact",
+                        "segment.ms",
+                        "200",
+                        "min.cleanable.dirty.ratio",
+                        "0",
+                        "delete.retention.ms",
+                        "200"));
         write(a, "first", "state");
         var mirror = sites.follow();
         sites.awaitCheckpoint(mirror);
@@ -331,7 +350,8 @@ class MirroredTransactionsTest {
     private static Consumer<TransactionOutcome> begin(VirtualNode node, String topic, String value) {
         var producer = node.transactions().initTransactions(SomeRequests.initRequest("writer"));
         var result = node.producer()
-                .append(SomeRequests.transactionalAppend(topic, SomeRequests.listOf(record(value)), "writer", producer));
+                .append(SomeRequests.transactionalAppend(
+                        topic, SomeRequests.listOf(record(value)), "writer", producer));
         assertTrue(result.getResults(0).hasAppended(), result::toString);
         var end = SomeRequests.commitTransaction("writer", producer.getProducerId(), producer.getProducerEpoch());
         return outcome -> node.transactions()
