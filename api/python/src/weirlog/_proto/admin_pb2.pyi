@@ -14,6 +14,11 @@ ELECTION_OUTCOME_LEADS_ALREADY: ElectionOutcome
 ELECTION_OUTCOME_NOT_AVAILABLE: ElectionOutcome
 ELECTION_OUTCOME_UNKNOWN_PARTITION: ElectionOutcome
 ELECTION_OUTCOME_UNSPECIFIED: ElectionOutcome
+TOPIC_FATE_KIND_ERASED: TopicFateKind
+TOPIC_FATE_KIND_LIVE: TopicFateKind
+TOPIC_FATE_KIND_RESTORED: TopicFateKind
+TOPIC_FATE_KIND_TRASHED: TopicFateKind
+TOPIC_FATE_KIND_UNSPECIFIED: TopicFateKind
 TOPIC_ORDER_NAME: TopicOrder
 TOPIC_ORDER_PROBLEMS: TopicOrder
 TOPIC_ORDER_READ: TopicOrder
@@ -217,16 +222,18 @@ class DeleteRecordsResponse(_message.Message):
     def __init__(self, results: _Optional[_Iterable[_Union[DeletedRecords, _Mapping]]] = ..., metadata_index: _Optional[int] = ...) -> None: ...
 
 class DeleteTopicRequest(_message.Message):
-    __slots__ = ["erase", "name", "request_id", "topic_id"]
+    __slots__ = ["erase", "if_mirror", "name", "request_id", "topic_id"]
     ERASE_FIELD_NUMBER: _ClassVar[int]
+    IF_MIRROR_FIELD_NUMBER: _ClassVar[int]
     NAME_FIELD_NUMBER: _ClassVar[int]
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
     TOPIC_ID_FIELD_NUMBER: _ClassVar[int]
     erase: bool
+    if_mirror: str
     name: str
     request_id: bytes
     topic_id: bytes
-    def __init__(self, name: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., request_id: _Optional[bytes] = ..., erase: bool = ...) -> None: ...
+    def __init__(self, name: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., request_id: _Optional[bytes] = ..., erase: bool = ..., if_mirror: _Optional[str] = ...) -> None: ...
 
 class DeleteTopicResponse(_message.Message):
     __slots__ = ["archive_problem", "metadata_index"]
@@ -339,24 +346,28 @@ class ListTopicConfigsResponse(_message.Message):
     def __init__(self, configs: _Optional[_Iterable[_Union[TopicConfig, _Mapping]]] = ...) -> None: ...
 
 class ListTopicsRequest(_message.Message):
-    __slots__ = ["newest", "page_size", "page_token"]
+    __slots__ = ["newest", "page_size", "page_token", "with_fates"]
     NEWEST_FIELD_NUMBER: _ClassVar[int]
     PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
     PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    WITH_FATES_FIELD_NUMBER: _ClassVar[int]
     newest: bool
     page_size: int
     page_token: str
-    def __init__(self, page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., newest: bool = ...) -> None: ...
+    with_fates: bool
+    def __init__(self, page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., newest: bool = ..., with_fates: bool = ...) -> None: ...
 
 class ListTopicsResponse(_message.Message):
-    __slots__ = ["metadata_index", "next_page_token", "topics"]
+    __slots__ = ["fates", "metadata_index", "next_page_token", "topics"]
+    FATES_FIELD_NUMBER: _ClassVar[int]
     METADATA_INDEX_FIELD_NUMBER: _ClassVar[int]
     NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
     TOPICS_FIELD_NUMBER: _ClassVar[int]
+    fates: _containers.RepeatedCompositeFieldContainer[TopicFate]
     metadata_index: int
     next_page_token: str
     topics: _containers.RepeatedCompositeFieldContainer[TopicSummary]
-    def __init__(self, topics: _Optional[_Iterable[_Union[TopicSummary, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., metadata_index: _Optional[int] = ...) -> None: ...
+    def __init__(self, topics: _Optional[_Iterable[_Union[TopicSummary, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., metadata_index: _Optional[int] = ..., fates: _Optional[_Iterable[_Union[TopicFate, _Mapping]]] = ...) -> None: ...
 
 class LocalReplica(_message.Message):
     __slots__ = ["high_watermark", "leading", "log_end_offset", "log_start_offset", "partition", "size_bytes", "topic"]
@@ -580,6 +591,29 @@ class TopicConfig(_message.Message):
     key: str
     def __init__(self, key: _Optional[str] = ..., default_value: _Optional[str] = ..., description: _Optional[str] = ..., allowed: _Optional[str] = ...) -> None: ...
 
+class TopicFate(_message.Message):
+    __slots__ = ["awaits_compaction", "erased_before", "kind", "mirror", "name", "topic_id"]
+    class ErasedBeforeEntry(_message.Message):
+        __slots__ = ["key", "value"]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: int
+        value: int
+        def __init__(self, key: _Optional[int] = ..., value: _Optional[int] = ...) -> None: ...
+    AWAITS_COMPACTION_FIELD_NUMBER: _ClassVar[int]
+    ERASED_BEFORE_FIELD_NUMBER: _ClassVar[int]
+    KIND_FIELD_NUMBER: _ClassVar[int]
+    MIRROR_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    TOPIC_ID_FIELD_NUMBER: _ClassVar[int]
+    awaits_compaction: bool
+    erased_before: _containers.ScalarMap[int, int]
+    kind: TopicFateKind
+    mirror: str
+    name: str
+    topic_id: bytes
+    def __init__(self, topic_id: _Optional[bytes] = ..., kind: _Optional[_Union[TopicFateKind, str]] = ..., name: _Optional[str] = ..., mirror: _Optional[str] = ..., erased_before: _Optional[_Mapping[int, int]] = ..., awaits_compaction: bool = ...) -> None: ...
+
 class TopicMeasure(_message.Message):
     __slots__ = ["bytes_read_per_second", "bytes_written_per_second", "followed_partitions", "leaderless_partitions", "led_partitions", "offsets", "out_of_sync_partitions", "partitions", "records_written_per_second", "replication_factor", "size_bytes", "topic", "under_min_in_sync_partitions", "under_replicated_partitions"]
     BYTES_READ_PER_SECOND_FIELD_NUMBER: _ClassVar[int]
@@ -623,6 +657,9 @@ class TopicSummary(_message.Message):
     replication_factor: int
     topic_id: bytes
     def __init__(self, name: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partitions: _Optional[int] = ..., replication_factor: _Optional[int] = ...) -> None: ...
+
+class TopicFateKind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
 
 class ElectionKind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = []

@@ -402,7 +402,8 @@ class ListOffsetsResponse(_message.Message):
     def __init__(self, offsets: _Optional[_Iterable[_Union[ListedOffset, _Mapping]]] = ...) -> None: ...
 
 class ListedOffset(_message.Message):
-    __slots__ = ["leader", "leader_epoch", "offset", "partition", "problem", "timestamp", "topic", "unread_records"]
+    __slots__ = ["exact_epoch_end", "leader", "leader_epoch", "offset", "partition", "problem", "timestamp", "topic", "unread_records"]
+    EXACT_EPOCH_END_FIELD_NUMBER: _ClassVar[int]
     LEADER_EPOCH_FIELD_NUMBER: _ClassVar[int]
     LEADER_FIELD_NUMBER: _ClassVar[int]
     OFFSET_FIELD_NUMBER: _ClassVar[int]
@@ -411,6 +412,7 @@ class ListedOffset(_message.Message):
     TIMESTAMP_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     UNREAD_RECORDS_FIELD_NUMBER: _ClassVar[int]
+    exact_epoch_end: int
     leader: _common_pb2.Leader
     leader_epoch: int
     offset: int
@@ -419,7 +421,7 @@ class ListedOffset(_message.Message):
     timestamp: _timestamp_pb2.Timestamp
     topic: str
     unread_records: int
-    def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ..., timestamp: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., leader_epoch: _Optional[int] = ..., leader: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., problem: _Optional[_Union[_common_pb2.Problem, _Mapping]] = ..., unread_records: _Optional[int] = ...) -> None: ...
+    def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ..., timestamp: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., leader_epoch: _Optional[int] = ..., leader: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., problem: _Optional[_Union[_common_pb2.Problem, _Mapping]] = ..., unread_records: _Optional[int] = ..., exact_epoch_end: _Optional[int] = ...) -> None: ...
 
 class PartitionLag(_message.Message):
     __slots__ = ["age", "assignment", "records"]

@@ -16,6 +16,7 @@ final class LogState {
 
     /// Written by the owner only.
     private volatile LogView view;
+    private volatile DeletedEpochs deletedEpochs = DeletedEpochs.NONE;
     private volatile boolean closed;
 
     /// Creates the state of a log that is not in service, and charges no node.
@@ -48,7 +49,14 @@ final class LogState {
         return marks;
     }
 
+    DeletedEpochs deletedEpochs() {
+        return deletedEpochs;
+    }
+
     void publish(LogView next) {
+        if (!next.epochs().equals(view.epochs())) {
+            deletedEpochs = deletedEpochs.after(view.epochs(), next.epochs());
+        }
         view = next;
         charge.segments(next);
     }

@@ -519,6 +519,14 @@ public final class PartitionLog implements AutoCloseable {
         return state.view().endOfEpoch(epoch);
     }
 
+    /// As [#endOffsetForEpoch], but also exact for an epoch whose records are deleted; empty if its end is forgotten.
+    public Optional<Offset> exactEndOfEpoch(LeaderEpoch epoch) {
+        var view = state.view();
+        return view.epochs().earliest().filter(first -> !first.isAfter(epoch)).isPresent()
+                ? Optional.of(view.endOfEpoch(epoch).endOffset())
+                : state.deletedEpochs().endOf(epoch);
+    }
+
     /// The epoch of the last [#beginEpoch], or of the last batch from a leader.
     public Optional<LeaderEpoch> latestEpoch() {
         return state.view().epochs().latest();

@@ -122,7 +122,7 @@ final class Surveyor {
             var own = target.ask(() -> target.view(withTopics, false));
             if (withTopics) {
                 // Another process may have claimed the target meanwhile. Its copies are not the target's own topics.
-                own = new ClusterView(own.traits(), target.ask(target.log::read), own.topics(), own.extents());
+                own = new ClusterView(own.traits(), target.ask(target.log::read), own.topics(), own.extents(), own.fates());
             }
             seen = Optional.of(own);
             publish();
@@ -180,7 +180,7 @@ final class Surveyor {
             target.hasArchive = target.hasArchive || (needsArchive && hasArchive(target.site));
             return target.view(true, true);
         });
-        if (Feature.SITES.isIn(copy.traits().featureLevel())) {
+        if (Feature.MIRRORED_DELETIONS.isIn(copy.traits().featureLevel())) {
             skipped.note(source.catalog.unselected());
         }
         publish();

@@ -130,6 +130,8 @@ public enum Feature {
     TRASHED_RULES(7, "Rights that were given after a topic's deletion do not reach it in the trash."),
     /// Logs write the file `idle-times` (ADR 174).
     IDLE_TIMES(7, "Producers that were idle before a restart take no room after it."),
+    /// A mirror deletes and erases what its source has, and notes its options in its state (ADR 185).
+    MIRRORED_DELETIONS(7, "A standby deletes and erases the topics and records that its primary has."),
     /// The metadata say which queues hold a topic.
     QUEUE_HOLDS(7, "Retention and compaction stop at a queue's oldest unfinished job."),
     /// Brokers export and import a queue's progress, and checkpoints and the trash keep it (ADR 184).

@@ -13,7 +13,8 @@ import java.util.OptionalInt;
 /// One comparison of the end of a copy with its source. A difference is only a suspicion, which [Comparisons] confirms.
 ///
 /// A log that has lost records has other ones from some offset on, so the last records decide. Leader epochs reveal
-/// most losses, but not those of a source that has started from a snapshot.
+/// most losses, but not those of a source that has started from a snapshot. If the source has deleted all that the
+/// copy has, only the epochs are left.
 final class RecordComparison {
     /// A partition without a leader must not hold up the comparisons of the others.
     private static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -57,10 +58,31 @@ final class RecordComparison {
         lostEnd = Math.min(checked.getCheckedOffset(), end);
         lostFrom = Math.min(present.epochEnd().orElse(lostEnd), lostEnd);
         // The epoch is read before the records, so that the stream notices a truncation in between.
-        budget.within(1, _ -> original.epochBefore(end)).ifPresent(equal::setLeaderEpoch);
+        equal.setLeaderEpoch(budget.within(1, _ -> original.epochBefore(end)).orElse(leaderEpoch()));
         return lastDifference(Math.max(copied.start(), present.start()), end)
+                .or(() -> unprovenRecord(checked, copied.start(), Math.min(present.start(), end)))
                 .map(what -> diverged(what + ", and the copy ends at offset " + end))
                 .orElseGet(() -> new LaneEvent.Equal(lane, equal.build()));
+    }
+
+    private int leaderEpoch() {
+        return lane.source().leaders().get(lane.partition()).getLeaderEpoch();
+    }
+
+    /// Looks for a record in `[start, end)`, which the source has deleted, that a later leader may never have had. The
+    /// next checkpoint would delete its only copy (Y7).
+    private Optional<String> unprovenRecord(MirroredPartition checked, long start, long end) {
+        if (hasEqualRecord || start >= end || checked.getLeaderEpoch() == leaderEpoch()) {
+            return Optional.empty();
+        }
+        long provenEnd = original.bounds(Isolation.ISOLATION_READ_UNCOMMITTED, OptionalInt.of(checked.getLeaderEpoch()))
+                .exactEpochEnd()
+                .orElse(0);
+        // A former primary's records before the fork have no epoch of the source.
+        long from = Math.max(Math.max(start, provenEnd), checked.hasLeaderEpoch() ? 0 : checked.getCheckedOffset());
+        return budget.within(1, pageBytes -> copy.allRecords(from, end, pageBytes).next())
+                .map(record -> "may have lost the records from offset " + record.offset()
+                        + " in the source, which has restarted and has no records left to compare");
     }
 
     private LaneEvent diverged(String what) {

@@ -56,7 +56,8 @@ public final class RemotePartition {
     /// Offsets that a leader has reported after a proof of its leadership.
     ///
     /// @param epochEnd where the epoch of the query ends
-    record Bounds(long start, long end, OptionalLong epochEnd) {}
+    /// @param exactEpochEnd the same, also if that is before the start; empty if the leader has forgotten it
+    record Bounds(long start, long end, OptionalLong epochEnd, OptionalLong exactEpochEnd) {}
 
     private RemotePartition(
             WeirlogClient client, ServiceCalls calls, PartitionRef partition, Optional<ByteString> topicId) {
@@ -101,6 +102,9 @@ public final class RemotePartition {
                 found.getOffsets(1).getOffset(),
                 epoch.isPresent() && found.getOffsets(2).hasOffset()
                         ? OptionalLong.of(found.getOffsets(2).getOffset())
+                        : OptionalLong.empty(),
+                epoch.isPresent() && found.getOffsets(2).hasExactEpochEnd()
+                        ? OptionalLong.of(found.getOffsets(2).getExactEpochEnd())
                         : OptionalLong.empty());
     }
 

@@ -22,13 +22,6 @@ public record ClusterView(
         Map<String, Extent> extents,
         Map<ByteString, TopicFate> fates) {
 
-    /// A view without the fates.
-    public ClusterView(
-            Traits traits, MirrorState state, SortedMap<String, TopicView> topics, Map<String, Extent> extents) {
-        this(traits, state, topics, extents, Map.of());
-    }
-
-    /// @param site has the cluster's own addresses as `primary`
     public record Traits(String identity, int featureLevel, boolean isRecovering, boolean hasArchive, SiteImage site) {}
 
     SiteImage site() {

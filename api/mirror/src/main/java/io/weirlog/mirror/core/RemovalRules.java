@@ -79,7 +79,7 @@ record RemovalRules(ClusterView source, ClusterView target) {
     }
 
     private boolean isActive() {
-        return Feature.SITES.isIn(target.traits().featureLevel());
+        return Feature.MIRRORED_DELETIONS.isIn(target.traits().featureLevel());
     }
 
     private Stream<DeleteRecordsPartition> erasures(CopiedTopic topic) {

@@ -102,8 +102,15 @@ final class PromotionPlan {
     private void addLosses(boolean isForced) {
         var stopped = standby.stopped();
         if (!stopped.isEmpty()) {
-            sentences.add("Stopped, and older than the recovery point: " + Marks.describe(stopped) + ".");
+            sentences.add("Stopped, which holds the recovery point back: " + Marks.describe(stopped) + ".");
         }
+        add(
+                "These copies are newer than the recovery point, and may lack most of their records",
+                closed.stream()
+                        .filter(topic -> standby.recoveryPoint().isPresent()
+                                && standby.checkpointEnds(topic).isEmpty())
+                        .map(TopicView::name)
+                        .toList());
         add("Stopped subjects of the schema registry", standby.stoppedSubjects().keySet());
         standby.refusedGroups().ifPresent(groups -> sentences.add("This cluster lacks the offsets of " + groups + "."));
         add("These copies have been deleted", standby.deletedCopies(topics));

@@ -30,6 +30,7 @@ import io.weirlog.storage.v1.MirrorPhase;
 import io.weirlog.storage.v1.MirroredPartition;
 import io.weirlog.storage.v1.MirroredTopic;
 import io.weirlog.storage.v1.MirroredTopicState;
+import io.weirlog.v1.AdminServiceGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -39,6 +40,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -335,17 +337,19 @@ class MirrorRolesTest {
         var a = sites.a.node(1);
         var b = sites.b.node(1);
         a.client().queues().create(JOBS);
-        a.create("gone", 1);
-        a.create("replaced", 1);
         a.append(JOBS, 0, "one", "two");
         put(sites.a, "delayed", Duration.ofHours(1), new ArrayList<>());
         var mirror = sites.follow();
         sites.awaitCheckpoint(mirror);
-        a.deleteTopic("gone");
-        a.deleteTopic("replaced");
+        // The source has no record of these originals, as if its metadata had lost them.
+        for (var name : List.of("gone", "replaced")) {
+            var request = SomeRequests.topicRequest(name, 1).toBuilder()
+                    .putConfigs("importing", "true")
+                    .putConfigs("mirror", "copy/0/east/" + new UUID(1, 2));
+            sites.site(sites.b).call(AdminServiceGrpc.getCreateTopicMethod(), request.build());
+        }
         a.create("replaced", 1);
-        sites.awaitCheckpoint(mirror);
-        sites.awaitCheckpoint(mirror);
+        sites.b.runFor(TwoSites.INTERVAL.multipliedBy(4));
         assertSays("topic 'replaced' is stopped", sites.status(sites.b).problems());
 
         var plan = new Promotion(sites.site(sites.b), true, LONG).plan();

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.client.TrashRestore;
 import io.weirlog.mirror.Mirror;
 import io.weirlog.mirror.core.MirrorOptions;
 import io.weirlog.mirror.role.MirrorStatus;
@@ -16,7 +15,6 @@ import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.TopicSummary;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,30 +69,6 @@ class MirrorTopicsTest {
     }
 
     @Test
-    void aDeletedTopicIsOrphanedAndItsRestoreStopsTheCopyAlone() throws Exception {
-        a.create("orders", 1);
-        a.create("other", 1);
-        a.append("orders", 0, "one");
-        var mirror = sites.follow();
-        sites.awaitCheckpoint(mirror);
-
-        a.deleteTopic("orders");
-        awaitState("orders", "orphaned");
-        a.client().trash().restore(TrashRestore.of("orders"), Duration.ofMinutes(1), _ -> {});
-        assertTrue(awaitState("orders", "stopped").reason().contains("weirlog topic delete orders"));
-        a.append("orders", 0, "two");
-        a.append("other", 0, "three");
-        sites.awaitCheckpoint(mirror);
-        assertEquals(List.of("one"), b.values("orders", 0));
-        assertEquals(List.of("three"), b.values("other", 0));
-
-        b.deleteTopic("orders");
-        awaitState("orders", "following");
-        sites.awaitCheckpoint(mirror);
-        assertEquals(List.of("one", "two"), b.values("orders", 0));
-    }
-
-    @Test
     void theWayBackCopiesNothingAgain() throws Exception {
         a.create("orders", 1);
         a.append("orders", 0, "one");
@@ -125,10 +99,10 @@ class MirrorTopicsTest {
         b.append("quiet", 0, "new");
 
         sites.demote(sites.a);
-        sites.awaitCheckpoint(sites.run(sites.b, sites.a));
+        sites.run(sites.b, sites.a);
+        sites.a.runFor(TwoSites.INTERVAL.multipliedBy(5));
 
-        var stopped = topic(sites.a, "orders").orElseThrow();
-        assertEquals("stopped", stopped.state());
+        var stopped = awaitStopped("orders");
         assertTrue(stopped.reason().contains("1 to 2 of partition 0"), stopped.reason());
         assertEquals(List.of("one", "only in a", "also only in a"), a.values("orders", 0));
         assertEquals(List.of("new"), a.values("quiet", 0));
@@ -145,8 +119,8 @@ class MirrorTopicsTest {
         sites.promote(sites.b, true);
 
         sites.demote(sites.a);
-        sites.awaitCheckpoint(sites.run(sites.b, sites.a));
-        var reason = topic(sites.a, "input").orElseThrow().reason();
+        sites.run(sites.b, sites.a);
+        var reason = awaitStopped("input").reason();
         assertTrue(reason.contains("has deleted the offsets 0 to 1 of partition 0"), reason);
 
         var _ = b.admin().deleteRecords(SomeRequests.deletionRequest("input", 2));
@@ -206,10 +180,9 @@ class MirrorTopicsTest {
         assertEquals(List.of("one"), b.values("orders", 0));
     }
 
-    private MirrorStatus.Topic awaitState(String name, String state) {
-        await(() ->
-                topic(sites.b, name).filter(one -> one.state().equals(state)).isPresent());
-        return topic(sites.b, name).orElseThrow();
+    private MirrorStatus.Topic awaitStopped(String name) {
+        await(() -> topic(sites.a, name).filter(one -> one.state().equals("stopped")).isPresent());
+        return topic(sites.a, name).orElseThrow();
     }
 
     private Optional<MirrorStatus.Topic> topic(VirtualCluster cluster, String name) {

@@ -278,7 +278,7 @@ class MirroredDelaysTest {
     }
 
     @Test
-    void jobsOfATopicFromTheTrashGoToTheStoppedCopy() throws Exception {
+    void jobsOfATopicFromTheTrashGoToItsNewCopy() throws Exception {
         var mirror = sites.follow();
         sites.awaitCheckpoint(mirror);
         a.deleteTopic("mail");

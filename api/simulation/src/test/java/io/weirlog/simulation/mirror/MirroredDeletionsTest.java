@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.TrashRestore;
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.mirror.Mirror;
 import io.weirlog.mirror.readers.DelayedJobs;
 import io.weirlog.mirror.role.MirrorStatus;
@@ -225,6 +226,22 @@ class MirroredDeletionsTest {
         assertEquals(
                 List.of(new MirrorStatus.Topic(ORDERS, "following", "", 1)),
                 sites.status(sites.b).topics());
+    }
+
+    @Test
+    void aStandbyAtTheFormerLevelKeepsTheCopyOfADeletedTopic() throws Exception {
+        sites = new TwoSites(new VirtualCluster(1, 1), new VirtualCluster(1, 1).withFeatureLevel(FeatureRange.FLOOR));
+        a = sites.a.node(1);
+        a.create("jobs", 1);
+        a.append("jobs", 0, "one");
+        sites.awaitCheckpoint(sites.follow());
+
+        a.deleteTopic("jobs");
+        await(() -> stateOfJobs().equals("orphaned"));
+        restore(a, "jobs");
+        await(() -> stateOfJobs().equals("stopped"));
+
+        assertEquals(List.of("one"), sites.b.node(1).values("jobs", 0));
     }
 
     /// Elects a replica that lacks two copied jobs while no mirror runs.

@@ -97,10 +97,13 @@ final class OffsetReader {
         found.epoch().map(LeaderEpoch::value).ifPresent(listed::setLeaderEpoch);
         return switch (query) {
             case OffsetQuery.Earliest _, OffsetQuery.At _ -> withBacklog(id, found.offset(), counted, listed);
+            case OffsetQuery.EndOfEpoch(var epoch) -> {
+                reads.exactEndOfEpoch(id, epoch).ifPresent(end -> listed.setExactEpochEnd(end.value()));
+                yield listed.setOffset(found.offset().value());
+            }
             case OffsetQuery.AtTime _,
                     OffsetQuery.LatestTime _,
                     OffsetQuery.Latest _,
-                    OffsetQuery.EndOfEpoch _,
                     OffsetQuery.EarliestLocal _,
                     OffsetQuery.LatestArchived _,
                     OffsetQuery.EarliestPendingUpload _ -> {
