@@ -22,7 +22,9 @@ record DeletedEpochs(List<EpochEnd> ends) {
         var entries = before.entries();
         var all = new ArrayList<>(ends);
         all.removeIf(end -> !first.epoch().isAfter(end.epoch()));
-        for (var i = 0; i < entries.size() && first.epoch().isAfter(entries.get(i).epoch()); i++) {
+        for (var i = 0;
+                i < entries.size() && first.epoch().isAfter(entries.get(i).epoch());
+                i++) {
             var next = i + 1 < entries.size() ? entries.get(i + 1) : first;
             all.add(new EpochEnd(entries.get(i).epoch(), next.start()));
         }

@@ -122,7 +122,8 @@ final class Surveyor {
             var own = target.ask(() -> target.view(withTopics, false));
             if (withTopics) {
                 // Another process may have claimed the target meanwhile. Its copies are not the target's own topics.
-                own = new ClusterView(own.traits(), target.ask(target.log::read), own.topics(), own.extents(), own.fates());
+                own = new ClusterView(
+                        own.traits(), target.ask(target.log::read), own.topics(), own.extents(), own.fates());
             }
             seen = Optional.of(own);
             publish();

@@ -8,6 +8,7 @@ import io.weirlog.server.fixture.SomeRequests;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.DeleteTopicRequest;
+import io.weirlog.v1.EmptyTrashRequest;
 import io.weirlog.v1.RestoreTrashRequest;
 import io.weirlog.v1.TrashServiceGrpc;
 import java.util.Random;
@@ -46,6 +47,12 @@ final class MirrorAdmin {
                 }
                 if (sim.has(MirrorTrait.MIRRORED_TRASH) && random.nextInt(4) == 0) {
                     deleteAndRestore();
+                }
+                if (sim.has(MirrorTrait.MIRRORED_ERASURES)) {
+                    erase();
+                }
+                if (sim.has(MirrorTrait.MIRRORED_ARCHIVE) && random.nextInt(8) == 0) {
+                    declineArchive();
                 }
             }
         });
@@ -87,6 +94,37 @@ final class MirrorAdmin {
     private void deleteRecords() {
         var log = site.topic(MirrorClients.PLAIN).orElseThrow().logs.getFirst();
         MirrorClients.deleteRecords(site, log.topic.name, 0, Math.max(0, log.end - random.nextInt(4)));
+    }
+
+    /// Erases plain records, or takes a topic one step further through its creation, deletion and erasure.
+    private void erase() {
+        var undone = site.topic(UNDONE);
+        var trashed = MirrorTopicOracle.image(site).trash().deleted().keySet().stream()
+                .filter(site.topics::containsKey)
+                .findFirst();
+        if (random.nextInt(3) == 0) {
+            var log = site.topic(MirrorClients.PLAIN).orElseThrow().logs.getFirst();
+            var request = SomeRequests.deletionRequest(log.topic.name, random.nextLong(log.end + 1)).toBuilder();
+            site.call(
+                    AdminServiceGrpc.getDeleteRecordsMethod(),
+                    request.setErase(true).build());
+        } else if (undone.isPresent()) {
+            undone.filter(WatchedTopic::isOpen).ifPresent(topic -> delete(sim, topic));
+        } else if (trashed.isPresent() && random.nextBoolean()) {
+            var request = EmptyTrashRequest.newBuilder()
+                    .setTopic(trashed.get().value().toString());
+            site.call(TrashServiceGrpc.getEmptyTrashMethod(), request.build());
+        } else {
+            site.call(AdminServiceGrpc.getCreateTopicMethod(), SomeRequests.topicRequest(UNDONE, 1));
+        }
+    }
+
+    private void declineArchive() {
+        var request = AlterTopicRequest.newBuilder()
+                .setName(MirrorClients.PLAIN)
+                .putSetConfigs(TopicConfigs.REMOTE_STORAGE_ENABLE, "false")
+                .putSetConfigs(TopicConfigs.REMOTE_LOG_DELETE_ON_DISABLE, "true");
+        site.call(AdminServiceGrpc.getAlterTopicMethod(), request.build());
     }
 
     private void deleteAndRestore() {

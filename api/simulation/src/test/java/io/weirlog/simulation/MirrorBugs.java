@@ -157,6 +157,26 @@ public final class MirrorBugs {
                                 "Y7",
                                 new Patch.Returns("io.weirlog.log.LogConfig", "suspendsRetention", false),
                                 Set.of(MIRRORED_DELETIONS));
+                    case CHECKPOINT_WITHOUT_STOPPED_TOPIC ->
+                        new Known(
+                                "Y3",
+                                new Patch.Returns(MIRROR + "core.FollowedTopic", "isOwed", false),
+                                Set.of(SITE_LOSSES));
+                    case ERASURES_STAY_IN_PRIMARY ->
+                        new Known(
+                                "Y14",
+                                new Patch.Skip(MIRROR + "Deletions", "apply"),
+                                Set.of(MirrorTrait.MIRRORED_ERASURES));
+                    case STANDBY_ARCHIVES_DECLINED_TOPIC ->
+                        new Known(
+                                "Y15",
+                                new Patch.Returns(MIRROR + "Surveyor", "concernsArchive", false),
+                                Set.of(MirrorTrait.MIRRORED_ARCHIVE));
+                    case MIRROR_OPTIONS_FLOW_BACK ->
+                        new Known(
+                                "Y15",
+                                new Patch.Skip(MIRROR + "core.FollowedConfigs", "noteDifferences"),
+                                Set.of(MirrorTrait.MIRROR_OPTIONS, MirrorTrait.WAY_BACK));
                     default -> null;
                 });
     }

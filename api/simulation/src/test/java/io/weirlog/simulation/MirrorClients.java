@@ -44,6 +44,7 @@ final class MirrorClients {
     static final String BRIEF = "brief";
     static final String FRAIL = "frail";
     static final String TYPED = "typed";
+    static final String DECLINED = "declined";
     static final String SCHEMA_PREFIX = "Shape";
     static final String SHARED_SUBJECT = "shared";
     static final long TRANSACTION_MILLIS = 1_500;
@@ -116,6 +117,16 @@ final class MirrorClients {
         }
         if (sim.has(MIRRORED_TRASH)) {
             topics.put(MirrorAdmin.UNDONE, Map.of());
+        }
+        if (sim.has(MirrorTrait.MIRRORED_ARCHIVE)) {
+            var declined = Map.of(TopicConfigs.REMOTE_STORAGE_ENABLE, "false");
+            topics.put(DECLINED, declined);
+            // The archive would bring back what the faults take from this topic.
+            topics.computeIfPresent(FRAIL, (_, configs) -> {
+                var both = new TreeMap<>(configs);
+                both.putAll(declined);
+                return both;
+            });
         }
         return topics;
     }

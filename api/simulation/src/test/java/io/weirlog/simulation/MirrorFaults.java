@@ -19,7 +19,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -66,11 +68,14 @@ final class MirrorFaults {
 
         private VirtualProcess launch() {
             var started = sim.start("mirror from " + from, true, () -> {});
+            var given = sim.has(MirrorTrait.MIRROR_OPTIONS) && sim.isFirst(from)
+                    ? MirrorTopicOracle.GIVEN
+                    : Map.<String, String>of();
             started.spawn(() -> {
                 var running = new Mirror(
                         MirrorSim.connect(from),
                         MirrorSim.connect(sim.other(from)),
-                        MirrorOptions.every(interval),
+                        new MirrorOptions(_ -> false, OptionalInt.empty(), given, interval),
                         note -> sim.world.say(() -> started + " says: " + note));
                 mirror = Optional.of(running);
                 var _ = running.refusal()

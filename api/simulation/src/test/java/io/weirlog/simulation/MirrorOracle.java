@@ -31,6 +31,7 @@ final class MirrorOracle implements MirrorSite.Listener {
             TopicConfigs.REPLICAS_GROW);
 
     final MirrorWorkOracle work;
+    final MirrorTopicOracle topics;
     final MirrorLogins logins;
     final MirrorRoleOracle roles;
     final MirrorTransactionOracle transactions;
@@ -51,6 +52,7 @@ final class MirrorOracle implements MirrorSite.Listener {
     MirrorOracle(MirrorSim sim) {
         this.sim = sim;
         this.work = new MirrorWorkOracle(sim);
+        this.topics = new MirrorTopicOracle(sim);
         this.logins = new MirrorLogins(sim);
         this.roles = new MirrorRoleOracle(sim);
         this.transactions = new MirrorTransactionOracle(sim);
@@ -58,6 +60,7 @@ final class MirrorOracle implements MirrorSite.Listener {
 
     @Override
     public void metadataChanged(MirrorSite site) {
+        topics.metadataChanged(site);
         logins.metadataChanged(site);
         roles.metadataChanged(site);
         for (var topic : site.living().toList()) {
@@ -84,7 +87,16 @@ final class MirrorOracle implements MirrorSite.Listener {
 
     @Override
     public void deleted(WatchedTopic topic) {
-        check(doomed.contains(topic.id), "Y7: nobody has asked for the deletion of %s", topic);
+        if (doomed.contains(topic.id)) {
+            return;
+        }
+        check(
+                sim.other(topic.site).topics.values().stream()
+                        .anyMatch(other -> other.isDeleted
+                                && (other.id.equals(sources.get(topic.id)) || topic.id.equals(sources.get(other.id)))),
+                "Y7: nobody has asked for the deletion of %s or of its original",
+                topic);
+        check(topic.configs.containsKey(TopicConfigs.IMPORTING), "Y5: a mirror has deleted the open %s", topic);
     }
 
     @Override
@@ -174,12 +186,13 @@ final class MirrorOracle implements MirrorSite.Listener {
             var reason = entry.getTopic().getReason();
             sim.world.count("mirror: stopped, " + reason.split("[.,:]", 2)[0].replaceAll("\\d+", "N"));
             check(
-                    mustStop(site, name),
+                    mustStop(site, name) || (reason.contains("no records left to compare") && mayLackProof(site, name)),
                     "%s in %s is stopped without a cause: %s",
                     name,
                     site,
                     entry.getTopic().getReason());
         }
+        topics.stored(site, entry);
         work.stored(site, name, entry);
     }
 
@@ -252,6 +265,12 @@ final class MirrorOracle implements MirrorSite.Listener {
                     : 0;
         }
         return missed;
+    }
+
+    private boolean mayLackProof(MirrorSite standby, String name) {
+        return standby.topic(name)
+                .flatMap(copy -> sourceOf(copy).filter(source -> MirrorTopicOracle.mayLackProof(copy, source)))
+                .isPresent();
     }
 
     /// Whether a standby's topic has a real cause to stop.
@@ -352,6 +371,7 @@ final class MirrorOracle implements MirrorSite.Listener {
         TopicConfigs.keys().forEach((name, key) -> configs.put(name, key.defaultValue()));
         configs.putAll(topic.configs);
         configs.keySet().removeAll(OWN_CONFIGS);
+        configs.keySet().removeAll(MirrorTopicOracle.OWN_CONFIGS);
         return configs;
     }
 }

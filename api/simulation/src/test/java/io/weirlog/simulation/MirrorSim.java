@@ -14,7 +14,9 @@ import static io.weirlog.simulation.MirrorTrait.UNDONE_DEMOTION;
 import static io.weirlog.simulation.MirrorTrait.WAY_BACK;
 
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.mirror.site.Site;
+import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.SomeRequests;
@@ -27,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// One run of [Subject#MIRROR]: two sites with the real mirror, and an operator who follows the procedures.
 ///
@@ -76,6 +79,9 @@ final class MirrorSim {
         if (has(MIRRORED_SCHEMAS)) {
             cluster.with(NodeKeys.SCHEMAS_PORT, "8081");
         }
+        if (has(MirrorTrait.MIRRORED_ARCHIVE)) {
+            cluster.withArchive(new FaultyStore()).with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "1000");
+        }
         cluster.sim.isBrisk = true;
         return new MirrorSite(name, cluster, oracle);
     }
@@ -87,6 +93,10 @@ final class MirrorSim {
     /// Returns the site that has the clients, or has had them last.
     MirrorSite primary() {
         return primary;
+    }
+
+    boolean isFirst(MirrorSite site) {
+        return site.equals(first);
     }
 
     MirrorSite other(MirrorSite site) {
@@ -159,6 +169,13 @@ final class MirrorSim {
     private Users setUp() {
         first.cluster.startAll();
         second.cluster.startAll();
+        await(
+                () -> "a site does not reach its store",
+                () -> !has(MirrorTrait.MIRRORED_ARCHIVE)
+                        || Stream.of(first, second)
+                                .allMatch(site -> MirrorTopicOracle.image(site)
+                                        .archivePrefix()
+                                        .isPresent()));
         MirrorClients.topics(this).forEach((name, configs) -> {
             var request = SomeRequests.topicRequest(name, random.nextInt(4) == 0 ? 2 : 1).toBuilder();
             var _ = first.cluster
@@ -206,7 +223,10 @@ final class MirrorSim {
         var standby = other(primary);
         if (standby.checkpoint.isEmpty()) {
             faults.calm();
-            await(() -> "no checkpoint: " + faults.describeMirrors(), () -> standby.checkpoint.isPresent());
+            await(() -> "no checkpoint: " + faults.describeMirrors(), () -> {
+                commands.deleteStopped(standby);
+                return standby.checkpoint.isPresent();
+            });
             work(0, 2_000);
         }
         users.kill();

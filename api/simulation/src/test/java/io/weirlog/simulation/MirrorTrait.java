@@ -62,7 +62,13 @@ enum MirrorTrait implements Ingredient {
     /// Passwords, tokens and rules change: see [MirrorLogins].
     MIRRORED_LOGINS(35),
     /// The standby rehearses a failover before the first change of roles. See [MirrorRehearsal].
-    REHEARSAL(20);
+    REHEARSAL(20),
+    /// Records are erased, and a topic is created, deleted, erased and created again.
+    MIRRORED_ERASURES(30),
+    /// Both sites archive new topics. One topic declines that from the start, and another one later.
+    MIRRORED_ARCHIVE(15),
+    /// The second site's mirror gives its copies a config of their own.
+    MIRROR_OPTIONS(25);
 
     private static final long STREAM = 0x9E3779B97F4A7C15L;
 

@@ -31,6 +31,8 @@ final class MirrorWire implements ClientInterceptor {
             "AlterTopic",
             "CreatePartitions",
             "DeleteRecords",
+            "DeleteTopic",
+            "EmptyTrash",
             "CommitOffsets",
             "DeleteOffsets",
             "Append",

@@ -180,12 +180,7 @@ final class MirrorWorkOracle {
     }
 
     private boolean isJudged(WatchedTopic input) {
-        return input.site.isStandby()
-                && input.site.checkpoint.isPresent()
-                && input.isCopy()
-                && !input.isDeleted
-                && !stopped.contains(input.name)
-                && !stopped.contains(MirrorWorkers.RESULTS);
+        return input.site.isStandby() && input.site.checkpoint.isPresent() && input.isCopy() && !input.isDeleted;
     }
 
     private void checkPosition(WatchedLog copy, long position, String what) {
@@ -221,11 +216,6 @@ final class MirrorWorkOracle {
         primary.living()
                 .filter(topic -> named.contains(topic.name) || stopped.contains(topic.name))
                 .forEach(topic -> leftOut.add(topic.id));
-        if (named.contains(MirrorWorkers.RESULTS) || INPUTS.stream().anyMatch(named::contains)) {
-            sim.world.count("mirror: failover without the topics of the work");
-            owed.clear();
-            return;
-        }
         var copied = new HashSet<String>();
         var deleted = new HashSet<String>();
         for (var name : INPUTS) {

@@ -80,8 +80,7 @@ class MirrorAlertsTest implements Watched {
     @Fires({"WeirlogMirrorTopicStopped", "WeirlogMirrorSubjectStopped", "WeirlogMirrorRightsDiffer"})
     void theSitesDriftApart() throws Exception {
         mirror.pause();
-        succeed(source, "topic delete orders --yes");
-        succeed(source, "topic create orders");
+        succeed(target, "topic alter orders --partitions 9 --yes");
         succeed(source, "acl add ann --read orders");
         register(source, "string");
         succeed(target, "schema mode readwrite");

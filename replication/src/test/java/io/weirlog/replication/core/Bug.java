@@ -301,6 +301,14 @@ public enum Bug {
     PRIMARY_SERVES_REHEARSAL,
     /// Y13: retention goes on during a rehearsal.
     REHEARSAL_EXPIRES_RECORDS,
+    /// Y3: the recovery point and the positions go on while a topic is stopped.
+    CHECKPOINT_WITHOUT_STOPPED_TOPIC,
+    /// Y14: a standby keeps the topics and records that its primary has deleted or erased.
+    ERASURES_STAY_IN_PRIMARY,
+    /// Y15: a standby archives a topic that has declined the archive.
+    STANDBY_ARCHIVES_DECLINED_TOPIC,
+    /// Y15: after a switch, the former primary takes the configs of the other mirror's `-c`.
+    MIRROR_OPTIONS_FLOW_BACK,
     /// Y7: a copy applies its own retention.
     COPY_EXPIRES
 }

@@ -336,7 +336,9 @@ public final class PartitionReads {
 
     /// Returns where an epoch has ended; empty unless this broker leads the partition, and still knows that.
     public Optional<Offset> exactEndOfEpoch(TopicPartition id, LeaderEpoch epoch) {
-        return view(id) instanceof PartitionView.Leading leader ? leader.log().exactEndOfEpoch(epoch) : Optional.empty();
+        return view(id) instanceof PartitionView.Leading leader
+                ? leader.log().exactEndOfEpoch(epoch)
+                : Optional.empty();
     }
 
     /// Returns the high watermark; empty unless this broker leads the partition.

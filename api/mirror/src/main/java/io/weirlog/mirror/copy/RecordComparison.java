@@ -80,7 +80,8 @@ final class RecordComparison {
                 .orElse(0);
         // A former primary's records before the fork have no epoch of the source.
         long from = Math.max(Math.max(start, provenEnd), checked.hasLeaderEpoch() ? 0 : checked.getCheckedOffset());
-        return budget.within(1, pageBytes -> copy.allRecords(from, end, pageBytes).next())
+        return budget.within(
+                        1, pageBytes -> copy.allRecords(from, end, pageBytes).next())
                 .map(record -> "may have lost the records from offset " + record.offset()
                         + " in the source, which has restarted and has no records left to compare");
     }

@@ -102,7 +102,10 @@ public record FollowedConfigs(Map<String, String> given, boolean hasArchive, int
         copy.ifPresent(existing -> own.put(TopicConfigs.DURABILITY, existing.config(TopicConfigs.DURABILITY)));
         own.entrySet().removeAll(source.configs().entrySet());
         own.keySet()
-                .retainAll(Feature.MIRRORED_DELETIONS.isIn(featureLevel) ? source.configs().keySet() : Set.of());
+                .retainAll(
+                        Feature.MIRRORED_DELETIONS.isIn(featureLevel)
+                                ? source.configs().keySet()
+                                : Set.of());
         entry.clearOwnConfigs().putAllOwnConfigs(own).clearSourceConfigs();
         own.keySet().forEach(key -> entry.putSourceConfigs(key, source.config(key)));
     }

@@ -152,7 +152,8 @@ class FollowedTopicTest implements FollowedTopic.Context {
                 new ClusterView.Traits(name, 6, false, false, SiteImage.NONE),
                 MirrorState.EMPTY,
                 new TreeMap<>(Map.of("orders", view)),
-                Map.of("orders", EXTENT), Map.of());
+                Map.of("orders", EXTENT),
+                Map.of());
     }
 
     @Test
@@ -160,7 +161,9 @@ class FollowedTopicTest implements FollowedTopic.Context {
         var old = new ClusterView(
                 new ClusterView.Traits("east", 5, false, false, SiteImage.NONE),
                 MirrorState.EMPTY,
-                new TreeMap<>(), Map.of(), Map.of());
+                new TreeMap<>(),
+                Map.of(),
+                Map.of());
         assertEquals(
                 new Admission.Refuse(
                         "the source has feature level 5, and a mirror needs 6: run weirlog cluster upgrade there"),

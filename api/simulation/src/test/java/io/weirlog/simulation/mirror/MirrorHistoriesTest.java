@@ -82,9 +82,8 @@ class MirrorHistoriesTest {
             b.append("orders", 0, "two");
             sites.demote(sites.a);
 
-            var back = sites.run(sites.b, sites.a);
-            sites.awaitCheckpoint(back);
-            sites.a.runFor(TwoSites.INTERVAL.multipliedBy(2));
+            sites.run(sites.b, sites.a);
+            sites.a.runFor(TwoSites.INTERVAL.multipliedBy(5));
             var reason =
                     String.valueOf(sites.status(sites.a).topics().getFirst().reason());
             assertTrue(reason.contains("It follows once the source's has as many"), reason);
@@ -101,10 +100,10 @@ class MirrorHistoriesTest {
             sites.rehearse(sites.b);
             sites.demote(sites.b);
 
-            sites.awaitCheckpoint(sites.run(sites.a, sites.b));
-            sites.b.runFor(TwoSites.INTERVAL.multipliedBy(2));
+            sites.run(sites.a, sites.b);
 
-            assertTrue(reason(sites).contains("that the source has deleted"), reason(sites));
+            Await.await(() -> sites.status(sites.b).topics().stream()
+                    .anyMatch(topic -> topic.reason().contains("that the source has deleted")));
         }
     }
 
@@ -118,10 +117,10 @@ class MirrorHistoriesTest {
                 sites.awaitCheckpoint(mirror);
             }
 
-            sites.awaitCheckpoint(sites.run(sites.a, sites.b));
-            sites.b.runFor(TwoSites.INTERVAL.multipliedBy(2));
+            sites.run(sites.a, sites.b);
 
-            assertTrue(reason(sites).contains("that the source has deleted"), reason(sites));
+            Await.await(() -> sites.status(sites.b).topics().stream()
+                    .anyMatch(topic -> topic.reason().contains("that the source has deleted")));
         }
     }
 

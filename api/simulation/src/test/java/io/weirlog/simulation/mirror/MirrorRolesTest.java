@@ -341,6 +341,9 @@ class MirrorRolesTest {
         put(sites.a, "delayed", Duration.ofHours(1), new ArrayList<>());
         var mirror = sites.follow();
         sites.awaitCheckpoint(mirror);
+        // The job moves between steps at first, and only a checkpoint forgets its former places.
+        sites.awaitCheckpoint(mirror);
+        sites.awaitCheckpoint(mirror);
         // The source has no record of these originals, as if its metadata had lost them.
         for (var name : List.of("gone", "replaced")) {
             var request = SomeRequests.topicRequest(name, 1).toBuilder()

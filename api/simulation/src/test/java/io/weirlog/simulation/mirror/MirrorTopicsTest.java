@@ -181,7 +181,9 @@ class MirrorTopicsTest {
     }
 
     private MirrorStatus.Topic awaitStopped(String name) {
-        await(() -> topic(sites.a, name).filter(one -> one.state().equals("stopped")).isPresent());
+        await(() -> topic(sites.a, name)
+                .filter(one -> one.state().equals("stopped"))
+                .isPresent());
         return topic(sites.a, name).orElseThrow();
     }
 
