@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.NewTopic;
+import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.deploy.Command;
@@ -27,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The programs of all three libraries run through a planned switch, the way back and a failover, without a restart.
-/// A program with Kafka's client takes part in the switches, through a proxy.
+/// The programs of all three libraries run through a rehearsal, a planned switch, the way back and a failover, without
+/// a restart. A program with Kafka's client takes part in the switches, through a proxy.
 @Tag("long")
 @Tag("side-by-side")
 @Timeout(600)
@@ -57,16 +58,18 @@ class SwitchingProgramsTest {
             LIBRARIES.forEach(library -> programs.put(library, SwitchingProgram.start(library, both)));
             kafka.start(east.address(1));
             awaitProgress("the start");
+            rehearse(west, both);
 
             for (var sites : List.of(List.of(east, west), List.of(west, east))) {
                 kafka.awaitProgress();
                 awaitStandby(sites.getLast());
                 long begunNanos = System.nanoTime();
                 mirror(sites.getFirst(), "demote", "--yes");
+                System.out.println("the demotion took " + Duration.ofNanos(System.nanoTime() - begunNanos));
                 kafka.leadNowhere();
                 mirror(sites.getLast(), "promote", "--yes");
                 kafka.leadTo(sites.getLast().address(1));
-                System.out.println("the commands took " + Duration.ofNanos(System.nanoTime() - begunNanos));
+                System.out.println("both commands took " + Duration.ofNanos(System.nanoTime() - begunNanos));
                 awaitProgress("the switch");
             }
             kafka.awaitProgress();
@@ -110,6 +113,19 @@ class SwitchingProgramsTest {
         }
         mirror(west, "demote", "--yes");
         awaitStandby(west);
+    }
+
+    private void rehearse(ServerProcesses standby, String both) {
+        awaitStandby(standby);
+        mirror(standby, "promote", "--rehearse", "--yes");
+        try (var client =
+                WeirlogClient.builder().bootstrap(both).rehearsal(true).build()) {
+            client.producer()
+                    .send(ProducerRecord.of("java-records", "rehearsed"))
+                    .join();
+        }
+        awaitProgress("the rehearsal's start");
+        mirror(standby, "demote", "--yes");
     }
 
     private static void mirror(ServerProcesses site, String... arguments) {
