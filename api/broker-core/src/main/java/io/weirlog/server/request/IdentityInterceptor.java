@@ -31,6 +31,11 @@ public record IdentityInterceptor(
     private static final Metadata.Key<String> SITE_HEADER =
             Metadata.Key.of("weirlog-site", Metadata.ASCII_STRING_MARSHALLER);
 
+    /// Creates the interceptor of a cluster that is no site.
+    public IdentityInterceptor(String clusterId, BrokerId brokerId, Supplier<String> identity) {
+        this(clusterId, brokerId, identity, () -> SiteImage.NONE);
+    }
+
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {

@@ -11,7 +11,6 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.server.request.IdentityInterceptor;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class StrangeBroker implements AutoCloseable {
     private static final String NAME = "stranger";
 
-    private final IdentityInterceptor identity =
-            new IdentityInterceptor(NAME, new BrokerId(1), () -> NAME, () -> SiteImage.NONE);
+    private final IdentityInterceptor identity = new IdentityInterceptor(NAME, new BrokerId(1), () -> NAME);
     private final Server server;
     private volatile Optional<String> callWithToken = Optional.empty();
     private volatile boolean wasCalled;
