@@ -126,7 +126,7 @@ final class RoleChange {
     static String superseded(SiteRecord record) {
         return "the site at " + record.current().primary() + " has taken over in term "
                 + record.current().term()
-                + ", so this cluster has closed itself. To make it the standby, run `weirlog mirror demote`";
+                + ", so this cluster has closed itself. To make it the standby, use `weirlog mirror failback`";
     }
 
     void requireRights() throws RoleChangeFailed {
