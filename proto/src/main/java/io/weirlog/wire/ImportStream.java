@@ -14,6 +14,7 @@ import io.weirlog.v1.ProduceRequest;
 import io.weirlog.v1.ProduceResponse;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -24,7 +25,7 @@ public final class ImportStream implements AutoCloseable {
     private static final DataPlane DATA_PLANE = new DataPlane(BufferSource.HEAP);
 
     private final ClientCall<Framed<ProduceRequest>, ProduceResponse> call;
-    private final LinkedBlockingQueue<Event> events = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
     private volatile long heardNanos = System.nanoTime();
 
     public sealed interface Event {}
