@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonParser;
 import io.weirlog.cli.CommandProcess;
 import io.weirlog.cli.Console;
+import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.TopicListing;
+import io.weirlog.client.WeirlogClient;
 import io.weirlog.fixture.Await;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
@@ -89,6 +91,13 @@ class MirrorCommandsTest {
                     .out()
                     .contains("began a rehearsal in"));
             assertTrue(mirror("status" + atTarget).out().startsWith("role: rehearsing"));
+            try (var client = WeirlogClient.builder()
+                            .bootstrap(target.clientAddress())
+                            .rehearsal(true)
+                            .build();
+                    var producer = client.producer()) {
+                producer.send(ProducerRecord.of("orders", "key", "rehearsed")).join();
+            }
             assertTrue(mirror("demote --yes" + atTarget).succeeded().out().contains("ended the rehearsal in"));
 
             assertFails(1, "waiting for the source's demotion", mirror("promote --yes --timeout 2s" + atTarget));

@@ -100,6 +100,7 @@ public final class TakenJobs {
     /// Puts the jobs that only the former primary has into the primary.
     ///
     /// @param former has closed the topics of these jobs
+    /// @param witnesses the states with the ids of the jobs that the primary has had
     /// @param topics the primary's
     /// @param recipients by the names of the former primary's topics
     /// @return how many jobs each recipient has got
@@ -107,6 +108,7 @@ public final class TakenJobs {
             Site former,
             Site primary,
             StateLog log,
+            List<StateLog> witnesses,
             Collection<TopicView> topics,
             Map<String, Recipient> recipients,
             Duration timeout) {
@@ -127,17 +129,20 @@ public final class TakenJobs {
                                 .filter(topic -> standIns.contains(topic.name()))
                                 .toList()),
                 recipients);
+        witnesses.forEach(jobs::learn);
         former.retry(() -> DelayedJobs.steps(former)).ifPresent(steps -> jobs.scan(former, steps, timeout));
         return jobs.counts;
     }
 
+    private void learn(StateLog witness) {
+        for (var name : witness.state().all(Kind.TAKEN).keySet()) {
+            witness.parcels(Kind.TAKEN, name)
+                    .forEach(one -> taken.add(one.getParcel().getId()));
+        }
+    }
+
     /// The first scan finds the cursors, because a step still has delivered parcels before its own.
     private void scan(Site former, Topic steps, Duration timeout) {
-        log.state()
-                .all(Kind.TAKEN)
-                .keySet()
-                .forEach(name -> log.parcels(Kind.TAKEN, name)
-                        .forEach(one -> taken.add(one.getParcel().getId())));
         var id = Uuids.topicId(steps.getTopicId()).orElseThrow();
         var positions = steps.getPartitionsList().stream()
                 .map(_ -> CheckpointStep.newBuilder())

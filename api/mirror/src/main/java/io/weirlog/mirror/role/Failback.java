@@ -235,11 +235,20 @@ public final class Failback {
     }
 
     private static boolean hasJobs(RoleChange former, RoleChange primary) {
-        return TakenJobs.areKnown(primary.log.state())
+        return (TakenJobs.areKnown(primary.log.state()) || isCalledOff(former, primary))
                 && former.site
                                 .cluster(former.site.newestIndex(), InternalTopics.DELAYED)
                                 .getTopicsCount()
                         > 0;
+    }
+
+    /// Returns whether the last failover was this cluster's, while the primary has gone on.
+    private static boolean isCalledOff(RoleChange former, RoleChange primary) {
+        var own = former.log.state();
+        var theirs = primary.log.state();
+        return TakenJobs.areKnown(own)
+                && !TakenJobs.areKnown(theirs)
+                && own.role().getTerm() > theirs.role().getTerm();
     }
 
     /// It includes the topics that the mirror has made copies by itself, because they have no tail.
@@ -253,10 +262,12 @@ public final class Failback {
                 new TakenJobs.Recipient(
                         work.tail().own(), work.tail().successor().isPresent() ? work.name() : work.savedName())));
         primary.log.read();
+        boolean isCalledOff = isCalledOff(former, primary);
         TakenJobs.handOver(
                         former.site,
                         primary.site,
                         primary.log,
+                        isCalledOff ? List.of(former.log, primary.log) : List.of(primary.log),
                         primary.catalog.topics().values(),
                         recipients,
                         timeout)
@@ -271,6 +282,7 @@ public final class Failback {
                         .setDone(!pending.contains(name))
                         .setNextGeneration(recipient.own().generation() + 1)
                         .build()));
-        primary.log.write(changes.removeAll(Kind.TAKEN, primary.log.state()));
+        // A failover that was called off still counts as such when the command is repeated, which then needs the ids.
+        primary.log.write(isCalledOff ? changes : changes.removeAll(Kind.TAKEN, primary.log.state()));
     }
 }

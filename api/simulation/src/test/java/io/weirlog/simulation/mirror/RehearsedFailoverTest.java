@@ -15,6 +15,7 @@ import io.weirlog.common.OffsetGaps;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.mirror.role.Failback;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.SiteStates;
 import io.weirlog.server.Uuids;
@@ -46,6 +47,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -129,6 +131,27 @@ class RehearsedFailoverTest {
         assertEquals(1, b.groups().fetchOffsets(offsets).getOffsets(0).getNextOffset());
         assertFalse(b.transactions().write(write).getRepeated());
         assertEquals(List.of("one", "two", "three", "once"), b.committedValues(ORDERS, 0));
+    }
+
+    @Test
+    void aDelayedJobOfARealFailoverThatWasCalledOffDoesNotRunAgain() throws Exception {
+        start(new VirtualCluster(1, 1), new VirtualCluster(1, 1));
+        var queue = TestQueue.withJobs(a, MAIL, "waiting").create(TestQueue.settings());
+        put(queue, 30, "delayed");
+        try (var mirror = sites.follow()) {
+            sites.awaitCheckpoint(mirror);
+        }
+        sites.promote(sites.b, true);
+        sites.demote(sites.b);
+        assertEquals(List.of("waiting", "delayed"), finish(queue, 2));
+        new Failback(sites.site(sites.b), sites.site(sites.a), Duration.ofSeconds(30), Set.of()).run(_ -> {});
+        sites.awaitCheckpoint(sites.run(sites.a, sites.b));
+
+        sites.demote(sites.a);
+        sites.promote(sites.b, false);
+        sites.b.runFor(Duration.ofSeconds(40));
+        assertEquals(List.of("waiting", "delayed"), b.committedValues(MAIL, 0));
+        assertEquals(List.of(), new TestQueue(b.channel, MAIL).poll());
     }
 
     @Test
