@@ -18,6 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The decisions of the process that copies. Surveys, writes of the state and checkpoints run beside each other, but
 /// only one of each at a time.
@@ -265,6 +266,7 @@ final class Following implements FollowedTopic.Context {
             var former = written.get(name);
             // A failed write may have been stored in part.
             if (hasWriteFailed || !entry.equals(former)) {
+                noteOptions(name, entry, former, changes);
                 changes.put(Kind.TOPIC, name, entry);
             }
             if (!entry.getReason().equals(former == null ? "" : former.getReason()) && !hasWriteFailed) {
@@ -274,7 +276,8 @@ final class Following implements FollowedTopic.Context {
         });
         Stream.concat(written.keySet().stream(), inWrite.keySet().stream())
                 .filter(name -> !entries.containsKey(name))
-                .forEach(name -> changes.remove(Kind.TOPIC, name).remove(Kind.ENDS, name));
+                .forEach(name ->
+                        changes.remove(Kind.TOPIC, name).remove(Kind.ENDS, name).remove(Kind.OPTIONS, name));
         changes.put(
                 Kind.PROCESS,
                 process.toBuilder()
@@ -287,6 +290,17 @@ final class Following implements FollowedTopic.Context {
         isAccessUnwritten = false;
         writing.begin(now);
         effects.add(new Effect.Write(changes));
+    }
+
+    private static void noteOptions(String name, MirroredTopic entry, @Nullable MirroredTopic former, Changes changes) {
+        if (entry.getOwnConfigsCount() > 0) {
+            var options = MirroredTopic.newBuilder()
+                    .putAllOwnConfigs(entry.getOwnConfigsMap())
+                    .putAllSourceConfigs(entry.getSourceConfigsMap());
+            changes.put(Kind.OPTIONS, name, options.build());
+        } else if (former != null && former.getOwnConfigsCount() > 0) {
+            changes.remove(Kind.OPTIONS, name);
+        }
     }
 
     void written(Optional<Problem> failure) {

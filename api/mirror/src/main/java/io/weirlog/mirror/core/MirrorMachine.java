@@ -141,7 +141,7 @@ public final class MirrorMachine {
                 target.site().pair().equals(primary.pair()) ? target.site().term() : 0;
         var changes = Admission.follows(target, source)
                 ? new Changes()
-                : target.state().discardingCheckpoints();
+                : target.state().discardingCheckpoints().removeAll(Kind.OPTIONS, target.state());
         changes.put(
                 Kind.PROCESS,
                 process.toBuilder().setWrittenMillis(now.wallMillis()).build());

@@ -83,7 +83,7 @@ record TopicRules(ClusterView source, ClusterView target, FollowedConfigs config
     /// Takes back the values that the source's own mirror has given to a topic while that was a copy (Y15).
     TopicView withoutOptions(TopicView original) {
         return source.state()
-                .get(Kind.TOPIC, original.name())
+                .get(Kind.OPTIONS, original.name())
                 .map(entry -> FollowedConfigs.withoutOptions(original, entry))
                 .orElse(original);
     }

@@ -40,6 +40,11 @@ public record Kind<T>(
     /// The ends of each topic before the gap of its last promotion, if that has left one.
     public static final Kind<MirrorEnds> GAP = new Kind<>("gap", MirrorEntry::getEnds, MirrorEntry.Builder::setEnds);
 
+    /// The entries of [#TOPIC] that have own configs, with only those and the source's. A demotion keeps them, because
+    /// the other site's mirror follows until its promotion.
+    public static final Kind<MirroredTopic> OPTIONS =
+            new Kind<>("options", MirrorEntry::getTopic, MirrorEntry.Builder::setTopic);
+
     /// The source's topics that `--skip-topic` leaves out. Each has only its id.
     public static final Kind<MirrorEnds> SKIPPED =
             new Kind<>("skipped", MirrorEntry::getEnds, MirrorEntry.Builder::setEnds);

@@ -120,6 +120,7 @@ class MirroredConfigsTest {
             assertEquals("fsync", configs(a, "orders").text("durability"));
             sites.demote(sites.b);
             sites.promote(sites.a, false);
+            assertEquals("5000000", configs(a, "orders").text("retention.ms"));
             assertEquals(List.of("one"), a.values("orders", 0));
             assertEquals(List.of("own"), a.values("scratch", 0));
             assertTrue(a.append("scratch", 0, "more").getFirst().hasAppended());
