@@ -222,6 +222,9 @@ export class Connection {
       addresses.learn(this.address, found);
       this.#cluster = found;
       this.#channel!.established = true;
+    } catch (thrown) {
+      if (asFailure(thrown).reason === 'LOGIN_REFUSED') await this.#owner.sites.checkRefusal(this.address, this);
+      throw thrown;
     } finally {
       // The next attempt reads the certificates again.
       if (!this.#channel?.established) {

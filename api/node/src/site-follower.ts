@@ -44,7 +44,7 @@ export class SiteFollower {
   #hurryUntil = 0;
 
   constructor(
-    given: readonly string[],
+    private readonly given: readonly string[],
     private readonly options: Pick<ClientOptions, 'sameCluster' | 'rehearsal'>,
     private readonly life: AbortSignal,
     private readonly client: Follower,
@@ -74,6 +74,19 @@ export class SiteFollower {
     if (leftMs > 0) await this.#surveyed.wait(leftMs);
     const { hasMetSite, own } = this.#sites;
     if (hasMetSite && found.cluster !== own.cluster) throw failure('UNREACHABLE', `${address} is not the primary`);
+  }
+
+  /**
+   * Throws if a login was refused by a site that the client should not use anyway. A refusal does not name its site, and
+   * a former primary lacks the logins that were made since its loss.
+   */
+  async checkRefusal(address: string, connection: Scout): Promise<void> {
+    const hasChoice = this.given.length > 1 && (this.#follows || this.options.rehearsal);
+    if (!hasChoice || !this.given.includes(address)) return;
+    const found = await connection.probe().catch(() => undefined);
+    if (!found?.cluster) return;
+    this.meet(address, found);
+    await this.admit(address, found);
   }
 
   /** Returns whether the error is the refusal of a site that is no primary, and another site may take over. */

@@ -62,6 +62,18 @@ test('the first write goes to the primary of the latest term', async (t) => {
   assert.deepEqual([east.records, west.records], [0, 1]);
 });
 
+test('a login that only the primary knows is enough', async (t) => {
+  const { east, west, open } = await pair(t);
+  const refuseLogin = (_, stream) => refuse(stream, { code: 16, reason: 'LOGIN_REFUSED' });
+  east.site = 'DEMOTED/1/east';
+  west.site = 'PRIMARY/1/east';
+  east.methods.DescribeCluster = refuseLogin;
+  await writeOne(open({ token: 'new' }));
+  assert.equal(west.records, 1);
+  west.methods.DescribeCluster = refuseLogin;
+  await assert.rejects(writeOne(open({ token: 'wrong' })), { reason: 'LOGIN_REFUSED' });
+});
+
 test('a client that asks for a rehearsal writes nowhere else', async (t) => {
   const { east, west, open } = await pair(t);
   await assert.rejects(writeOne(open({ rehearsal: true, timeoutMs: 500 })), { outcome: 'NOT_APPENDED' });

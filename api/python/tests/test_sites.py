@@ -63,6 +63,14 @@ class SiteChangesTest(FakeBrokerTest):
         self.connect().write({"t": ["0"]})
         self.assertEqual(([], ["0"]), (self.east.values, self.west.values))
 
+    def test_a_login_that_only_the_primary_knows_is_enough(self):
+        self.east.site, self.east.token = "DEMOTED/1/east", "old"
+        self.west.site, self.west.token = "PRIMARY/1/east", "new"
+        self.connect(token="new").write({"t": ["0"]})
+        self.assertEqual(["0"], self.west.values)
+        with self.assertRaises(weirlog.AccessError):
+            self.connect(token="wrong").write({"t": ["1"]})
+
     def test_a_client_that_asks_for_a_rehearsal_writes_nowhere_else(self):
         with self.assertRaises(weirlog.UnavailableError):
             self.connect(rehearsal=True, timeout=0.5).write({"t": ["0"]})

@@ -196,13 +196,17 @@ class Cluster:
         return failure.transient
 
     async def _attempt(self, attempt: Attempt[T], to: Connection, started: float, deadline: float) -> T:
-        token, sent = None, False
+        token, sent, site = None, False, self.follower.site
         try:
             if unverified := monotonic() - to.verified_at > METADATA_MAX_AGE:
                 to.expected = None if self._may_adopt(to) else self._pool.identity
-            token = await self._login.apply(to, deadline - monotonic())
-            if unverified:
-                await self._describe(to, [], deadline - monotonic())
+            try:
+                token = await self._login.apply(to, deadline - monotonic())
+                if unverified:
+                    await self._describe(to, [], deadline - monotonic())
+            except Failure as refusal:
+                await self.follower.check_refusal(to, refusal, site, deadline - monotonic())
+                raise
             to.expected, sent = self._pool.identity, True
             result = await attempt(to, deadline - monotonic())
         except Failure as failure:

@@ -41,7 +41,7 @@ class SiteFollower:
         self.sites = Sites(given)
         # Rises with each move.
         self.site = 0
-        self._transport, self._on_change, self._follows = transport, on_change, follows
+        self._given, self._transport, self._on_change, self._follows = given, transport, on_change, follows
         self._searches: dict[str, asyncio.Task[None]] = {}
         self._connections: dict[str, Connection] = {}
         self._unanswered: set[str] = set()
@@ -71,6 +71,19 @@ class SiteFollower:
             await wait_for(self._surveyed, seconds)
         if site != self.site or (self.sites.has_met_site and to.report.cluster != self.sites.own.cluster):
             raise Failure("UNAVAILABLE", f"{to.address} is not the primary, or the client has just moved there")
+
+    async def check_refusal(self, to: Connection, failure: Failure, site: int, timeout: float) -> None:
+        """Raises another Failure if a login was refused by a site that the client should not use anyway.
+
+        A refusal does not name its site, and a former primary lacks the logins that were made since its loss.
+        """
+        has_choice = len(self._given) > 1 and (self._follows or self._transport.rehearsal)
+        if failure.reason != "LOGIN_REFUSED" or not has_choice or to.address not in self._given:
+            return
+        with contextlib.suppress(Failure):
+            await to.probe(min(timeout, _PROBE_SECONDS))
+        if to.report.cluster:
+            await self.admit(to, site)
 
     def awaits_primary(self, metadata: Mapping[str, str]) -> bool:
         """Returns whether the metadata are those of a site's refusal, and another site may take over."""
