@@ -16,6 +16,8 @@ public final class SiteCheck {
     public enum Use {
         /// Takes jobs, changes a queue, or begins transactions.
         NEW_WORK(Role.DEMOTING, Role.DEMOTED, Role.STANDBY, Role.PROMOTING),
+        /// Takes jobs with a request that also settles those which a demotion waits for.
+        SHARING(Role.DEMOTED, Role.STANDBY, Role.PROMOTING),
         /// Moves a group, or changes schemas. The other site may already have read these for the last time.
         PROGRESS(Role.DEMOTED);
 

@@ -17,8 +17,9 @@ import org.apache.kafka.common.requests.AbstractResponse;
 /// A handler that uses the broker and its metadata.
 public abstract class BrokerHandler<Q extends ApiMessage, R extends ApiMessage> extends ApiHandler<Q, R> {
     private static final Map<ApiKeys, SiteCheck.Use> SITE_USES = Map.of(
-            ApiKeys.SHARE_GROUP_HEARTBEAT, SiteCheck.Use.PROGRESS,
-            ApiKeys.SHARE_FETCH, SiteCheck.Use.PROGRESS,
+            ApiKeys.SHARE_GROUP_HEARTBEAT, SiteCheck.Use.SHARING,
+            ApiKeys.SHARE_FETCH, SiteCheck.Use.SHARING,
+            ApiKeys.ALTER_SHARE_GROUP_OFFSETS, SiteCheck.Use.NEW_WORK,
             ApiKeys.JOIN_GROUP, SiteCheck.Use.PROGRESS,
             ApiKeys.HEARTBEAT, SiteCheck.Use.PROGRESS,
             ApiKeys.CONSUMER_GROUP_HEARTBEAT, SiteCheck.Use.PROGRESS,
