@@ -27,6 +27,10 @@ public record SiteRecord(DescribeClusterResponse cluster, MirrorState state) {
     private static final int ADDRESSES_MAX = 3;
     private static final Set<ErrorReason> OUTDATED = Set.of(ErrorReason.ERROR_REASON_POLICY_VIOLATION);
 
+    /// A source's login that may only read still copies. The status names the right that it lacks.
+    private static final Set<ErrorReason> NOT_TOLD =
+            Set.of(ErrorReason.ERROR_REASON_POLICY_VIOLATION, ErrorReason.ERROR_REASON_NOT_ALLOWED);
+
     /// Reads the record first. So if the state changes afterwards, its writer's [#publish] changes the version.
     public static SiteRecord read(Site site, MirrorState known) {
         return new SiteRecord(site.cluster(site.newestIndex()), new StateLog(site, known).read());
@@ -121,7 +125,7 @@ public record SiteRecord(DescribeClusterResponse cluster, MirrorState state) {
         return counts
                 && cluster.hasSite()
                 && stored().after(theirs, cluster.getClusterIdentity()).isPresent()
-                && site.find(ClusterServiceGrpc.getReportSiteMethod(), request.build(), OUTDATED)
+                && site.find(ClusterServiceGrpc.getReportSiteMethod(), request.build(), NOT_TOLD)
                         .isPresent();
     }
 }

@@ -14,7 +14,6 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
-import io.weirlog.server.InternalTopics;
 import io.weirlog.server.security.RequiredPermission;
 import io.weirlog.server.trash.TrashedTopic;
 import io.weirlog.v1.AccessServiceGrpc;
@@ -178,7 +177,7 @@ public final class RpcTable {
                         ClusterServiceGrpc.getReportSiteMethod(),
                         new RequiredPermission.Either(
                                 RequiredPermission.topic(Operation.WRITE, MirrorMark.STATE_TOPIC),
-                                RequiredPermission.topic(READ, InternalTopics.DELAYED))),
+                                RequiredPermission.cluster(Operation.CLUSTER_ACTION))),
                 cluster(ClusterServiceGrpc.getScrubTopicMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(ClusterServiceGrpc.getRepairArchiveMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(ClusterServiceGrpc.getDrainBrokerMethod(), Rpc.Kind.CHANGING, ALTER),

@@ -1,6 +1,7 @@
 package io.weirlog.server.grpc.auth;
 
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_ALL;
+import static io.weirlog.v1.AclOperation.ACL_OPERATION_CLUSTER_ACTION;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_DESCRIBE_CONFIGS;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_READ;
 import static io.weirlog.v1.AclResourceType.ACL_RESOURCE_TYPE_CLUSTER;
@@ -12,9 +13,12 @@ import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.server.fixture.SomeRequests;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclRule;
+import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ProducerServiceGrpc;
+import io.weirlog.v1.ReportSiteRequest;
+import io.weirlog.v1.SiteState;
 import io.weirlog.wire.MirrorMark;
 import io.weirlog.wire.Problems;
 import java.nio.file.Path;
@@ -44,6 +48,25 @@ class MirrorStateRightsTest {
             assertEquals(List.of(true, false), readsAndWrites(node, "source"));
             assertEquals(List.of(true, true), readsAndWrites(node, "target"));
         }
+    }
+
+    @Test
+    void aLoginThatOnlyReadsCannotCloseTheCluster(@TempDir Path folder) throws Exception {
+        try (var node = new Callers(Callers.setup(folder, "on").start())) {
+            node.allow(
+                    topic("reader", ACL_OPERATION_READ, "*"),
+                    topic("reader", ACL_OPERATION_READ, "__delayed"),
+                    configs("reader"),
+                    Callers.rule("source", ACL_OPERATION_CLUSTER_ACTION, ACL_RESOURCE_TYPE_CLUSTER, "cluster"));
+
+            assertEquals(List.of(false, true), List.of(reports(node, "reader"), reports(node, "source")));
+        }
+    }
+
+    private static boolean reports(Callers node, String user) {
+        var report = ReportSiteRequest.newBuilder()
+                .setSite(SiteState.newBuilder().setPair("0123456789abcdef").setTerm(1));
+        return isAllowed(() -> ClusterServiceGrpc.newBlockingStub(node.as(user)).reportSite(report.build()));
     }
 
     private static List<Boolean> readsAndWrites(Callers node, String user) {
