@@ -39,6 +39,13 @@ final class AccessChanges {
                     RejectReason.NOT_PRIMARY,
                     "a rehearsal adds no login, right or quota: end it first, with weirlog mirror demote");
         }
+        // The new password would count as the standby's own, and outlive the user's deletion in the primary.
+        if (request instanceof AccessRequest.ChangeOwnPassword && state.site().isClosed()) {
+            problems.add(
+                    RejectReason.NOT_PRIMARY,
+                    "only an administrator can change a password here, because %s",
+                    state.site().whyNotPrimary());
+        }
         var events = changes.stream()
                 .map(event -> storable(state, event))
                 .<MetadataEvent>map(MetadataEvent.AccessChanged::new)

@@ -21,6 +21,7 @@ import io.weirlog.metadata.access.RoleGrant;
 import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
+import io.weirlog.metadata.access.UserCredentials;
 import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataEvent;
@@ -231,6 +232,23 @@ class AccessPlanTest {
     }
 
     @Test
+    void aUserDoesNotOutliveHerDeletionByChangingHerPasswordInTheStandby() {
+        east.make(password("ann"));
+        west.follow(east);
+        var login = west.state.access().user("ann").orElseThrow().credentials();
+        var change = new AccessRequest.ChangeOwnPassword(
+                new UserCredentials("ann", password("ann").set()),
+                login.values().iterator().next().storedKey());
+
+        boolean isChanged = west.accepts(change);
+        east.make(new AccessRequest.DeleteUser("ann"));
+        west.follow(east);
+
+        assertEquals(Set.of(), west.entries());
+        assertFalse(isChanged);
+    }
+
+    @Test
     void aRehearsalRevokesButAddsNothing() {
         west.make(token("ann"));
         west.become(SiteImage.Role.REHEARSING);
@@ -246,7 +264,7 @@ class AccessPlanTest {
         return new AccessRequest.AlterRules(List.of(), List.of(rule));
     }
 
-    private AccessRequest password(String user) {
+    private AccessRequest.AlterUser password(String user) {
         var credential = new ScramCredential(secret(), 4_096, secret(), secret());
         return new AccessRequest.AlterUser(
                 user, AccessRequest.Expected.ANYTHING, Map.of(ScramMechanism.SCRAM_SHA_256, credential), Set.of());
