@@ -286,10 +286,22 @@ public final class BatchAppends {
     /// @param bytes the append's payload, or another reference to it; closed as soon as it is no longer needed
     public void append(CheckedBatch batch, ReceivedPayload bytes, Consumer<AppendResult> outcomes) {
         if (schemas.isOpenFor(batch)) {
-            append(batch, bytes, quotas.refusal(batch), outcomes);
+            append(batch, bytes, quotaRefusal(batch, bytes), outcomes);
         } else {
-            schemas.pass(batch, refusal -> append(batch, bytes, refusal.or(() -> quotas.refusal(batch)), outcomes));
+            schemas.pass(
+                    batch, refusal -> append(batch, bytes, refusal.or(() -> quotaRefusal(batch, bytes)), outcomes));
         }
+    }
+
+    private Optional<AppendRefusal> quotaRefusal(CheckedBatch batch, ReceivedPayload bytes) {
+        var refusal = quotas.refusal(batch);
+        if (refusal.isEmpty() || !batch.append().imported()) {
+            return refusal;
+        }
+        // Without its abort markers and its gap, a failover could not open the topic.
+        var header = RecordBatch.of(bytes.buffer());
+        boolean hasRecords = !header.isControl() && header.recordCount() > 0;
+        return hasRecords && metadata.image().site().appliesQuotas() ? refusal : Optional.empty();
     }
 
     /// @param obstacle the partition applies it, because only it can recognise a duplicate, which must succeed

@@ -141,7 +141,7 @@ public final class TopicQuotaMonitor implements MetadataListener, AutoCloseable 
                 id -> known.broker(id).filter(broker -> !broker.fenced()).isPresent(),
                 System.nanoTime());
         storage.set(stored.stream()
-                .filter(use -> use.full() && known.site().appliesQuotas())
+                .filter(TopicQuotaUse::full)
                 .map(use -> new StorageQuotas.Full(use.limit(), use.used()))
                 .toList());
         var uses = Stream.of(TopicQuotaUse.ofPartitions(known), stored, ofSchemas(known))
