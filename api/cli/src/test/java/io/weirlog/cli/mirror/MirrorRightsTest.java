@@ -2,6 +2,7 @@ package io.weirlog.cli.mirror;
 
 import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,8 +26,10 @@ import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.ExportAccessRequest;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.SchemaDefinition;
 import java.nio.file.Files;
@@ -88,6 +91,7 @@ class MirrorRightsTest {
 
     @Test
     void theNamedRightsSufficeAndNarrowerOnesAreRefused() {
+        rulesFromKafkaShowNoHashes();
         assertEquals(List.of(), Rights.missing(new Site(admin(a)), new Site(admin(b)), TOPICS));
         run(a, "acl add reader --read orders --operation describe:group:shop");
         var missing = Rights.missing(source, target, TOPICS);
@@ -137,6 +141,18 @@ class MirrorRightsTest {
         run(a, "acl remove" + denial);
         new Promotion(source, true, timeout).run(_ -> {});
         run(a, "mirror status");
+    }
+
+    /// Kafka's brokers and the login of a migration have such rules, and a migration moves them.
+    private void rulesFromKafkaShowNoHashes() {
+        var rules = " moved --read * --operation cluster-action:cluster --operation describe:cluster"
+                + " --operation describe-configs:cluster";
+        run(a, "acl add" + rules);
+        AccessServiceGrpc.newBlockingStub(login(a, "moved").services())
+                .exportAccess(ExportAccessRequest.getDefaultInstance())
+                .forEachRemaining(piece -> assertFalse(piece.getWithLogins()));
+        run(a, "acl remove" + rules);
+        admin(a).admin().access().deleteUser("moved");
     }
 
     /// Makes a mirror use each kind of call.

@@ -7,6 +7,7 @@ import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.mirror.core.AccessReport;
 import io.weirlog.mirror.site.Site;
+import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.backup.RestoreProblems;
@@ -14,6 +15,7 @@ import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AclOperation;
+import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.ErrorReason;
@@ -110,6 +112,10 @@ public final class AccessCopy {
         }
         if (!theirs.withLogins()) {
             reader.needsOnCluster(AclOperation.ACL_OPERATION_CLUSTER_ACTION);
+            reader.needs(
+                    AclResourceType.ACL_RESOURCE_TYPE_TOPIC,
+                    List.of(InternalTopics.DELAYED),
+                    AclOperation.ACL_OPERATION_READ);
         }
         writer.needsOnCluster(AclOperation.ACL_OPERATION_ALTER, AclOperation.ACL_OPERATION_ALTER_CONFIGS);
         differences.addAll(reader.missing());

@@ -13,6 +13,7 @@ import io.weirlog.metadata.access.AccessRule;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.codec.AccessCodec;
 import io.weirlog.metadata.command.AccessRequest;
+import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.partition.TopicLookup;
@@ -37,8 +38,6 @@ import java.util.stream.Stream;
 /// Serves the calls by which a mirror copies logins and rights.
 final class AccessTransfers {
     private static final int ENTRIES_PER_MESSAGE = 100;
-    private static final RequiredPermission READS_LOGINS = new RequiredPermission.Either(
-            RequiredPermission.cluster(Operation.CLUSTER_ACTION), RequiredPermission.cluster(Operation.ALTER));
 
     private final TopicLookup metadata;
     private final AccessProposals proposals;
@@ -64,7 +63,7 @@ final class AccessTransfers {
                     ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE, "this broker's metadata lag behind: try again")));
             return;
         }
-        boolean withLogins = CallRights.current().has(READS_LOGINS);
+        boolean withLogins = readsLogins(CallRights.current());
         // A new role may let the mirror copy what it could not before.
         var version = hash(image.access(), withLogins) + "-" + image.site().version();
         if (version.equals(request.getKnownVersion())) {
@@ -90,6 +89,13 @@ final class AccessTransfers {
                 }
             }
         });
+    }
+
+    /// Rules that were moved from Kafka may allow CLUSTER_ACTION, but only a mirror has a rule for `__delayed`.
+    private static boolean readsLogins(CallRights rights) {
+        return rights.has(RequiredPermission.cluster(Operation.ALTER))
+                || (rights.has(RequiredPermission.cluster(Operation.CLUSTER_ACTION))
+                        && rights.mayRead(InternalTopics.DELAYED));
     }
 
     private String hash(AccessImage access, boolean withLogins) {
