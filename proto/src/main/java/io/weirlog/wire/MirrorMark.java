@@ -27,6 +27,9 @@ public record MirrorMark(State state, int generation, Optional<Source> source, S
     /// the demotion, in milliseconds since 1970.
     public static final String RECOVERY_HEADER = "recovery-point";
 
+    /// That record also has this header while the standby's logins or rights differ from those of its source.
+    public static final String RIGHTS_HEADER = "rights-differ";
+
     private static final Pattern TEXT = Pattern.compile("(?:(demoted|promoted)/(\\d{1,9}))"
             + "|(?:copy/(\\d{1,9})/([^/]{1,100})/(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})"
             + "(?:/(\\p{XDigit}{1,8}))?)");

@@ -112,6 +112,9 @@ final class PromotionPlan {
                         .map(TopicView::name)
                         .toList());
         add("Stopped subjects of the schema registry", standby.stoppedSubjects().keySet());
+        standby.state().get(Kind.PROCESS).stream()
+                .flatMap(process -> process.getDifferentRightsList().stream())
+                .forEach(one -> sentences.add("The rights differ: " + one + "."));
         standby.refusedGroups().ifPresent(groups -> sentences.add("This cluster lacks the offsets of " + groups + "."));
         add("These copies have been deleted", standby.deletedCopies(topics));
         var extents = extents();

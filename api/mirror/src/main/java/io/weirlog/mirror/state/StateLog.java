@@ -210,8 +210,11 @@ public final class StateLog {
             long millis = next.get(Kind.CHECKPOINT)
                     .map(MirrorCheckpoint::getRecoveryMillis)
                     .orElse(next.role().getDemotedMillis());
-            batch.getRecordsBuilder(batch.getRecordsCount() - 1)
-                    .addHeadersBuilder()
+            var last = batch.getRecordsBuilder(batch.getRecordsCount() - 1);
+            next.get(Kind.PROCESS)
+                    .filter(process -> process.getDifferentRightsCount() > 0)
+                    .ifPresent(_ -> last.addHeadersBuilder().setKey(MirrorMark.RIGHTS_HEADER));
+            last.addHeadersBuilder()
                     .setKey(MirrorMark.RECOVERY_HEADER)
                     .setValue(ByteString.copyFromUtf8(Long.toString(millis)));
         }

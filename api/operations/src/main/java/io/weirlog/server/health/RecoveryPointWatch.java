@@ -14,6 +14,7 @@ import io.weirlog.wire.MirrorMark;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,11 +30,13 @@ public final class RecoveryPointWatch {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryPointWatch.class);
     private static final Duration AGE_MAX = Duration.ofMinutes(1);
     private static final long CALL_SECONDS = 1;
+    private static final String REMEDY = ": run weirlog mirror status";
 
     private final Supplier<MetadataImage> metadata;
     private final InstantSource clock;
     private final Executor executor;
     private volatile Optional<Channel> broker = Optional.empty();
+    private volatile boolean rightsDiffer;
 
     /// The last point that was read. Before that, it is the time at which this broker first found itself in a standby.
     private Optional<Instant> point = Optional.empty();
@@ -62,15 +65,23 @@ public final class RecoveryPointWatch {
     }
 
     public CompletableFuture<List<String>> notices() {
-        return read().thenApply(found -> found.compareTo(AGE_MAX) > 0
-                ? List.of("this standby's recovery point is " + found.toSeconds() + " s old: run weirlog mirror status")
-                : List.of());
+        return read().thenApply(found -> {
+            var notices = new ArrayList<String>();
+            if (found.compareTo(AGE_MAX) > 0) {
+                notices.add("this standby's recovery point is " + found.toSeconds() + " s old" + REMEDY);
+            }
+            if (rightsDiffer) {
+                notices.add("this standby's logins or rights differ from the primary's" + REMEDY);
+            }
+            return notices;
+        });
     }
 
     private synchronized CompletableFuture<Duration> read() {
         if (!ClusterMeters.isStandby(metadata.get())) {
             point = Optional.empty();
             age = Duration.ZERO;
+            rightsDiffer = false;
             return CompletableFuture.completedFuture(age);
         }
         if (reading.isDone()) {
@@ -106,15 +117,19 @@ public final class RecoveryPointWatch {
                     .setMaxRecords(1);
             return calls.fetch(last.build()).getPartitions(0).getRecords().getRecordsList().stream()
                     .findFirst()
-                    .map(RecoveryPointWatch::pointOf);
+                    .map(this::noted);
         } catch (StatusRuntimeException e) {
             LOG.debug("the recovery point cannot be read, so the last one grows older", e);
             return Optional.empty();
         }
     }
 
+    /// Notes whether the rights differ, and returns the recovery point.
+    ///
     /// A mirror of 0.6.0 writes no header. Its recovery point is no newer than its last write.
-    private static Instant pointOf(ConsumedRecord last) {
+    private Instant noted(ConsumedRecord last) {
+        rightsDiffer = last.getHeadersList().stream()
+                .anyMatch(header -> header.getKey().equals(MirrorMark.RIGHTS_HEADER));
         return last.getHeadersList().stream()
                 .filter(header -> header.getKey().equals(MirrorMark.RECOVERY_HEADER))
                 .findFirst()

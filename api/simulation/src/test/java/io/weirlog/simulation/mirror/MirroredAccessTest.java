@@ -1,6 +1,7 @@
 package io.weirlog.simulation.mirror;
 
 import static io.weirlog.fixture.Await.await;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,10 +15,12 @@ import io.weirlog.client.ResourceType;
 import io.weirlog.client.TokenListing;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.mirror.role.Promotion;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AlterCapacityQuotaRequest;
+import io.weirlog.v1.CheckHealthRequest;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.UpgradeClusterRequest;
 import java.time.Duration;
@@ -134,6 +137,30 @@ class MirroredAccessTest {
         assertEquals(
                 passwords, List.of(image(sites.a).user("ops"), image(sites.b).user("ops")));
         assertEquals(List.of(Set.of(ofEast, ofWest), Set.of(ofEast, ofWest)), List.of(tokens(east), tokens(west)));
+    }
+
+    @Test
+    void theChecklistAndThePlanOfAPromotionSayThatRightsDiffer() throws Exception {
+        add(west, READS);
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+
+        var plan = new Promotion(sites.site(sites.b), false, DAY).plan().toString();
+        var health = health();
+        assertAll(
+                () -> assertTrue(plan.contains("only the standby has the rule that allows the user 'ann'"), plan),
+                () -> assertTrue(health.contains("rights differ"), health));
+
+        west.alterRules(List.of(READS), List.of(), false);
+        await(this::health, () -> !health().contains("rights differ"));
+    }
+
+    private String health() {
+        return sites.b
+                .node(1)
+                .cluster()
+                .checkHealth(CheckHealthRequest.getDefaultInstance())
+                .toString();
     }
 
     @Test
