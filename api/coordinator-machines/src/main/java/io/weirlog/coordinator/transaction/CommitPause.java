@@ -2,27 +2,37 @@ package io.weirlog.coordinator.transaction;
 
 import io.weirlog.coordinator.RequestNumber;
 import io.weirlog.coordinator.transaction.TransactionRequest.PauseCommits;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 
-/// Holds back the markers of new commits for a moment, so that a snapshot has each transaction whole or not at all
-/// (ADR 181). Commits are still decided and answered. Nothing of this is stored.
+/// Holds back new commits for a moment, so that a snapshot has each transaction whole or not at all (ADR 181). Nothing
+/// of this is stored.
+///
+/// Holding back only their markers is not enough. A program that has its answer goes on to finish its job, and the
+/// snapshot would have that without the results (Y3).
 ///
 /// | Step | Effect | Answered |
 /// |---|---|---|
 /// | await | none | once the earlier commits have all their markers |
-/// | hold | later commits get no markers | the same |
-/// | release | they get them | at once, with a refusal unless the hold has lasted until now |
+/// | hold | later commits are not decided | the same |
+/// | release | they are decided | at once, with a refusal unless the hold has lasted until now |
 final class CommitPause {
     /// A hold ends by itself once it has delayed a commit for this long.
     static final long DELAY_MILLIS_MAX = 2_000;
 
     /// A delay is followed by so many times its length without a hold, whatever the callers do.
     static final int REST_FACTOR = 9;
+
+    record Delayed(RequestNumber number, TransactionRequest request) {}
+
+    /// The runtime bounds the requests that lack an answer.
+    private final List<Delayed> delayed = new ArrayList<>();
 
     /// The commits that were decided before the last request, and lack markers. For lookups only.
     private final Set<TransactionalId> awaited = new HashSet<>();
@@ -54,11 +64,12 @@ final class CommitPause {
         return Optional.empty();
     }
 
-    /// Returns whether the markers of this commit must wait.
-    boolean delays(TransactionalId id, Changes changes) {
-        if (holder.isEmpty() || awaited.contains(id)) {
+    /// Keeps a request that would decide a commit, and returns false if there is no hold.
+    boolean delays(RequestNumber number, TransactionRequest request, Changes changes) {
+        if (holder.isEmpty()) {
             return false;
         }
+        delayed.add(new Delayed(number, request));
         delayingSinceMillis =
                 OptionalLong.of(delayingSinceMillis.orElse(changes.now().monotonicMillis()));
         return true;
@@ -75,13 +86,21 @@ final class CommitPause {
     }
 
     /// Ends a hold that is overdue, or answers the request that waits.
-    void settle(Changes changes) {
+    ///
+    /// @return the requests that a hold has delayed until now, in their order
+    List<Delayed> settle(Changes changes) {
         if (deadlineMillis().orElse(Long.MAX_VALUE) <= changes.now().monotonicMillis()) {
             end(changes);
         } else if (asker.isPresent() && awaited.isEmpty()) {
             changes.answer(asker.get(), new TransactionReply.Done());
             asker = Optional.empty();
         }
+        if (holder.isPresent()) {
+            return List.of();
+        }
+        var resumed = List.copyOf(delayed);
+        delayed.clear();
+        return resumed;
     }
 
     private void end(Changes changes) {

@@ -66,6 +66,24 @@ final class Endings {
                 number, request, known.keySet().stream().filter(this::commits).toList(), changes);
     }
 
+    /// Returns whether the request must wait for the end of a pause. [#settlePause] then returns it.
+    boolean delays(RequestNumber number, TransactionRequest request, Changes changes) {
+        boolean mayCommit =
+                (request instanceof TransactionRequest.End end && end.outcome() == Outcome.COMMIT && isOpen(end.id()))
+                        || (request instanceof TransactionRequest.CommitWrite commit && isOpen(commit.id()));
+        return mayCommit && pause.delays(number, request, changes);
+    }
+
+    private boolean isOpen(TransactionalId id) {
+        return store.find(id)
+                .filter(state -> state.phase() instanceof Phase.Open)
+                .isPresent();
+    }
+
+    List<CommitPause.Delayed> settlePause(Changes changes) {
+        return pause.settle(changes);
+    }
+
     OptionalLong pauseEndMillis() {
         return pause.deadlineMillis();
     }
@@ -75,15 +93,11 @@ final class Endings {
     }
 
     void handOut(Changes changes) {
-        pause.settle(changes);
         if (taker.isEmpty() || toHandOut.isEmpty()) {
             return;
         }
         List<TransactionReply.Ending> endings = new ArrayList<>();
         for (var id : toHandOut) {
-            if (commits(id) && pause.delays(id, changes)) {
-                continue;
-            }
             Invariant.check(
                     store.existing(id).phase() instanceof Phase.Ending, "P4: transaction of %s is not ending", id);
             endings.add(new TransactionReply.Ending(
@@ -91,11 +105,9 @@ final class Endings {
                     store.existing(id).last().orElseThrow(),
                     ((Phase.Ending) store.existing(id).phase()).partitions()));
         }
-        if (!endings.isEmpty()) {
-            endings.forEach(ending -> toHandOut.remove(ending.id()));
-            changes.answer(taker.get(), new TransactionReply.Endings(endings));
-            taker = Optional.empty();
-        }
+        toHandOut.clear();
+        changes.answer(taker.get(), new TransactionReply.Endings(endings));
+        taker = Optional.empty();
     }
 
     /// Completes the transaction once all its partitions have the marker or are deleted.

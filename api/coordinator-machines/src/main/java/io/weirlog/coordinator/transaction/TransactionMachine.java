@@ -101,6 +101,10 @@ public final class TransactionMachine {
             case TransactionEvent.Requested(var _, var number, var request) -> ask(number, request, changes);
         }
         settle(changes);
+        for (var delayed : endings.settlePause(changes)) {
+            ask(delayed.number(), delayed.request(), changes);
+            settle(changes);
+        }
         endings.handOut(changes);
         return changes.outcome();
     }
@@ -184,6 +188,9 @@ public final class TransactionMachine {
     }
 
     private void ask(RequestNumber number, TransactionRequest request, Changes changes) {
+        if (endings.delays(number, request, changes)) {
+            return;
+        }
         var reply = answer(number, request, changes);
         if (reply.isPresent()) {
             changes.answer(number, reply.get());

@@ -4,6 +4,7 @@ import static io.weirlog.coordinator.transaction.TransactionRequest.PauseCommits
 import static io.weirlog.coordinator.transaction.TransactionRequest.PauseCommits.Step.HOLD;
 import static io.weirlog.coordinator.transaction.TransactionRequest.PauseCommits.Step.RELEASE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.coordinator.RequestNumber;
@@ -14,7 +15,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/// How a coordinator holds back commit markers for a snapshot.
+/// How a coordinator holds back commits for a snapshot.
 class CommitPauseTest {
     private final TransactionBench bench = new TransactionBench();
 
@@ -30,6 +31,13 @@ class CommitPauseTest {
         return bench.send(new TransactionRequest.TakeEndings());
     }
 
+    /// Asks for a commit without waiting for its markers, as Kafka's clients do.
+    private RequestNumber commit() {
+        var producer = bench.init();
+        bench.write(producer, 1);
+        return bench.send(TransactionBench.end(producer, Outcome.COMMIT));
+    }
+
     @Test
     void aHoldIsAnsweredOnceTheEarlierCommitsHaveTheirMarkers() {
         var _ = end(Outcome.COMMIT);
@@ -43,14 +51,17 @@ class CommitPauseTest {
     }
 
     @Test
-    void aLaterCommitIsAnsweredButGetsItsMarkersOnlyAfterTheRelease() {
+    void aLaterCommitGetsItsAnswerAndItsMarkersOnlyAfterTheRelease() {
         var _ = bench.ask(Done.class, step(HOLD));
-        var markers = end(Outcome.COMMIT);
+        var commit = commit();
+        var markers = bench.send(new TransactionRequest.TakeEndings());
         assertEquals(TransactionError.BUSY, bench.refusal(new PauseCommits(new UUID(0, 2), RELEASE)));
+        assertEquals(Optional.empty(), bench.reply(commit));
         assertEquals(Optional.empty(), bench.reply(markers));
 
         var _ = bench.ask(Done.class, step(RELEASE));
 
+        assertInstanceOf(TransactionReply.Ended.class, bench.reply(commit).orElseThrow());
         assertTrue(bench.reply(markers).isPresent());
     }
 
@@ -68,11 +79,11 @@ class CommitPauseTest {
     @Test
     void aForgottenHoldEndsByItselfAndIsFollowedByARest() {
         var _ = bench.ask(Done.class, step(HOLD));
-        var markers = end(Outcome.COMMIT);
+        var commit = commit();
 
         bench.pass(CommitPause.DELAY_MILLIS_MAX);
 
-        assertTrue(bench.reply(markers).isPresent());
+        assertInstanceOf(TransactionReply.Ended.class, bench.reply(commit).orElseThrow());
         assertEquals(TransactionError.BUSY, bench.refusal(step(RELEASE)));
         bench.pass(CommitPause.REST_FACTOR * CommitPause.DELAY_MILLIS_MAX - 1);
         assertEquals(TransactionError.BUSY, bench.refusal(step(HOLD)));
