@@ -26,6 +26,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Reads positions and ends while no commit marker is under way (ADR 181). So a transaction is in all of them, or in
 /// none. A broker does this for the mirror, because commits must not wait for a distant process.
@@ -46,9 +48,10 @@ public final class CommitSnapshots {
     /// Blocks, and fails with a [ProblemException].
     public SnapshotCommitsResponse take() {
         return calls.retry(() -> {
+            var starts = bounds(Positions.EARLIEST, Isolation.ISOLATION_READ_UNCOMMITTED, List.of());
             var snapshot = SnapshotCommitsResponse.newBuilder()
-                    .addAllStarts(bounds(Positions.EARLIEST, Isolation.ISOLATION_READ_UNCOMMITTED))
-                    .addAllStable(bounds(Positions.LATEST, Isolation.ISOLATION_READ_COMMITTED));
+                    .addAllStarts(starts)
+                    .addAllStable(bounds(Positions.LATEST, Isolation.ISOLATION_READ_COMMITTED, starts));
             TransactionsTopic.in(topics.image())
                     .ifPresentOrElse(coordinators -> readPaused(coordinators, snapshot), () -> readUnpaused(snapshot));
             return snapshot.setHasDelays(
@@ -58,7 +61,7 @@ public final class CommitSnapshots {
     }
 
     private void readUnpaused(SnapshotCommitsResponse.Builder snapshot) {
-        snapshot.addAllEnds(bounds(Positions.LATEST, Isolation.ISOLATION_READ_UNCOMMITTED));
+        snapshot.addAllEnds(bounds(Positions.LATEST, Isolation.ISOLATION_READ_UNCOMMITTED, snapshot.getStableList()));
         if (TransactionsTopic.in(newest()).isPresent()) {
             throw new ProblemException(ServerProblems.unavailable(
                     ErrorReason.ERROR_REASON_NOT_COORDINATOR, "the first transaction has just begun: try again"));
@@ -76,7 +79,8 @@ public final class CommitSnapshots {
             new ReaderSurvey(calls, ReaderSurvey.Purpose.TRANSACTIONS)
                     .all()
                     .forEach(reader -> snapshot.addReaders(reader.unpack().toByteString()));
-            snapshot.addAllEnds(bounds(Positions.LATEST, Isolation.ISOLATION_READ_UNCOMMITTED));
+            snapshot.addAllEnds(
+                    bounds(Positions.LATEST, Isolation.ISOLATION_READ_UNCOMMITTED, snapshot.getStableList()));
         } finally {
             released = pauses.everywhere(coordinators, token, Step.RELEASE);
         }
@@ -88,9 +92,14 @@ public final class CommitSnapshots {
                 .join();
     }
 
-    private List<TopicBounds> bounds(StartPosition position, Isolation isolation) {
+    /// @param earlier a topic that lacks its offsets there is not asked again. The lookup would wait for a missing
+    ///     leader, and all commits with it
+    private List<TopicBounds> bounds(StartPosition position, Isolation isolation, List<TopicBounds> earlier) {
+        var silent = earlier.stream().filter(one -> one.getOffsetsCount() == 0).toList();
+        var silentIds = silent.stream().map(TopicBounds::getTopicId).collect(Collectors.toSet());
         var all = newest().topics().stream()
                 .filter(topic -> !InternalTopics.isInternal(topic.name()))
+                .filter(topic -> !silentIds.contains(Uuids.bytes(topic.id())))
                 .toList();
         var queries = all.stream()
                 .flatMap(topic -> topic.partitions().stream()
@@ -102,21 +111,20 @@ public final class CommitSnapshots {
                         .stream()
                         .flatMap(List::stream)
                         .iterator();
-        return all.stream()
-                .map(topic -> {
-                    var ends = TopicBounds.newBuilder().setTopicId(Uuids.bytes(topic.id()));
-                    for (var partition : topic.partitions()) {
-                        var answer = answers.next();
-                        // A replaced leader may lack the latest markers.
-                        if (answer.hasOffset()
-                                && answer.getLeader().getLeaderEpoch()
-                                        >= partition.leaderEpoch().value()) {
-                            ends.addOffsets(answer.getOffset());
-                        }
-                    }
-                    return (ends.getOffsetsCount() == topic.partitions().size() ? ends : ends.clearOffsets()).build();
-                })
-                .toList();
+        var asked = all.stream().map(topic -> {
+            var ends = TopicBounds.newBuilder().setTopicId(Uuids.bytes(topic.id()));
+            for (var partition : topic.partitions()) {
+                var answer = answers.next();
+                // A replaced leader may lack the latest markers.
+                if (answer.hasOffset()
+                        && answer.getLeader().getLeaderEpoch()
+                                >= partition.leaderEpoch().value()) {
+                    ends.addOffsets(answer.getOffset());
+                }
+            }
+            return (ends.getOffsetsCount() == topic.partitions().size() ? ends : ends.clearOffsets()).build();
+        });
+        return Stream.concat(asked, silent.stream()).toList();
     }
 
     private List<ListedOffset> list(List<ListOffsetsPartition> queries, Isolation isolation) {

@@ -29,6 +29,7 @@ import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.storage.v1.CheckpointReader;
 import io.weirlog.v1.CreateQueueRequest;
+import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.GroupOffsets;
 import io.weirlog.v1.GroupsServiceGrpc;
@@ -55,6 +56,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -142,6 +144,90 @@ class MirroredTransactionsTest {
         assertTrue(work(b));
         assertFalse(work(b));
         assertEquals(List.of("early", "late"), committed(b, "results"));
+    }
+
+    @Test
+    void anAbortedPutLeavesNoJobBesideTheImportedOnes() throws Exception {
+        start(new TwoSites(), "jobs", "results");
+        var queues = QueueServiceGrpc.newBlockingStub(a.channel);
+        queues.createQueue(CreateQueueRequest.newBuilder()
+                .setQueue("workers")
+                .addTopics(QueueTopic.newBuilder().setTopic("jobs"))
+                .build());
+        var take = TakeRequest.newBuilder().setQueue("workers").setLease(ProtoTimes.duration(600_000));
+        write(a, "held", "jobs");
+        assertEquals(1, queues.take(take.build()).getJobsCount());
+        write(a, "done", "jobs");
+        assertTrue(work(a));
+        var mirror = followRarely();
+        queues.put(SomeRequests.putRequest("jobs", "late").toBuilder()
+                .setRequestId(Uuids.bytes(UUID.randomUUID()))
+                .build());
+        assertEquals(1, queues.take(take.build()).getJobsCount());
+        a.append("jobs", 0, "plain");
+        awaitCopy("jobs");
+
+        failOver(mirror);
+
+        assertTrue(work(b));
+        assertTrue(work(b));
+        assertFalse(work(b));
+        assertEquals(List.of("done", "held", "plain"), committed(b, "results"));
+    }
+
+    @Test
+    void abortsReachBackOverSegmentsAndRestarts() throws Exception {
+        start(new TwoSites());
+        a.create("orders", 1, Map.of("segment.ms", "200"));
+        write(a, "early", "orders");
+        var mirror = followRarely();
+        for (int round = 0; round < 4; round++) {
+            write(a, "late", "orders");
+            var transaction = begin(a, "orders", "aborted");
+            awaitCopy("orders");
+            transaction.accept(TransactionOutcome.TRANSACTION_OUTCOME_ABORT);
+            begin(a, "orders", "late").accept(TransactionOutcome.TRANSACTION_OUTCOME_COMMIT);
+            sites.a.runFor(Duration.ofSeconds(1));
+        }
+        a.append("orders", 0, "plain");
+        awaitCopy("orders");
+        mirror.close();
+        sites.b.restart(1);
+        sites.b.awaitServing();
+
+        sites.promote(sites.b, true);
+
+        for (IntConsumer end : List.<IntConsumer>of(sites.b::crash, sites.b::stop)) {
+            end.accept(1);
+            sites.b.start(1);
+            sites.b.awaitServing();
+            assertEquals(List.of("early", "plain"), committed(sites.b.node(1), "orders"));
+        }
+    }
+
+    @Test
+    void aPartitionWithoutALeaderDelaysNoWrite() throws Exception {
+        start(new TwoSites(new VirtualCluster(3, 3), new VirtualCluster(1, 1)));
+        for (int broker : List.of(1, 3)) {
+            var topic = CreateTopicRequest.newBuilder().setName("on-" + broker);
+            topic.addReplicasBuilder().addBrokerIds(broker);
+            a.admin().createTopic(topic.build());
+        }
+        sites.awaitCheckpoint(sites.follow());
+        write(a, "first", "on-1");
+        sites.a.kill(3);
+        sites.a.runFor(Duration.ofSeconds(30));
+        long pauses = sites.a.calls("PauseCommits");
+
+        for (int writes = 0; writes < 100; writes++) {
+            long sinceNanos = System.nanoTime();
+            write(a, "next", "on-1");
+            var took = Duration.ofNanos(System.nanoTime() - sinceNanos);
+            assertTrue(took.toMillis() < 300, took::toString);
+            sites.a.runFor(Duration.ofMillis(170));
+        }
+
+        assertTrue(sites.a.calls("PauseCommits") > pauses);
     }
 
     @Test
