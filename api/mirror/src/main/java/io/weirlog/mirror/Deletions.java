@@ -1,6 +1,7 @@
 package io.weirlog.mirror;
 
 import com.google.common.collect.Lists;
+import io.weirlog.mirror.core.Change;
 import io.weirlog.mirror.core.Removals;
 import io.weirlog.mirror.site.Site;
 import io.weirlog.server.Uuids;
@@ -8,7 +9,6 @@ import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.DeleteRecordsPartition;
 import io.weirlog.v1.DeleteRecordsRequest;
-import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.DeletedRecords;
 import io.weirlog.v1.EmptyTrashRequest;
 import io.weirlog.v1.ErrorReason;
@@ -22,6 +22,8 @@ import java.util.UUID;
 /// Deletes and erases topics and records in the target. Its methods block, and may be repeated.
 record Deletions(Site target) {
     private static final int PARTITIONS_PER_REQUEST = 1_000;
+    private static final Set<ErrorReason> GONE =
+            Set.of(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC, ErrorReason.ERROR_REASON_TOPIC_ID_MISMATCH);
 
     void apply(Removals removals) {
         Site.concurrently(removals.topics(), this::deleteTopic);
@@ -34,13 +36,14 @@ record Deletions(Site target) {
     }
 
     /// Returns false if the topic was gone already.
-    boolean deleteTopic(DeleteTopicRequest request) {
+    boolean deleteTopic(Change.Delete deletion) {
+        deleteRecords(deletion.erasures(), true);
         return target.find(
                         AdminServiceGrpc.getDeleteTopicMethod(),
-                        request.toBuilder()
+                        deletion.request().toBuilder()
                                 .setRequestId(Uuids.bytes(UUID.randomUUID()))
                                 .build(),
-                        Set.of(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC, ErrorReason.ERROR_REASON_TOPIC_ID_MISMATCH))
+                        GONE)
                 .isPresent();
     }
 
@@ -52,7 +55,9 @@ record Deletions(Site target) {
                     DeleteRecordsRequest.newBuilder().addAllPartitions(some).setErase(erases);
             target.call(AdminServiceGrpc.getDeleteRecordsMethod(), request.build()).getResultsList().stream()
                     .filter(DeletedRecords::hasProblem)
-                    .forEach(result -> refusals.add(result.getProblem()));
+                    .map(DeletedRecords::getProblem)
+                    .filter(problem -> !GONE.contains(problem.getReason()))
+                    .forEach(refusals::add);
         }
         ProblemException.throwIfPresent(refusals.stream().findFirst());
     }

@@ -174,7 +174,7 @@ final class Session implements AutoCloseable {
                 target.call(
                         AdminServiceGrpc.getAlterTopicMethod(),
                         request.toBuilder().setRequestId(id).build());
-            case Change.Delete(var request) -> new Deletions(target).deleteTopic(request);
+            case Change.Delete deletion -> new Deletions(target).deleteTopic(deletion);
             case Change.Grow(var request) ->
                 target.call(
                         AdminServiceGrpc.getCreatePartitionsMethod(),

@@ -96,6 +96,8 @@ final class SnapshotReader {
                     trash = trash.withSetting(trash.isOnByDefault(), in.readUInt64());
                 case TrashTableRecord.ENTRIES_FIELD_NUMBER ->
                     trash = trash.with(TrashCodec.entry(next(TrashEntryRecord.parser())));
+                case TrashTableRecord.ERASED_TOPICS_FIELD_NUMBER ->
+                    trash = trash.withErased(trash.erased().plus(Fields.topicId(in.readBytes())));
                 default -> in.skipField(tag);
             }
         }

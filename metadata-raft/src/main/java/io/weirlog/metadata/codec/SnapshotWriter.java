@@ -96,6 +96,9 @@ final class SnapshotWriter {
         var settings = TrashTableRecord.newBuilder()
                 .setOnByDefault(trash.isOnByDefault())
                 .setKeepMillis(trash.keepMillis())
+                .addAllErasedTopics(trash.erased().stream()
+                        .map(id -> Fields.bytes(id.value()))
+                        .toList())
                 .build();
         int entriesBytes = trash.entries()
                 .mapToInt(entry -> CodedOutputStream.computeMessageSize(

@@ -26,11 +26,12 @@ final class TrashCodec {
         switch (request) {
             case TrashRequest.Sweep(var nowMillis, var expiredUpTo) ->
                 record.getSweepBuilder().setNowMillis(nowMillis).setExpiredUpToIndex(expiredUpTo);
-            case TrashRequest.Erase(var erasures, var upTo) ->
+            case TrashRequest.Erase(var erasures, var upTo, var makesRoom) ->
                 record.getEraseBuilder()
                         .addAllErasures(
                                 erasures.stream().map(TrashCodec::encoded).toList())
-                        .setUpToIndex(upTo);
+                        .setUpToIndex(upTo)
+                        .setMakesRoom(makesRoom);
             case TrashRequest.KeepMarkers(var topic, var markers) ->
                 record.getKeepMarkersBuilder()
                         .setTopicId(Fields.bytes(topic.value()))
@@ -57,7 +58,8 @@ final class TrashCodec {
             case ERASE ->
                 new TrashRequest.Erase(
                         Fields.list(record.getErase().getErasuresList(), TrashCodec::erasure),
-                        record.getErase().getUpToIndex());
+                        record.getErase().getUpToIndex(),
+                        record.getErase().getMakesRoom());
             case KEEP_MARKERS ->
                 new TrashRequest.KeepMarkers(
                         Fields.topicId(record.getKeepMarkers().getTopicId()),

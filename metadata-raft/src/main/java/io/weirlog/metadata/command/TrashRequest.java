@@ -15,9 +15,14 @@ public sealed interface TrashRequest {
     ///
     /// @param upToIndex these topics also lose their deletion and former configs, if those happened up to this
     ///     index. A later deletion is one that the proposer has not seen
-    record Erase(List<Erasure> erasures, long upToIndex) implements TrashRequest {
+    /// @param makesRoom whether a broker only clears a crowded table, so that the topics do not count as erased
+    record Erase(List<Erasure> erasures, long upToIndex, boolean makesRoom) implements TrashRequest {
         public Erase {
             erasures = List.copyOf(erasures);
+        }
+
+        public Erase(List<Erasure> erasures, long upToIndex) {
+            this(erasures, upToIndex, false);
         }
     }
 

@@ -254,9 +254,12 @@ public final class TrashRules {
                     trash = dropping(trash, stamped(entry, nowMillis), isKept ? 0 : expiredUpTo);
                 }
             }
-            case TrashRequest.Erase(var erasures, var upTo) -> {
+            case TrashRequest.Erase(var erasures, var upTo, var makesRoom) -> {
                 for (var erasure : erasures) {
                     trash = erased(state, trash, erasure, upTo);
+                }
+                if (upTo > 0 && !makesRoom) {
+                    trash = ErasedTopics.recorded(state, trash, erasures);
                 }
             }
             case TrashRequest.KeepMarkers(var topic, var markers) ->

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /// The metadata of the trash (ADR 67): at most one [TrashEntry] for each topic id. The instance is replaced only when
 /// something in it changes.
@@ -19,15 +20,17 @@ import org.pcollections.TreePMap;
 /// @param isOnByDefault whether the trash is on while no time is stored for it
 /// @param keepMillis the value of `trash.keep.ms` in effect; 0 if the trash is off
 /// @param sources by the target of each unfinished restore, its source
+/// @param erased the deleted topics that somebody has erased, so that a standby erases its copies (ADR 185)
 public record TrashTable(
         boolean isOnByDefault,
         long keepMillis,
         TreePMap<TopicId, TrashEntry> live,
         TreePMap<TopicId, TrashEntry> deleted,
         Totals totals,
-        TreePMap<TopicId, TopicId> sources) {
-    public static final TrashTable EMPTY =
-            new TrashTable(false, 0, TreePMap.empty(), TreePMap.empty(), new Totals(0, 0, 0, 0), TreePMap.empty());
+        TreePMap<TopicId, TopicId> sources,
+        TreePSet<TopicId> erased) {
+    public static final TrashTable EMPTY = new TrashTable(
+            false, 0, TreePMap.empty(), TreePMap.empty(), new Totals(0, 0, 0, 0), TreePMap.empty(), TreePSet.empty());
 
     /// Sums over the entries. The bytes are those of [MetadataSize].
     public record Totals(int deletedPartitions, int markers, long deletedBytes, long liveBytes) {
@@ -108,7 +111,11 @@ public record TrashTable(
     public TrashTable withSetting(boolean onByDefault, long millis) {
         return onByDefault == isOnByDefault && millis == keepMillis
                 ? this
-                : new TrashTable(onByDefault, millis, live, deleted, totals, sources);
+                : new TrashTable(onByDefault, millis, live, deleted, totals, sources, erased);
+    }
+
+    public TrashTable withErased(TreePSet<TopicId> changed) {
+        return new TrashTable(isOnByDefault, keepMillis, live, deleted, totals, sources, changed);
     }
 
     /// Adds or replaces an entry. One without contents is removed.
@@ -128,7 +135,8 @@ public record TrashTable(
                 isDeleted ? rest.live : rest.live.plus(id, entry),
                 isDeleted ? rest.deleted.plus(id, entry) : rest.deleted,
                 rest.totals.plus(entry, 1),
-                entry.restore().map(one -> rest.sources.plus(one.target(), id)).orElse(rest.sources));
+                entry.restore().map(one -> rest.sources.plus(one.target(), id)).orElse(rest.sources),
+                erased);
     }
 
     /// Returns the markers of a deleted topic. Nothing is recorded for a topic that is not in the trash.
@@ -160,7 +168,8 @@ public record TrashTable(
                         live.minus(id),
                         deleted.minus(id),
                         totals.plus(entry, -1),
-                        entry.restore().map(one -> sources.minus(one.target())).orElse(sources)))
+                        entry.restore().map(one -> sources.minus(one.target())).orElse(sources),
+                        erased))
                 .orElse(this);
     }
 }

@@ -90,6 +90,35 @@ class TrashRulesTest {
     }
 
     @Test
+    void onlyARequestFromLevelSevenOnIsRecordedAsAnErasure() {
+        found();
+        erase(deleted("early"), false);
+        cluster.raiseLevel(7);
+        erase(deleted("crowded"), true);
+        erase(create("live", Map.of()), false);
+        erase(abandon(deleted("source"), false), false);
+        var erased = deleted("erased");
+        erase(erased, false);
+        cluster.accepted(keep("0"));
+        deleted("untrashed");
+        var erasedWithoutTrash = deleted("secret");
+        erase(erasedWithoutTrash, false);
+
+        assertEquals(Set.of(erased, erasedWithoutTrash), trash().erased());
+    }
+
+    private TopicId deleted(String name) {
+        var id = create(name, Map.of());
+        delete(id);
+        return id;
+    }
+
+    private void erase(TopicId id, boolean makesRoom) {
+        change(new TrashRequest.Erase(
+                List.of(new TrashRequest.Erasure(id, Map.of())), cluster.state().index(), makesRoom));
+    }
+
+    @Test
     void theMostGenerousConfigsOutlastManyChanges() {
         found();
         var id = create("t", Map.of("retention.ms", "1000"));

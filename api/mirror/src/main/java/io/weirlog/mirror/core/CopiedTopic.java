@@ -11,7 +11,7 @@ import io.weirlog.wire.MirrorMark;
 /// @param copy its config `mirror` is the guard of each change
 /// @param extent the source's offsets at the checkpoint. The copy may have more partitions
 public record CopiedTopic(ByteString sourceId, int sourceGeneration, TopicView copy, Extent extent) {
-    DeleteRecordsPartition deletion(int partition, long before) {
+    static DeleteRecordsPartition deletion(TopicView copy, int partition, long before) {
         return DeleteRecordsPartition.newBuilder()
                 .setTopic(copy.name())
                 .setTopicId(copy.id())

@@ -305,6 +305,7 @@ final class FollowedTopic {
         }
         return entry.clone()
                 .setState(state())
+                .setDoomed(isDoomed())
                 .setReason(reason)
                 .addAllPartitions(
                         lanes.partitions().map(FollowedPartition::entry).toList())

@@ -2,10 +2,13 @@ package io.weirlog.mirror.core;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.mirror.site.Extent;
 import io.weirlog.mirror.site.TopicView;
 import io.weirlog.mirror.state.Kind;
 import io.weirlog.server.Uuids;
 import io.weirlog.storage.v1.MirrorEnds;
+import io.weirlog.storage.v1.MirroredTopic;
+import io.weirlog.storage.v1.MirroredTopicState;
 import io.weirlog.v1.DeleteRecordsPartition;
 import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.TopicFate;
@@ -25,22 +28,47 @@ import java.util.stream.Stream;
 ///
 /// | The original | Its copy | Its copy in the trash |
 /// |---|---|---|
-/// | has erased records | erases them | is erased |
-/// | is in the trash, or restored | goes to the trash | stays |
-/// | is erased, or has left the trash | is erased | is erased |
+/// | has erased records | erases them | stays until it expires |
+/// | is in the trash, or restored | goes to the trash | stays until it expires |
+/// | is restored, and has erased records since | erases them, and goes to the trash | is erased once it is copied again
+/// |
+/// | has left the trash, or never was in it | goes to the trash if it still followed | stays until it expires |
+/// | is recorded as erased | is erased | is erased |
+///
+/// A copy that the state has as an orphan follows only an erasure, because its user was told that it stays.
 record RemovalRules(ClusterView source, ClusterView target) {
 
-    /// Returns the deletion of a closed topic, if the source has deleted its original.
-    Optional<DeleteTopicRequest> deletion(TopicView copy) {
+    /// Returns the deletion of a closed topic, if it is to follow that of its original.
+    Optional<Change.Delete> deletion(TopicView copy) {
         return original(copy)
                 .map(source::fate)
-                .filter(fate -> isActive() && isDeleted(fate))
-                .map(fate -> DeleteTopicRequest.newBuilder()
-                        .setName(copy.name())
-                        .setTopicId(copy.id())
-                        .setIfMirror(copy.config(MirrorMark.CONFIG))
-                        .setErase(isErased(fate, target.fate(copy.id())))
-                        .build());
+                .filter(fate -> isActive() && follows(copy, fate))
+                .map(fate -> new Change.Delete(
+                        erasures(copy, fate, target.extent(copy.name()).map(Extent::ends)),
+                        DeleteTopicRequest.newBuilder()
+                                .setName(copy.name())
+                                .setTopicId(copy.id())
+                                .setIfMirror(copy.config(MirrorMark.CONFIG))
+                                .setErase(fate.getKind() == TopicFateKind.TOPIC_FATE_KIND_ERASED)
+                                .build()));
+    }
+
+    private boolean follows(TopicView copy, TopicFate original) {
+        var entry = target.state()
+                .get(Kind.TOPIC, copy.name())
+                .filter(one -> one.getTopicId().equals(copy.id()))
+                .orElse(MirroredTopic.getDefaultInstance());
+        return switch (original.getKind()) {
+            case TOPIC_FATE_KIND_ERASED -> true;
+            case TOPIC_FATE_KIND_TRASHED, TOPIC_FATE_KIND_RESTORED ->
+                entry.getDoomed()
+                        || entry.getState() != MirroredTopicState.MIRRORED_TOPIC_STATE_ORPHANED
+                        || !copy.isMarked(MirrorMark.State.COPY);
+            // The copy has the last records, and may have been kept for them.
+            case TOPIC_FATE_KIND_DELETED ->
+                entry.getDoomed() || entry.getState() == MirroredTopicState.MIRRORED_TOPIC_STATE_FOLLOWING;
+            case TOPIC_FATE_KIND_LIVE, TOPIC_FATE_KIND_UNSPECIFIED, UNRECOGNIZED -> false;
+        };
     }
 
     /// @param orphans the copies that stay closed at a promotion
@@ -65,12 +93,19 @@ record RemovalRules(ClusterView source, ClusterView target) {
             original(own.getMirror())
                     .or(() -> twin)
                     .or(() -> fork(own.getName(), own.getTopicId()).map(MirrorEnds::getTopicId))
-                    .filter(theirs -> isErased(source.fate(theirs), own))
+                    .filter(theirs -> isErased(source.fate(theirs), own, copies))
                     .ifPresent(_ -> erased.add(id));
         });
         return new Removals(
                 orphans.stream().flatMap(copy -> deletion(copy).stream()).toList(),
-                copies.stream().flatMap(this::erasures).toList(),
+                copies.stream()
+                        .flatMap(one ->
+                                erasures(
+                                        one.copy(),
+                                        source.fate(one.sourceId()),
+                                        Optional.of(one.extent().starts()))
+                                        .stream())
+                        .toList(),
                 erased,
                 fates(source, TopicFateKind.TOPIC_FATE_KIND_ERASED)
                         .map(TopicFate::getTopicId)
@@ -82,14 +117,18 @@ record RemovalRules(ClusterView source, ClusterView target) {
         return Feature.MIRRORED_DELETIONS.isIn(target.traits().featureLevel());
     }
 
-    private Stream<DeleteRecordsPartition> erasures(CopiedTopic topic) {
-        var theirs = source.fate(topic.sourceId());
-        var own = target.fate(topic.copy().id());
-        var starts = topic.extent().starts();
-        return IntStream.range(0, starts.size())
-                .mapToObj(number -> topic.deletion(
-                        number, Math.min(starts.get(number), theirs.getErasedBeforeOrDefault(number, 0))))
-                .filter(one -> one.getOffset() > own.getErasedBeforeOrDefault(one.getPartition(), 0));
+    /// @param limits by partition, the offset up to which the copy may erase, if that is known
+    private List<DeleteRecordsPartition> erasures(TopicView copy, TopicFate original, Optional<List<Long>> limits) {
+        var own = target.fate(copy.id());
+        return IntStream.range(0, limits.map(List::size).orElse(copy.partitions()))
+                .mapToObj(number -> CopiedTopic.deletion(
+                        copy,
+                        number,
+                        Math.min(
+                                limits.map(known -> known.get(number)).orElse(Long.MAX_VALUE),
+                                original.getErasedBeforeOrDefault(number, 0))))
+                .filter(one -> one.getOffset() > own.getErasedBeforeOrDefault(one.getPartition(), 0))
+                .toList();
     }
 
     /// A former primary's topic counts as a copy unless it has records that the source has never had.
@@ -113,18 +152,14 @@ record RemovalRules(ClusterView source, ClusterView target) {
                 .filter(fork -> fork.getSourceTopicId().equals(ownId));
     }
 
-    private static boolean isDeleted(TopicFate fate) {
-        return switch (fate.getKind()) {
-            case TOPIC_FATE_KIND_TRASHED, TOPIC_FATE_KIND_RESTORED, TOPIC_FATE_KIND_ERASED -> true;
-            case TOPIC_FATE_KIND_LIVE, TOPIC_FATE_KIND_UNSPECIFIED, UNRECOGNIZED -> false;
-        };
-    }
-
-    /// A topic in the trash can only be erased as a whole.
-    private static boolean isErased(TopicFate original, TopicFate copy) {
+    /// A topic in the trash can only be erased as a whole. So an erasure of some records takes it only if a new copy
+    /// has
+    /// all the others.
+    private static boolean isErased(TopicFate original, TopicFate copy, List<CopiedTopic> copies) {
         return original.getKind() == TopicFateKind.TOPIC_FATE_KIND_ERASED
-                || original.getErasedBeforeMap().entrySet().stream()
-                        .anyMatch(one -> one.getValue() > copy.getErasedBeforeOrDefault(one.getKey(), 0));
+                || (original.getErasedBeforeMap().entrySet().stream()
+                                .anyMatch(one -> one.getValue() > copy.getErasedBeforeOrDefault(one.getKey(), 0))
+                        && copies.stream().anyMatch(one -> one.sourceId().equals(original.getSuccessorId())));
     }
 
     private static Stream<TopicFate> fates(ClusterView cluster, TopicFateKind kind) {

@@ -3,7 +3,6 @@ package io.weirlog.mirror.core;
 import com.google.protobuf.ByteString;
 import io.weirlog.storage.v1.MirrorEnds;
 import io.weirlog.v1.DeleteRecordsPartition;
-import io.weirlog.v1.DeleteTopicRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,7 +15,7 @@ import java.util.Set;
 /// @param erasedOriginals the ids of the source's erased topics, whose delayed jobs must go
 /// @param twins the entries of [io.weirlog.mirror.state.Kind#TRASHED]
 public record Removals(
-        List<DeleteTopicRequest> topics,
+        List<Change.Delete> topics,
         List<DeleteRecordsPartition> records,
         List<String> trashed,
         Set<ByteString> erasedOriginals,

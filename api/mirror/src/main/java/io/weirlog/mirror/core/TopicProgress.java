@@ -112,7 +112,7 @@ final class TopicProgress {
         var starts = topic.extent().starts();
         return IntStream.range(0, starts.size())
                 .filter(number -> starts.get(number) > start(number))
-                .mapToObj(number -> topic.deletion(number, starts.get(number)))
+                .mapToObj(number -> CopiedTopic.deletion(topic.copy(), number, starts.get(number)))
                 .toList();
     }
 

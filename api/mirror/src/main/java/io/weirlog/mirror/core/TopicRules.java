@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 /// | being restored or migrated | none | ignore |
 /// | any other | none | create |
 /// | any | its copy | adjust, or follow |
-/// | created again, or restored | the copy of the deleted one | replace |
+/// | created again, or restored | the copy of the deleted one, unless [RemovalRules] keeps it | replace |
 /// | promoted from it | demoted, not beyond the fork, with all its records and no more partitions | reverse |
 /// | any | any other | stop |
 record TopicRules(ClusterView source, ClusterView target, FollowedConfigs configs, OptionalInt replicas) {
@@ -57,7 +57,7 @@ record TopicRules(ClusterView source, ClusterView target, FollowedConfigs config
         var removals = new RemovalRules(source, target);
         var deletion = removals.deletion(copy);
         if (deletion.isPresent() && !removals.original(copy).equals(Optional.of(original.id()))) {
-            return new Verdict.Replace(new Change.Delete(deletion.get()));
+            return new Verdict.Replace(deletion.get());
         }
         if (!copy.isMarked(MirrorMark.State.COPY)) {
             return reverse(original, copy);

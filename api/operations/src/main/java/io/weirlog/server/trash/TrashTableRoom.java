@@ -184,8 +184,9 @@ public final class TrashTableRoom {
                 }
             }
             if (!erasures.isEmpty()) {
-                calls.propose(new MetadataCommand.AlterTrash(
-                        Uuids.newRequestId(), new TrashRequest.Erase(erasures, image.index())));
+                var request = new TrashRequest.Erase(
+                        erasures, image.index(), Feature.MIRRORED_DELETIONS.isIn(image.featureLevel()));
+                calls.propose(new MetadataCommand.AlterTrash(Uuids.newRequestId(), request));
                 LOG.info("{} empty topics have left the trash, because it is nearly full", erasures.size());
             }
             return erasures.size();

@@ -13,6 +13,7 @@ import io.weirlog.mirror.role.MirrorStatus;
 import io.weirlog.mirror.site.Catalog;
 import io.weirlog.mirror.state.StateLog;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.SomeRequests;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
@@ -25,6 +26,7 @@ import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.PartitionRef;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.TrashEntry;
+import io.weirlog.v1.UpgradeClusterRequest;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -48,7 +50,11 @@ class MirroredDeletionsTest {
     }
 
     private void start(VirtualCluster primary) {
-        sites = new TwoSites(primary, new VirtualCluster(1, 1));
+        start(primary, new VirtualCluster(1, 1));
+    }
+
+    private void start(VirtualCluster primary, VirtualCluster standby) {
+        sites = new TwoSites(primary, standby);
         a = sites.a.node(1);
         b = sites.b.node(1);
     }
@@ -56,6 +62,10 @@ class MirroredDeletionsTest {
     /// Returns a mirror that has copied three orders.
     private Mirror follow() throws Exception {
         start(new VirtualCluster(1, 1));
+        return copyOrders();
+    }
+
+    private Mirror copyOrders() throws Exception {
         a.create(ORDERS, 1);
         a.append(ORDERS, 0, "one", "two", "three");
         var mirror = sites.follow();
@@ -83,7 +93,7 @@ class MirroredDeletionsTest {
     }
 
     @Test
-    void aDeletedTopicGoesToTheTrashAndLeavesItWithItsOriginal() throws Exception {
+    void aDeletedTopicGoesToTheTrashAndIsErasedWithItsOriginal() throws Exception {
         var mirror = follow();
         a.deleteTopic(ORDERS);
         sites.awaitCheckpoint(mirror);
@@ -104,11 +114,7 @@ class MirroredDeletionsTest {
         putForTomorrow("mail");
         sites.awaitCheckpoint(mirror);
 
-        a.admin()
-                .deleteTopic(DeleteTopicRequest.newBuilder()
-                        .setName(ORDERS)
-                        .setErase(true)
-                        .build());
+        erase(ORDERS);
         sites.awaitCheckpoint(mirror);
 
         assertFalse(has(b, ORDERS));
@@ -242,6 +248,150 @@ class MirroredDeletionsTest {
         await(() -> stateOfJobs().equals("stopped"));
 
         assertEquals(List.of("one"), sites.b.node(1).values("jobs", 0));
+    }
+
+    @Test
+    void theRaiseDeletesNoOrphanAndNoStoppedCopy() throws Exception {
+        start(withoutTrash(), new VirtualCluster(1, 1).withFeatureLevel(FeatureRange.FLOOR));
+        for (var name : List.of("jobs", ORDERS)) {
+            a.create(name, 1);
+            a.append(name, 0, "one");
+        }
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+        a.deleteTopic("jobs");
+        a.deleteTopic(ORDERS);
+        a.create(ORDERS, 1);
+        await(() -> states().equals(List.of("orphaned", "stopped")));
+        mirror.close();
+
+        raiseStandby();
+        sites.run(sites.a, sites.b);
+        sites.b.runFor(TwoSites.INTERVAL.multipliedBy(8));
+
+        assertEquals(List.of("orphaned", "stopped"), states());
+        assertEquals(List.of("one"), b.values("jobs", 0));
+        assertEquals(List.of("one"), b.values(ORDERS, 0));
+    }
+
+    @Test
+    void anOrphanFollowsOnlyAnErasure() throws Exception {
+        start(new VirtualCluster(1, 1), new VirtualCluster(1, 1).withFeatureLevel(FeatureRange.FLOOR));
+        var mirror = copyOrders();
+        a.deleteTopic(ORDERS);
+        await(() -> states().equals(List.of("orphaned")));
+
+        raiseStandby();
+        sites.b.runFor(TwoSites.INTERVAL.multipliedBy(8));
+        assertTrue(has(b, ORDERS));
+
+        a.client().trash().empty(ORDERS);
+        sites.awaitCheckpoint(mirror);
+        assertFalse(has(b, ORDERS));
+        assertEquals(List.of(), trashed(b));
+    }
+
+    @Test
+    void aPrimaryWithoutATrashErasesOnlyOnRequest() throws Exception {
+        start(withoutTrash(), new VirtualCluster(1, 1));
+        var mirror = copyOrders();
+        a.create("secrets", 1);
+        a.append("secrets", 0, "one");
+        sites.awaitCheckpoint(mirror);
+
+        a.deleteTopic(ORDERS);
+        erase("secrets");
+        sites.awaitCheckpoint(mirror);
+        sites.awaitCheckpoint(mirror);
+
+        assertFalse(has(b, ORDERS));
+        assertEquals(List.of(3L), trashed(b));
+        assertFalse(has(b, "secrets"));
+        assertEquals(List.of(), b.client().trash().list("secrets").getEntriesList());
+    }
+
+    @Test
+    void theEndOfThePrimarysTrashErasesNothing() throws Exception {
+        start(new VirtualCluster(1, 1).with(TopicKeys.TRASH_KEEP_MS, "60000"), new VirtualCluster(1, 1));
+        var mirror = copyOrders();
+        a.deleteTopic(ORDERS);
+        sites.awaitCheckpoint(mirror);
+
+        sites.a.runFor(Duration.ofMinutes(2));
+        await(() -> a.image().trash().deleted().isEmpty());
+        sites.awaitCheckpoint(mirror);
+
+        assertEquals(List.of(3L), trashed(b));
+    }
+
+    @Test
+    void aDeletedTopicLosesOnlyItsErasedRecords() throws Exception {
+        follow().close();
+        eraseBefore(1);
+        a.deleteTopic(ORDERS);
+
+        var mirror = sites.run(sites.a, sites.b);
+        sites.awaitCheckpoint(mirror);
+        sites.awaitCheckpoint(mirror);
+
+        assertEquals(List.of(2L), trashed(b));
+    }
+
+    @Test
+    void theFormerCopyOfARestoredTopicLosesOnlyItsErasedRecordsUntilItIsCopiedAgain() throws Exception {
+        follow().close();
+        a.deleteTopic(ORDERS);
+        restore(a, ORDERS);
+        eraseBefore(1);
+
+        var mirror = sites.run(sites.a, sites.b);
+        sites.awaitCheckpoint(mirror);
+        sites.awaitCheckpoint(mirror);
+        assertEquals(List.of(2L), trashed(b));
+
+        erase(ORDERS);
+        sites.awaitCheckpoint(mirror);
+        assertEquals(List.of(), trashed(b));
+    }
+
+    @Test
+    void anErasureOfOneRecordLeavesADeletedCopyThatHasLostJobs() throws Exception {
+        start(new VirtualCluster(3, 1));
+        loseCopiedJobs();
+        var mirror = sites.run(sites.a, sites.b);
+        await(() -> stateOfJobs().equals("stopped"));
+        b.deleteTopic("jobs");
+
+        a.admin()
+                .deleteRecords(SomeRequests.deletionRequest("jobs", 1).toBuilder()
+                        .setErase(true)
+                        .build());
+        sites.awaitCheckpoint(mirror);
+        sites.awaitCheckpoint(mirror);
+
+        assertEquals(3, b.client().trash().list("jobs").getEntries(0).getRecords());
+    }
+
+    private static VirtualCluster withoutTrash() {
+        return new VirtualCluster(1, 1).with(TopicKeys.TRASH_KEEP_MS, "0");
+    }
+
+    private void raiseStandby() {
+        var _ = b.cluster().upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
+    }
+
+    private void erase(String topic) {
+        a.admin()
+                .deleteTopic(DeleteTopicRequest.newBuilder()
+                        .setName(topic)
+                        .setErase(true)
+                        .build());
+    }
+
+    private List<String> states() {
+        return sites.status(sites.b).topics().stream()
+                .map(MirrorStatus.Topic::state)
+                .toList();
     }
 
     /// Elects a replica that lacks two copied jobs while no mirror runs.

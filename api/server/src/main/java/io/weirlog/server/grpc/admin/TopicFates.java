@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.admin;
 
+import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.Operation;
@@ -12,8 +13,8 @@ import io.weirlog.server.security.CallRights;
 import io.weirlog.v1.TopicFate;
 import io.weirlog.v1.TopicFateKind;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// Reports the deletions and erasures that the metadata have recorded, so that a mirror can follow them.
@@ -36,9 +37,22 @@ final class TopicFates {
                 .filter(topic -> RestoredTopics.isFromTrash(topic.id())
                         || !topic.archive().id().equals(topic.id()))
                 .toList();
-        var gone = new TreeSet<>(image.deletedTopics());
-        gone.removeAll(trash.deleted().keySet());
-        gone.forEach(id -> fates.add(ofGone(image, id, restored)));
+        var known = image.deletedTopics();
+        // The erasure of a restored topic also concerns the topics that it had replaced, which were deleted before it.
+        var erasedLater = new ArrayList<TopicId>();
+        for (var id : new LinkedHashSet<>(image.state().topics().deleted().reversed())) {
+            boolean isErased = trash.erased().contains(id);
+            if (known.contains(id) && trash.entry(id).isEmpty()) {
+                fates.add(ofGone(
+                        image,
+                        id,
+                        restored,
+                        isErased || erasedLater.stream().anyMatch(later -> RestoredTopics.replaces(later, id))));
+            }
+            if (isErased && RestoredTopics.isFromTrash(id)) {
+                erasedLater.add(id);
+            }
+        }
         return fates;
     }
 
@@ -53,14 +67,19 @@ final class TopicFates {
                 .build();
     }
 
-    private static TopicFate ofGone(MetadataImage image, TopicId id, List<TopicImage> restored) {
-        return restored.stream()
-                .filter(topic -> topic.archive().id().equals(id) || RestoredTopics.replaces(topic.id(), id))
-                .findFirst()
-                .map(successor -> erasures(image, successor).setKind(TopicFateKind.TOPIC_FATE_KIND_RESTORED))
-                .orElseGet(() -> TopicFate.newBuilder().setKind(TopicFateKind.TOPIC_FATE_KIND_ERASED))
-                .setTopicId(Uuids.bytes(id))
-                .build();
+    private static TopicFate ofGone(MetadataImage image, TopicId id, List<TopicImage> restored, boolean isErased) {
+        var fate = TopicFate.newBuilder()
+                .setKind(isErased ? TopicFateKind.TOPIC_FATE_KIND_ERASED : TopicFateKind.TOPIC_FATE_KIND_DELETED);
+        for (var successor : restored) {
+            boolean isFromTrash = RestoredTopics.replaces(successor.id(), id);
+            if (isFromTrash || successor.archive().id().equals(id)) {
+                fate = erasures(image, successor)
+                        .setKind(TopicFateKind.TOPIC_FATE_KIND_RESTORED)
+                        .setSuccessorId(isFromTrash ? Uuids.bytes(successor.id()) : ByteString.EMPTY);
+                break;
+            }
+        }
+        return fate.setTopicId(Uuids.bytes(id)).build();
     }
 
     private static TopicFate.Builder erasures(MetadataImage image, TopicImage topic) {
