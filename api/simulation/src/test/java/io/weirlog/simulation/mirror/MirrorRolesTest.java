@@ -11,6 +11,7 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.QueueSettings;
 import io.weirlog.fixture.Await;
 import io.weirlog.mirror.core.MirrorOptions;
+import io.weirlog.mirror.readers.DelayedJobs;
 import io.weirlog.mirror.role.Demotion;
 import io.weirlog.mirror.role.MirrorStatus;
 import io.weirlog.mirror.role.Promotion;
@@ -342,8 +343,7 @@ class MirrorRolesTest {
         var mirror = sites.follow();
         sites.awaitCheckpoint(mirror);
         // The job moves between steps at first, and only a checkpoint forgets its former places.
-        sites.awaitCheckpoint(mirror);
-        sites.awaitCheckpoint(mirror);
+        Await.await(() -> DelayedJobs.count(state(sites.b)) == 1);
         // The source has no record of these originals, as if its metadata had lost them.
         for (var name : List.of("gone", "replaced")) {
             var request = SomeRequests.topicRequest(name, 1).toBuilder()
