@@ -92,11 +92,16 @@ public final class MirrorBugs {
                                 "Y9",
                                 new Patch.Returns(MIRROR + "role.Failback$Work", "savesTail", false),
                                 Set.of(FAILOVER, WAY_BACK, SLOW_STREAMS));
-                    case FAILOVER_FORGETS_JOBS ->
+                    case FAILBACK_KEEPS_JOBS ->
                         new Known(
                                 "Y9",
-                                new Patch.Returns(MIRROR + "readers.TakenJobs", "areKnown", true),
-                                Set.of(FAILOVER, WAY_BACK, MIRRORED_QUEUE, MIRRORED_DELAYS));
+                                new Patch.Returns(MIRROR + "role.Failback", "hasJobs", false),
+                                Set.of(
+                                        FAILOVER,
+                                        MirrorTrait.LIVING_PRIMARY,
+                                        WAY_BACK,
+                                        MIRRORED_QUEUE,
+                                        MIRRORED_DELAYS));
                     case FAILOVER_WITHOUT_GAP ->
                         new Known(
                                 "Y8",

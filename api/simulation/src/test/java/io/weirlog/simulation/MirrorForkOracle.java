@@ -29,6 +29,9 @@ final class MirrorForkOracle {
     /// The delayed jobs that a primary has delivered since the only failover.
     private final Set<String> delivered = new HashSet<>();
 
+    /// The generation of the delayed jobs that still wait in a former primary, by their topics.
+    private final Map<TopicId, Integer> keptJobs = new HashMap<>();
+
     private int failovers;
 
     void failedOver() {
@@ -82,6 +85,11 @@ final class MirrorForkOracle {
                 job);
     }
 
+    /// Notes that a former primary may still have jobs, all of which the primary owes since the failback.
+    void keepsJobs(WatchedTopic topic) {
+        keptJobs.put(topic.id, TopicConfigs.generation(topic.configs));
+    }
+
     void closed(WatchedTopic topic) {
         gapsBefore.put(topic.id, TopicConfigs.gaps(topic.configs));
         if (topic.isCopy()) {
@@ -91,6 +99,11 @@ final class MirrorForkOracle {
 
     /// Returns the ends that the topic had before the gap of its promotion, and before the records that this aborted.
     List<Long> opened(WatchedTopic topic) {
+        // A run may end before the movers return to overdue jobs, so a second delivery alone would seldom show.
+        check(
+                failovers != 1 || TopicConfigs.generation(topic.configs) > keptJobs.getOrDefault(topic.id, -1),
+                "Y9: %s opens with the delayed jobs that the other site has taken over",
+                topic);
         var gaps = TopicConfigs.gaps(topic.configs);
         long skipped = gaps.equals(gapsBefore.get(topic.id))
                 ? 0

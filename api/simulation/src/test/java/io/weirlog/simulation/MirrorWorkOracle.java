@@ -34,6 +34,9 @@ final class MirrorWorkOracle {
     private final Map<String, Long> owed = new TreeMap<>();
 
     private final Set<String> delayed = new TreeSet<>();
+    /// The sites that have acknowledged a delayed job.
+    private final Set<MirrorSite> delaying = new HashSet<>();
+
     private final Map<TopicId, Set<String>> results = new HashMap<>();
     private final Map<MirrorSite, Set<String>> schemas = new HashMap<>();
     /// The topics that a forced promotion has opened although its checkpoint lacked them.
@@ -55,6 +58,7 @@ final class MirrorWorkOracle {
     void put(MirrorSite site, String value) {
         owed.putIfAbsent(value, site.nowMillis());
         delayed.add(value);
+        delaying.add(site);
     }
 
     void committedInternally(WatchedLog log, Entry entry) {
@@ -78,6 +82,13 @@ final class MirrorWorkOracle {
         } else if (INPUTS.contains(log.topic.name) && !isCopied && site.equals(sim.primary())) {
             owed.putIfAbsent(entry.value(), entry.millis());
             checkDeliveredOnce(log.topic, entry);
+        }
+        // A planned promotion delivers overdue jobs before the operator counts its site as the primary.
+        if (INPUTS.contains(log.topic.name)
+                && !isCopied
+                && (site.equals(sim.primary()) || !sim.oracle.isForced)
+                && delayed.contains(entry.value())) {
+            sim.oracle.fork.delivered(log.topic, entry);
         }
         var schema = SCHEMA.matcher(entry.value());
         if (isCopied && schema.find() && !mayConflict(entry)) {
@@ -116,13 +127,14 @@ final class MirrorWorkOracle {
                     .flatMap(log -> log.ever.stream())
                     .forEach(record -> waiting.remove(new Entry(record, 0, false).value()));
             waiting.forEach(job -> owed.putIfAbsent(job, former.nowMillis()));
+            // A forced return may rest on a checkpoint from before the failback.
+            if (delaying.contains(former) && !sim.has(MirrorTrait.FORCED_RETURN)) {
+                former.topic(MirrorWorkers.JOBS).ifPresent(sim.oracle.fork::keepsJobs);
+            }
         }
     }
 
     private void checkDeliveredOnce(WatchedTopic topic, Entry entry) {
-        if (delayed.contains(entry.value())) {
-            sim.oracle.fork.delivered(topic, entry);
-        }
         if (!hasFailedOver && delayed.contains(entry.value())) {
             sim.world.count("mirror: delayed job delivered");
             var times = topic.entries()

@@ -279,8 +279,8 @@ public enum Bug {
     FAILOVER_WITHOUT_GAP,
     /// Y9: a failback removes a tail that it has not saved.
     FAILBACK_SAVES_NOTHING,
-    /// Y9: a failover does not record the delayed jobs that it takes, so the failback hands them over again.
-    FAILOVER_FORGETS_JOBS,
+    /// Y9: a failback leaves the former primary its delayed jobs, so they run in both sites.
+    FAILBACK_KEEPS_JOBS,
     /// Y10: an export has only the oldest unfinished job.
     QUEUE_PROGRESS_FORGOTTEN,
     /// Y11: a standby admits the programs of the source's groups.
