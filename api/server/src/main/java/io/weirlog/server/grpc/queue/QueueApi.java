@@ -185,16 +185,18 @@ public final class QueueApi {
                                 .orElse(queue)));
     }
 
-    /// The progress has the hashes of keys and the reasons of deaths, so it is only for readers of the topics.
+    /// The progress has the hashes of keys and the reasons of deaths, so it is only for readers of the topics. Others
+    /// get the rest, because a mirror may lack the right to a topic that it skips.
     private CompletableFuture<DescribeQueueResponse> export(
             DescribeQueueRequest request, boolean hasProgress, CallRights rights) {
         return queues.measure(
                         request.toBuilder().setExport(hasProgress).clearJobs().build())
                 .thenApply(queue -> {
-                    queue.getPartitionsList().stream()
-                            .filter(partition -> !partition.getProgress().isEmpty())
-                            .forEach(one -> ProblemException.throwIfPresent(rights.readRefusal(one.getTopic())));
-                    return QueueResponses.visible(queues.held().shown(queue), rights);
+                    var allowed = queue.toBuilder();
+                    allowed.getPartitionsBuilderList().stream()
+                            .filter(one -> !rights.mayRead(one.getTopic()))
+                            .forEach(one -> one.clearProgress());
+                    return QueueResponses.visible(queues.held().shown(allowed.build()), rights);
                 });
     }
 

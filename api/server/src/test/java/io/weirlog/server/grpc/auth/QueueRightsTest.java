@@ -101,6 +101,32 @@ class QueueRightsTest {
     }
 
     @Test
+    void anExportHasProgressOnlyInTheTopicsThatTheCallerMayRead() throws Exception {
+        try (var node = new Callers(Callers.setup(folder, "on").start())) {
+            AdminServiceGrpc.newBlockingStub(node.admin())
+                    .createTopic(CreateTopicRequest.newBuilder().setName("mail").build());
+            var queue = new TestQueue(node.admin(), "mail").create(TestQueue.settings());
+            queue.stub().put(putRequest("mail", "a"));
+            queue.takeOne();
+            node.allow(
+                    rule("eve", AclOperation.ACL_OPERATION_DESCRIBE, TOPIC, "mail"),
+                    rule("eve", AclOperation.ACL_OPERATION_DESCRIBE, AclResourceType.ACL_RESOURCE_TYPE_GROUP, "mail"));
+            var export = DescribeQueueRequest.newBuilder()
+                    .setQueue("mail")
+                    .setExport(true)
+                    .build();
+            var eve = QueueServiceGrpc.newBlockingStub(node.as("eve"));
+
+            assertTrue(eve.describeQueue(export).getPartitionsList().stream()
+                    .allMatch(one -> one.getProgress().isEmpty()));
+
+            node.allow(rule("eve", AclOperation.ACL_OPERATION_READ, TOPIC, "mail"));
+            assertTrue(eve.describeQueue(export).getPartitionsList().stream()
+                    .anyMatch(one -> !one.getProgress().isEmpty()));
+        }
+    }
+
+    @Test
     void neitherConcurrentChangesNorAMissingTopicGiveAReaderAHold() throws Exception {
         try (var node = new Callers(Callers.setup(folder, "on").start())) {
             var admin = AdminServiceGrpc.newBlockingStub(node.admin());
