@@ -1,6 +1,7 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.TopicId;
 import io.weirlog.coordinator.queue.message.Death;
 import io.weirlog.coordinator.queue.message.Progress;
 import io.weirlog.coordinator.queue.message.QueueRequest;
@@ -11,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Turns the [Progress] of an export into slots, pages and cursors (Q15).
 ///
@@ -51,10 +53,14 @@ final class Imports {
     int run() {
         var accepted = new LinkedHashMap<Source, Progress>();
         var pieces = new ArrayList<Piece>();
+        var growths = new TreeMap<TopicId, Integer>();
         long bytes = 0;
         for (var each : request.partitions().entrySet()) {
             var source = queue.source(each.getKey()).orElseThrow();
             var progress = each.getValue().progress();
+            if (!source.ofDeadTopic()) {
+                progress.growth().ifPresent(before -> growths.put(each.getKey().topicId(), before));
+            }
             var more = pieces(source, each.getValue());
             long moreBytes = more.stream().mapToLong(Piece::heapBytes).sum();
             if (progress.ordered() == queue.settings().ordered()
@@ -67,6 +73,7 @@ final class Imports {
         pieces.sort(BY_PLACE);
         pieces.forEach(this::open);
         accepted.forEach(this::pass);
+        growths.forEach((topic, before) -> queue.growths().begin(topic, before, changes));
         if (pieces.stream().flatMap(piece -> piece.like().death().stream()).anyMatch(Imports::isRedrive)
                 || accepted.values().stream().anyMatch(one -> one.kick().redrives())) {
             var letters = queue.meta().letterState();
@@ -148,10 +155,6 @@ final class Imports {
         queue.drops().watch(source);
         if (source.ofDeadTopic()) {
             queue.letters().imported(source, progress.kick(), changes);
-        } else {
-            progress.growth()
-                    .ifPresent(
-                            before -> queue.growths().begin(source.partition().topicId(), before, changes));
         }
     }
 }

@@ -15,6 +15,7 @@ import io.weirlog.server.queue.routing.SettingsMessages;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.CheckpointPosition;
 import io.weirlog.storage.v1.CheckpointReader;
+import io.weirlog.storage.v1.QueueProgressRecord;
 import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitResult;
@@ -58,6 +59,9 @@ public final class ReaderRestore {
     /// The reader without its positions, which are decoded only during a step.
     private final CheckpointReader reader;
 
+    /// The former number of partitions of each topic that has grown. Its copy has got them all at once.
+    private final Map<ByteString, Integer> growths = new HashMap<>();
+
     private PackedReader packed;
     private boolean wasLowered;
 
@@ -96,6 +100,9 @@ public final class ReaderRestore {
         var whole = packed.unpack();
         reader = whole.toBuilder().clearPositions().build();
         topics = positions(whole).keySet().stream().map(Place::topic).distinct().toList();
+        whole.getPositionsList().stream()
+                .filter(one -> one.getProgress().hasPartitionsBefore())
+                .forEach(one -> growths.put(one.getTopicId(), one.getProgress().getPartitionsBefore()));
     }
 
     /// A queue that stores a group's configs has no topics, so it is restored with those of the group.
@@ -329,12 +336,20 @@ public final class ReaderRestore {
                         + " memory or has another order here, or the cluster's feature level is not raised");
     }
 
+    /// A queue that goes back before its progress still learns of its topic's growth, or keys would lose their order.
+    private ByteString progress(Map.Entry<Place, CheckpointPosition> entry) {
+        var position = entry.getValue();
+        boolean applies = position.hasProgress()
+                && offset(entry) >= position.getProgress().getStartOffset();
+        var progress =
+                applies ? withinTopic(entry) : QueueProgressRecord.newBuilder().setOrdered(true);
+        Optional.ofNullable(growths.get(position.getTopicId())).ifPresent(progress::setPartitionsBefore);
+        return applies || progress.hasPartitionsBefore() ? progress.build().toByteString() : ByteString.EMPTY;
+    }
+
     /// New records will get the offsets after the restored ones, so the progress must not reach beyond those.
-    private static ByteString progress(Map.Entry<Place, CheckpointPosition> entry) {
+    private static QueueProgressRecord.Builder withinTopic(Map.Entry<Place, CheckpointPosition> entry) {
         var progress = entry.getValue().getProgress();
-        if (!entry.getValue().hasProgress() || offset(entry) < progress.getStartOffset()) {
-            return ByteString.EMPTY;
-        }
         LongUnaryOperator cut =
                 offset -> Math.min(offset, entry.getKey().topic.clamp(entry.getKey().partition, offset));
         long kickEnd = cut.applyAsLong(progress.getKickEndOffset());
@@ -345,9 +360,7 @@ public final class ReaderRestore {
                 .clearDroppedOffsets()
                 .addAllDroppedOffsets(progress.getDroppedOffsetsList().stream()
                         .filter(offset -> cut.applyAsLong(offset + 1) > offset)
-                        .toList())
-                .build()
-                .toByteString();
+                        .toList());
     }
 
     private Optional<DescribeQueueResponse> describeQueue() {
