@@ -10,11 +10,12 @@ public record SiteView(Role role, Predicate<TopicId> isCopy) {
     public static final SiteView PRIMARY = new SiteView(Role.PRIMARY, _ -> false);
 
     public enum Role {
-        /// Also a cluster that is being promoted or rehearses, and one that is in no pair.
+        /// Also a cluster that rehearses, and one that is in no pair.
         PRIMARY,
         DEMOTING,
         DEMOTED,
-        STANDBY
+        STANDBY,
+        PROMOTING
     }
 
     /// Whether the other site may have read the positions of groups and queues for the last time.

@@ -47,6 +47,8 @@ final class StandbyGroups {
             case DEMOTING -> use == Use.JOIN;
             case DEMOTED -> true;
             case STANDBY -> group.filter(this::isOfSource).isPresent();
+            // The promotion commits the last offsets, which a member would prevent.
+            case PROMOTING -> use == Use.JOIN && group.filter(this::isOfSource).isPresent();
         };
         return isRefused
                 ? Optional.of(RequestChecks.refused(GroupError.NOT_PRIMARY, "the group works only in the primary"))

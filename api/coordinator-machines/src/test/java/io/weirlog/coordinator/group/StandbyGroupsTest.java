@@ -48,6 +48,19 @@ class StandbyGroupsTest {
     }
 
     @Test
+    void noMemberKeepsAPromotionFromCommittingTheLastOffsets() {
+        bench.result(commit(5));
+        become(Role.PROMOTING);
+
+        bench.assertRefused(GroupError.NOT_PRIMARY, JOIN);
+        assertEquals(Optional.empty(), bench.result(commit(7)));
+
+        become(Role.PRIMARY);
+        bench.settle(bench.join("a"));
+        assertEquals(Map.of(0, 7L), bench.committed());
+    }
+
+    @Test
     void aGroupThatBeganInTheStandbyStaysItsOwnUntilItIsUsedInAPrimary() {
         become(Role.STANDBY);
         bench.result(GroupBench.fromKafka(classicCommit()));

@@ -62,7 +62,8 @@ public final class FollowedTopics {
     public SiteView site() {
         var image = image();
         return switch (image.site().role()) {
-            case PRIMARY, PROMOTING, REHEARSING -> SiteView.PRIMARY;
+            case PRIMARY, REHEARSING -> SiteView.PRIMARY;
+            case PROMOTING -> site(SiteView.Role.PROMOTING, image);
             case DEMOTING -> site(SiteView.Role.DEMOTING, image);
             case DEMOTED -> site(SiteView.Role.DEMOTED, image);
             case STANDBY -> site(SiteView.Role.STANDBY, image);
