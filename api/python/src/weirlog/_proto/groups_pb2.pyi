@@ -191,12 +191,14 @@ class FetchOffsetsRequest(_message.Message):
     def __init__(self, group_id: _Optional[str] = ..., member_id: _Optional[str] = ..., member_epoch: _Optional[int] = ..., partitions: _Optional[_Iterable[_Union[TopicPartitions, _Mapping]]] = ..., routing: _Optional[_Union[_common_pb2.Routing, str]] = ..., require_stable: bool = ..., any_group_id: bool = ...) -> None: ...
 
 class FetchOffsetsResponse(_message.Message):
-    __slots__ = ["coordinator", "offsets"]
+    __slots__ = ["coordinator", "has_given_way", "offsets"]
     COORDINATOR_FIELD_NUMBER: _ClassVar[int]
+    HAS_GIVEN_WAY_FIELD_NUMBER: _ClassVar[int]
     OFFSETS_FIELD_NUMBER: _ClassVar[int]
     coordinator: _common_pb2.Leader
+    has_given_way: bool
     offsets: _containers.RepeatedCompositeFieldContainer[CommittedOffset]
-    def __init__(self, offsets: _Optional[_Iterable[_Union[CommittedOffset, _Mapping]]] = ..., coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
+    def __init__(self, offsets: _Optional[_Iterable[_Union[CommittedOffset, _Mapping]]] = ..., coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., has_given_way: bool = ...) -> None: ...
 
 class GroupDelay(_message.Message):
     __slots__ = ["awaited_member_ids", "cause", "ends_within", "kind", "lasts_for", "member_id", "partitions", "silent_for"]

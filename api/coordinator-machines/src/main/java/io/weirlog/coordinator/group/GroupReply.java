@@ -48,7 +48,9 @@ public sealed interface GroupReply {
     record TransactionEnded(int last) implements GroupReply {}
 
     /// Answers FetchOffsets.
-    record Offsets(NavigableMap<TopicPartition, CommittedOffset> offsets) implements GroupReply {}
+    ///
+    /// @param hasGivenWay see [GroupOrigin]
+    record Offsets(NavigableMap<TopicPartition, CommittedOffset> offsets, boolean hasGivenWay) implements GroupReply {}
 
     record Classic(ClassicReply reply) implements GroupReply {}
 

@@ -367,7 +367,11 @@ final class Offsets {
         var found = topics.topics().visible(known);
         found.putAll(unstored);
         fetch.partitions().ifPresent(wanted -> found.keySet().retainAll(new TreeSet<>(wanted)));
-        return new GroupReply.Offsets(found);
+        return new GroupReply.Offsets(
+                found,
+                store.group(fetch.group())
+                        .filter(group -> group.meta().origin().hasGivenWay())
+                        .isPresent());
     }
 
     static GroupReply.Refused unknownGroup(GroupId id) {

@@ -220,6 +220,7 @@ class GroupMemoryTest {
         assertTrue(Objects.requireNonNull(
                         bench.ask(GroupReply.Offsets.class, fetch).offsets().get(orders(0)))
                 .isStart());
+        assertTrue(bench.ask(GroupReply.Offsets.class, fetch).hasGivenWay());
         assertEquals(Optional.empty(), ask("shop", join("shop-0", "a", Subscription.of("orders"))));
         assertEquals(
                 Set.of(orders(0)),

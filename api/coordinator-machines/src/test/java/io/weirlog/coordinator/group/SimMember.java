@@ -310,7 +310,7 @@ final class SimMember implements SimProcess {
                     broker,
                     request,
                     (reply, _) -> {
-                        if (reply instanceof GroupReply.Offsets(var offsets)) {
+                        if (reply instanceof GroupReply.Offsets(var offsets, var _)) {
                             for (var partition : partitions) {
                                 read.got(partition, Optional.ofNullable(offsets.get(partition)));
                                 awake(() -> Optional.ofNullable(owned.get(partition))

@@ -46,7 +46,7 @@ final class SimTool {
                 broker(),
                 request,
                 (reply, _) -> {
-                    if (reply instanceof GroupReply.Offsets(var offsets)) {
+                    if (reply instanceof GroupReply.Offsets(var offsets, var _)) {
                         sim.oracle()
                                 .partitions(group)
                                 .forEach(partition -> read.got(partition, Optional.ofNullable(offsets.get(partition))));

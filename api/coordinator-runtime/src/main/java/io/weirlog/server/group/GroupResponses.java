@@ -117,9 +117,10 @@ final class GroupResponses {
     }
 
     static FetchOffsetsResponse offsets(GroupReply reply, Leader coordinator, MetadataImage image) {
-        var response = FetchOffsetsResponse.newBuilder().setCoordinator(coordinator);
-        ((GroupReply.Offsets) reply)
-                .offsets()
+        var fetched = (GroupReply.Offsets) reply;
+        var response =
+                FetchOffsetsResponse.newBuilder().setCoordinator(coordinator).setHasGivenWay(fetched.hasGivenWay());
+        fetched.offsets()
                 .forEach((partition, offset) -> offset(partition, offset, image).ifPresent(response::addOffsets));
         return response.build();
     }

@@ -104,7 +104,7 @@ class LocalGroupsTest {
 
     private OptionalLong committed(String group) {
         var reply = ask(new GroupRequest.FetchOffsets(new GroupId(group), Optional.empty(), Optional.empty(), false));
-        return reply instanceof Answer.Given<GroupReply>(GroupReply.Offsets(var offsets))
+        return reply instanceof Answer.Given<GroupReply>(GroupReply.Offsets(var offsets, var _))
                 ? offsets.values().stream()
                         .mapToLong(CommittedOffset::nextOffset)
                         .findFirst()

@@ -54,27 +54,34 @@ final class GroupOffsets {
     /// Gives the groups the source's offsets, and deletes all others. From feature level 7 on, the standby removes the
     /// members of a group that gets offsets, and keeps the offsets of its own groups.
     ///
-    /// @param wanted returns the positions of one of the source's groups, or none
+    /// @param wanted returns one of the source's groups, or a reader without positions
     /// @return the first of the groups that the standby has refused, each with the reason in parentheses
-    List<String> follow(Set<String> groups, Function<String, List<CheckpointPosition>> wanted) {
+    List<String> follow(Set<String> groups, Function<String, CheckpointReader> wanted) {
         var members = members();
         return each(Sets.union(groups, members.keySet()), name -> {
-            var positions = wanted.apply(name);
+            var reader = wanted.apply(name);
             boolean hasMembers = members.getOrDefault(name, 0) > 0;
-            return hasMembers && positions.isEmpty()
+            return hasMembers && reader.getPositionsCount() == 0
                     ? Optional.empty()
                     : ReadTopic.refusal(() -> replace(
-                                    name, members.containsKey(name) ? fetch(name) : Map.of(), positions, hasMembers))
+                                    name, members.containsKey(name) ? fetch(name) : Map.of(), reader, hasMembers))
                             .map(why -> ServerProblems.shortened(name) + " (" + why + ")");
         });
     }
 
     private void replace(
-            String group, Map<Place, CommittedOffset> present, List<CheckpointPosition> positions, boolean hasMembers) {
+            String group, Map<Place, CommittedOffset> present, CheckpointReader wanted, boolean hasMembers) {
+        var positions = new LinkedHashMap<Place, CheckpointPosition>();
+        if (wanted.getHasGivenWay()) {
+            // The source's group reads from the start where it has no offset, but this one would follow its reset
+            // policy.
+            present.keySet().forEach(place -> positions.put(place, place.at(0).build()));
+        }
+        wanted.getPositionsList().forEach(one -> positions.put(Place.of(one), one));
         var surplus = new LinkedHashMap<>(present);
         long renewedMillis = Instant.now().minus(RENEWAL).toEpochMilli();
         var changed = new ArrayList<CheckpointPosition>();
-        for (var position : positions) {
+        for (var position : positions.values()) {
             var known = surplus.remove(Place.of(position));
             if (known == null
                     || known.getNextOffset() != position.getOffset()
@@ -86,7 +93,7 @@ final class GroupOffsets {
             }
         }
         // A commit takes the group from the standby's clients, which may have moved any offset.
-        commit(group, hasMembers || !surplus.isEmpty() ? positions : changed);
+        commit(group, hasMembers || !surplus.isEmpty() ? List.copyOf(positions.values()) : changed);
         // A group that was deleted to start again must not skip records here.
         Lists.partition(List.copyOf(surplus.keySet()), DELETIONS_PER_REQUEST).forEach(some -> delete(group, some));
     }

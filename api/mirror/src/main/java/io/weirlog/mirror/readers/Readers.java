@@ -99,8 +99,12 @@ public final class Readers {
                 .follow(
                         groups.keySet(),
                         name -> Optional.ofNullable(groups.get(name))
-                                .map(group -> ReadTopic.translate(group.unpack(), copies))
-                                .orElse(List.of()));
+                                .map(PackedReader::unpack)
+                                .map(group -> group.toBuilder()
+                                        .clearPositions()
+                                        .addAllPositions(ReadTopic.translate(group, copies))
+                                        .build())
+                                .orElse(CheckpointReader.getDefaultInstance()));
     }
 
     private static Changes changes(

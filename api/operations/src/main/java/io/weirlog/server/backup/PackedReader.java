@@ -60,7 +60,7 @@ public record PackedReader(ByteString bytes) {
     }
 
     /// Returns the offset from which on the reader has done nothing.
-    public static long reached(CheckpointPosition position) {
+    private static long reached(CheckpointPosition position) {
         return Math.max(position.getOffset(), position.getProgress().getNextOffset());
     }
 
@@ -76,6 +76,10 @@ public record PackedReader(ByteString bytes) {
                         .setTopicId(Uuids.bytes(id.topicId()))
                         .setPartition(id.partition()));
         return of(reader.build());
+    }
+
+    Stream<TopicPartition> partitions() {
+        return unpack().getPositionsList().stream().map(PackedReader::partition);
     }
 
     private static TopicPartition partition(CheckpointPosition position) {

@@ -34,9 +34,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -55,6 +57,8 @@ public final class ReaderSurvey {
     private final Map<String, PackedReader> found = new ConcurrentSkipListMap<>();
     /// By the title of a group, the partitions that its members read.
     private final Map<String, List<TopicPartitions>> assigned = new ConcurrentSkipListMap<>();
+    /// The titles of the groups that have lost their offsets for lack of memory.
+    private final Set<String> givenWay = new ConcurrentSkipListSet<>();
     private volatile Optional<String> failure = Optional.empty();
 
     /// A mirror is a client, which cannot ask for a queue's configurers. It deletes the readers that a survey lacks,
@@ -166,6 +170,12 @@ public final class ReaderSurvey {
                     merged.put(title(reader), PackedReader.of(next.build()));
                 }
             }
+            // Such a group reads from the start. Without positions, its restore would follow its reset policy.
+            if (givenWay.contains(title(reader))) {
+                var partitions = packed.partitions()
+                        .filter(id -> image.topic(id.topicId()).isPresent());
+                merged.computeIfPresent(title(reader), (_, group) -> group.withStarts(partitions));
+            }
         }
         // A member that has not committed yet would otherwise begin anew, perhaps at the end of the restored records.
         assigned.forEach((title, topics) -> merged.computeIfPresent(
@@ -220,7 +230,11 @@ public final class ReaderSurvey {
                 .setGroupId(name)
                 .setAnyGroupId(true)
                 .setRequireStable(purpose == Purpose.SWITCH);
-        for (var offset : groups().fetchOffsets(request.build()).getOffsetsList()) {
+        var fetched = groups().fetchOffsets(request.build());
+        if (fetched.getHasGivenWay()) {
+            givenWay.add(title(reader.setHasGivenWay(true).build()));
+        }
+        for (var offset : fetched.getOffsetsList()) {
             reader.addPositionsBuilder()
                     .setTopicId(offset.getTopicId())
                     .setPartition(offset.getPartition())
@@ -283,7 +297,7 @@ public final class ReaderSurvey {
             reader.setKickedJobs(reader.getKickedJobs() + unfinished(partition.getFigures()));
         } else if (purpose != Purpose.BACKUP && !position.hasProgress()) {
             long finished = partition.getNextOffset() - partition.getStartOffset() - partition.getOpenJobs();
-            reader.setRepeatedJobs(reader.getRepeatedJobs() + finished);
+            reader.setRepeatedJobs(reader.getRepeatedJobs() + Math.max(0, finished));
         }
     }
 

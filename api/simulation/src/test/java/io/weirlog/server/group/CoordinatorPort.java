@@ -85,7 +85,7 @@ public final class CoordinatorPort {
 
     private static Committed committed(Answer<GroupReply> answer, TopicPartition partition) {
         return switch (answer) {
-            case Answer.Given<GroupReply>(GroupReply.Offsets(var offsets)) -> {
+            case Answer.Given<GroupReply>(GroupReply.Offsets(var offsets, var _)) -> {
                 var found = offsets.get(partition);
                 yield new Committed.At(found == null ? OptionalLong.empty() : OptionalLong.of(found.nextOffset()));
             }

@@ -200,6 +200,20 @@ class MirroredGroupsTest {
     }
 
     @Test
+    void aGroupThatHasGivenWayReadsFromTheStartInTheStandbyToo() throws Exception {
+        commit(a, "idle", 3);
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+        mirror.close();
+        var idle = CheckpointReader.newBuilder().setName("idle").setHasGivenWay(true);
+        var site = sites.site(sites.b);
+
+        Readers.store(site, log(site), List.of(PackedReader.of(idle.build())), copied());
+
+        assertEquals(List.of(0L), offsets(b, "idle"));
+    }
+
+    @Test
     void aRefusedGroupIsAProblemAndStopsAPlannedSwitch() throws Exception {
         var mirror = sites.follow();
         sites.demote(sites.a);
