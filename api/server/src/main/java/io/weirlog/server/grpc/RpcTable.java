@@ -133,10 +133,9 @@ public final class RpcTable {
                         AdminServiceGrpc.getSkipLostRecordsMethod(),
                         "DELETE topic",
                         request -> topics(DELETE, Stream.of(request.getTopic()))),
-                Rpc.changing(
+                mirror(
                         AdminServiceGrpc.getCutRecordsMethod(),
-                        "DELETE topic",
-                        request -> topics(DELETE, Stream.of(request.getTopic()))),
+                        RequiredPermission.topic(Operation.WRITE, MirrorMark.STATE_TOPIC)),
                 Rpc.changing(
                         AdminServiceGrpc.getDeleteRecordsMethod(),
                         "DELETE topic for each",

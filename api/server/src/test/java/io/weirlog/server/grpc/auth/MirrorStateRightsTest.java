@@ -13,8 +13,10 @@ import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.server.fixture.SomeRequests;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclRule;
+import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.ConsumerServiceGrpc;
+import io.weirlog.v1.CutRecordsRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.ReportSiteRequest;
@@ -47,6 +49,7 @@ class MirrorStateRightsTest {
             assertEquals(List.of(false, false), readsAndWrites(node, "program"));
             assertEquals(List.of(true, false), readsAndWrites(node, "source"));
             assertEquals(List.of(true, true), readsAndWrites(node, "target"));
+            assertEquals(List.of(false, true), List.of(cuts(node, "program"), cuts(node, "target")));
         }
     }
 
@@ -61,6 +64,11 @@ class MirrorStateRightsTest {
 
             assertEquals(List.of(false, true), List.of(reports(node, "reader"), reports(node, "source")));
         }
+    }
+
+    private static boolean cuts(Callers node, String user) {
+        var cut = CutRecordsRequest.newBuilder().setTopic("orders").addEndOffsets(0);
+        return isAllowed(() -> AdminServiceGrpc.newBlockingStub(node.as(user)).cutRecords(cut.build()));
     }
 
     private static boolean reports(Callers node, String user) {
