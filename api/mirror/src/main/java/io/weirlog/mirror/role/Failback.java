@@ -245,10 +245,7 @@ public final class Failback {
     /// Returns whether the last failover was this cluster's, while the primary has gone on.
     private static boolean isCalledOff(RoleChange former, RoleChange primary) {
         var own = former.log.state();
-        var theirs = primary.log.state();
-        return TakenJobs.areKnown(own)
-                && !TakenJobs.areKnown(theirs)
-                && own.role().getTerm() > theirs.role().getTerm();
+        return TakenJobs.areKnown(own) && own.role().getTerm() > primary.role().getTerm();
     }
 
     /// It includes the topics that the mirror has made copies by itself, because they have no tail.
