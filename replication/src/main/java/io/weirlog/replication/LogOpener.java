@@ -157,7 +157,10 @@ final class LogOpener {
                 // An older version may have dropped any committed delete. Sync first, so that the note never refers to
                 // records that a crash could lose.
                 log.sync();
-                log.compaction().deletes().noteUpTo(watermark);
+                var missedCut = assignment.missedCut(log.latestEpoch());
+                log.compaction()
+                        .deletes()
+                        .noteUpTo(missedCut.filter(watermark::isAfter).orElse(watermark));
             }
             return watermark;
         } catch (IOException | RuntimeException e) {

@@ -92,7 +92,7 @@ public record PartitionAssignment(
 
     /// Returns the offset from which a log may have records that a cut has dropped (R14). A log that has begun or
     /// copied a later epoch has obeyed the cut, and one without an epoch has no records.
-    Optional<Offset> missedCut(Optional<LeaderEpoch> latestEpoch) {
+    public Optional<Offset> missedCut(Optional<LeaderEpoch> latestEpoch) {
         return latestEpoch.flatMap(latest -> elections.cuts().stream()
                 .filter(cut -> cut.mayBeMissedBy(latest.value()))
                 .map(cut -> new Offset(cut.offset()))
