@@ -28,6 +28,7 @@ import java.util.Set;
 /// | STANDBY becomes REHEARSING | Each partition begins a leader epoch, in which no replica removes a record. |
 /// | `Save` | Each topic, also an internal one, gets a [Savepoint]. Only now do brokers serve the rehearsal. |
 /// | REHEARSING becomes STANDBY | Each topic returns to its savepoint, and the younger topics are deleted. |
+/// | REHEARSING becomes DEMOTED | Only the configs return. A recovery must have followed the savepoint. |
 final class CutRules {
     private CutRules() {}
 
@@ -84,7 +85,8 @@ final class CutRules {
     /// Decides a change of the role from or to REHEARSING.
     static Decision rehearse(MetadataState state, SiteImage next) {
         var now = state.site();
-        if (!Set.of(Role.STANDBY, Role.REHEARSING).equals(EnumSet.of(now.role(), next.role()))
+        boolean abandons = next.role() == Role.DEMOTED && predatesRecovery(state);
+        if (!(abandons || Set.of(Role.STANDBY, Role.REHEARSING).equals(EnumSet.of(now.role(), next.role())))
                 || next.term() != now.term()) {
             return Decision.reject(
                     RejectReason.MIRROR_MISMATCH,
@@ -97,6 +99,12 @@ final class CutRules {
         if (next.role() == Role.REHEARSING) {
             for (var topic : state.topics().byNames()) {
                 topic.partitions().forEach(one -> events.add(new ReviewChange(state, topic, one).renewed()));
+            }
+        } else if (abandons) {
+            for (var topic : state.topics().byNames()) {
+                Savepoint.of(topic)
+                        .ifPresent(saved -> events.addAll(ConfigRules.altered(state, topic, saved.configs())
+                                .events()));
             }
         } else if (isSaved(state)) {
             state.topics().byNames().forEach(topic -> events.addAll(rollBack(state, topic)));
@@ -112,7 +120,7 @@ final class CutRules {
         }
         var saved = Savepoint.of(topic)
                 .orElseGet(() ->
-                        new Savepoint(Collections.nCopies(topic.partitions().size(), 0L), topic.configs()));
+                        new Savepoint(0, Collections.nCopies(topic.partitions().size(), 0L), topic.configs()));
         var events = new ArrayList<>(
                 ConfigRules.altered(state, topic, saved.configs()).events());
         var after = state.evolve(events);
@@ -124,9 +132,19 @@ final class CutRules {
         return state.topics().byNames().stream().anyMatch(Savepoint::covers);
     }
 
+    /// The logs may then be those of a later time, in which the rehearsal had ended.
+    private static boolean predatesRecovery(MetadataState state) {
+        return state.topics().byNames().stream()
+                .flatMap(topic -> Savepoint.of(topic).stream())
+                .anyMatch(saved -> saved.skipped() != state.history().skipped());
+    }
+
     static Decision save(MetadataState state, HistoryRequest.Save save) {
         if (state.site().role() != Role.REHEARSING || state.site().version() != save.siteVersion()) {
             return Decision.reject(RejectReason.MIRROR_MISMATCH, "the rehearsal has ended meanwhile");
+        }
+        if (predatesRecovery(state)) {
+            return HistoryRules.invalid("the rehearsal began before the cluster's recovery, so it cannot go on");
         }
         if (isSaved(state)) {
             return done(state, List.of());
@@ -140,7 +158,9 @@ final class CutRules {
                         "the savepoint lacks the end of a partition of topic '" + topic.name() + "'");
             }
             events.add(new MetadataEvent.TopicConfigsChanged(
-                    topic.id(), topic.name(), new Savepoint(ends, topic.configs()).stored()));
+                    topic.id(),
+                    topic.name(),
+                    new Savepoint(state.history().skipped(), ends, topic.configs()).stored()));
         }
         return done(state, events);
     }

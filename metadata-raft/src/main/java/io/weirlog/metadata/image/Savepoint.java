@@ -10,10 +10,12 @@ import java.util.stream.Collectors;
 /// What a topic had when a rehearsal began (ADR 180). The topic's configs keep it, under names that no request can set:
 ///
 /// ```
-/// savepoint=120,0,7                the ends of its partitions
+/// savepoint=0,120,0,7              `skipped`, and then the ends of its partitions
 /// savepoint.retention.ms=86400000  each config that it had
 /// ```
-public record Savepoint(List<Long> ends, Map<String, String> configs) {
+///
+/// @param skipped the [MetadataLineage#skipped] of that time, which each recovery changes
+public record Savepoint(long skipped, List<Long> ends, Map<String, String> configs) {
     private static final String ENDS = "savepoint";
     private static final String PREFIX = ENDS + ".";
 
@@ -28,8 +30,10 @@ public record Savepoint(List<Long> ends, Map<String, String> configs) {
 
     public static Optional<Savepoint> of(TopicImage topic) {
         return Optional.ofNullable(topic.configs().get(ENDS))
-                .map(ends -> new Savepoint(
-                        Arrays.stream(ends.split(",")).map(Long::valueOf).toList(),
+                .map(text -> Arrays.stream(text.split(",")).map(Long::valueOf).toList())
+                .map(numbers -> new Savepoint(
+                        numbers.getFirst(),
+                        numbers.subList(1, numbers.size()),
                         topic.configs().entrySet().stream()
                                 .filter(config -> config.getKey().startsWith(PREFIX))
                                 .collect(Collectors.toMap(
@@ -40,7 +44,7 @@ public record Savepoint(List<Long> ends, Map<String, String> configs) {
     public Map<String, String> stored() {
         var stored = new TreeMap<>(configs);
         configs.forEach((name, value) -> stored.put(PREFIX + name, value));
-        stored.put(ENDS, ends.stream().map(String::valueOf).collect(Collectors.joining(",")));
+        stored.put(ENDS, skipped + "," + ends.stream().map(String::valueOf).collect(Collectors.joining(",")));
         return stored;
     }
 }

@@ -90,6 +90,9 @@ class CutRulesTest extends RecoveryScenario {
         assertEquals(
                 RejectReason.MIRROR_MISMATCH,
                 cluster.rejection(become(Role.PRIMARY)).reason());
+        assertEquals(
+                RejectReason.MIRROR_MISMATCH,
+                cluster.rejection(become(Role.DEMOTED)).reason());
         for (var lasting : List.of(
                 new MetadataCommand.DeleteTopic(Commands.request(), TOPIC),
                 new MetadataCommand.CreatePartitions(Commands.request(), TOPIC, 2, List.of()),
@@ -97,6 +100,26 @@ class CutRulesTest extends RecoveryScenario {
             assertTrue(cluster.rejection(lasting).message().contains("weirlog mirror demote"));
         }
         cluster.rejection(alter(Map.of("savepoint", "0")));
+    }
+
+    @Test
+    void aRehearsalFromBeforeARecoveryCanEndWithoutACut() {
+        var configs = cluster.topic().configs();
+        rehearse(7);
+        cluster.accepted(alter(Map.of("retention.ms", "1")));
+        var younger = cluster.create("younger", 1, Map.of());
+        cluster.accepted(command(HistoryRequest.Open.forNewerHeads(99, NOW)));
+        List.of(1, 2, 3).forEach(broker -> report(broker, false));
+        cluster.accepted(command(new HistoryRequest.End()));
+
+        assertEquals(
+                RejectReason.INVALID_RECOVERY, cluster.rejection(save(Map.of())).reason());
+        cluster.accepted(become(Role.DEMOTED));
+
+        var topic = image().topic("t").orElseThrow();
+        assertEquals(configs, topic.configs());
+        assertEquals(List.of(), cuts(topic));
+        assertTrue(image().topic(younger).isPresent());
     }
 
     @Test

@@ -170,13 +170,25 @@ public final class Rehearsal {
             if (record.getRole() == SiteRole.SITE_ROLE_REHEARSING) {
                 consent.run();
                 change.requireRights();
-                if (!alter(change.site, become(record, SiteRole.SITE_ROLE_STANDBY))) {
+                if (!abandons(change, record) && !alter(change.site, become(record, SiteRole.SITE_ROLE_STANDBY))) {
                     return Optional.of("the cluster's role to stop changing");
                 }
             }
             return Optional.of("the brokers to discard the rehearsal")
                     .filter(_ -> change.log.read().role().getRehearsal());
         });
+    }
+
+    /// Metadata that went back may show a rehearsal that the state has left behind. A cut would then drop all that the
+    /// cluster has taken since. The brokers accept this only if a recovery has followed the savepoint.
+    private static boolean abandons(RoleChange change, SiteState record) {
+        if (change.log.read().role().getRehearsal()
+                || !alter(change.site, become(record, SiteRole.SITE_ROLE_DEMOTED))) {
+            return false;
+        }
+        change.notes.accept("discarded nothing, because the metadata went back into a rehearsal that had ended");
+        var _ = change.record().publish(change.site);
+        return true;
     }
 
     private static SiteState record(Site site) {
