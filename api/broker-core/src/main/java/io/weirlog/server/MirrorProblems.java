@@ -83,4 +83,14 @@ public final class MirrorProblems {
         return Problems.problem(
                 Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_POLICY_VIOLATION, message, metadata);
     }
+
+    /// Returns an error if a request was admitted on the other side of a rehearsal's start or end (Y13). Its client
+    /// repeats it, and is then checked again.
+    public static Optional<Problem> rehearsalChanged(MetadataImage image, boolean wasRehearsing) {
+        return image.isRehearsing() == wasRehearsing
+                ? Optional.empty()
+                : Optional.of(ServerProblems.unavailable(
+                        ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,
+                        "a rehearsal has just begun or ended: try again"));
+    }
 }

@@ -92,6 +92,7 @@ public final class SomeBrokers {
                 new NodeIdentity("c", new BrokerId(1)),
                 new NodeConnections(NodeTls.off(meters), Runnable::run),
                 _ -> others,
+                () -> false,
                 1 << 20,
                 inFlightMax,
                 meters);

@@ -6,6 +6,8 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.Caller;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.server.node.BrokerPort;
@@ -72,6 +74,11 @@ public final class VirtualNode extends NodeCalls {
     /// Returns the metadata as this node has them.
     public MetadataImage image() {
         return life.control().orElseThrow().feed().image();
+    }
+
+    public MetadataReply propose(MetadataCommand command) {
+        return inside(_ -> life.control().orElseThrow().client().propose(command))
+                .join();
     }
 
     /// Calls the broker's services in a thread of the node, and waits for the result.

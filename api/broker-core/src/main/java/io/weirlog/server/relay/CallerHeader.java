@@ -11,6 +11,7 @@ import io.grpc.stub.MetadataUtils;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.Caller;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.SiteStates;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.request.ServiceBuilder;
@@ -25,9 +26,12 @@ public final class CallerHeader {
 
     private CallerHeader() {}
 
-    static Channel attached(Channel channel, NodeIdentity identity, BrokerId callee) {
+    static Channel attached(Channel channel, NodeIdentity identity, BrokerId callee, boolean rehearses) {
         var headers = new Metadata();
         headers.put(KEY, identity.callerTo(callee));
+        if (rehearses) {
+            headers.put(SiteStates.REHEARSAL_HEADER, "true");
+        }
         return ClientInterceptors.intercept(
                 channel, MetadataUtils.newAttachHeadersInterceptor(headers), RequestOrigin.passingOn());
     }

@@ -40,6 +40,7 @@ import java.util.function.Function;
 public final class Relay implements AutoCloseable {
     private final NodeIdentity identity;
     private final Function<BrokerId, Optional<Endpoint>> addresses;
+    private final BooleanSupplier rehearses;
     private final NodeConnections connections;
     private final int messageBytesMax;
     private final InFlight inFlight;
@@ -48,18 +49,21 @@ public final class Relay implements AutoCloseable {
 
     /// @param connections are closed with the relay. They must run callbacks on the network threads
     /// @param addresses returns a broker's internal endpoint, if known
+    /// @param rehearses whether this broker's metadata show a rehearsal
     /// @param messageBytesMax the largest message that another broker may answer with
     /// @param inFlightMax the maximum number of in-flight requests of each kind
     public Relay(
             NodeIdentity identity,
             NodeConnections connections,
             Function<BrokerId, Optional<Endpoint>> addresses,
+            BooleanSupplier rehearses,
             int messageBytesMax,
             int inFlightMax,
             MeterRegistry registry) {
         this.identity = identity;
         this.connections = connections;
         this.addresses = addresses;
+        this.rehearses = rehearses;
         this.messageBytesMax = messageBytesMax;
         this.inFlight = new InFlight(inFlightMax);
         this.meters = new RelayMeters(registry, inFlight);
@@ -144,8 +148,8 @@ public final class Relay implements AutoCloseable {
         try {
             return addresses
                     .apply(broker)
-                    .map(address ->
-                            CallerHeader.attached(connections.toLeader(broker, address, leads), identity, broker));
+                    .map(address -> CallerHeader.attached(
+                            connections.toLeader(broker, address, leads), identity, broker, rehearses.getAsBoolean()));
         } catch (IllegalStateException e) {
             // The node is stopping.
             return Optional.empty();

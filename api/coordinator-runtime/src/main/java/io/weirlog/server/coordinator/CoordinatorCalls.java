@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Futures;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.server.MirrorProblems;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Timers;
 import io.weirlog.server.partition.TopicLookup;
@@ -179,6 +180,7 @@ public final class CoordinatorCalls<Q, R> {
         private M message;
         private final long deadlineNanos;
         private final boolean mayRelay;
+        private final boolean wasRehearsing = topics.image().isRehearsing();
         /// Whether a coordinator may have applied the request without answering.
         private boolean mayBeDone;
         private final CompletableFuture<A> answer = new CompletableFuture<>();
@@ -195,6 +197,11 @@ public final class CoordinatorCalls<Q, R> {
         }
 
         void attempt() {
+            var outdated = MirrorProblems.rehearsalChanged(topics.image(), wasRehearsing);
+            if (outdated.isPresent()) {
+                answer.completeExceptionally(new ProblemException(outdated.get()));
+                return;
+            }
             var topic = kind.topic().in(topics.image());
             if (topic.isEmpty()) {
                 makeTopic();

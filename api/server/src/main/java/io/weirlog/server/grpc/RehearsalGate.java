@@ -11,6 +11,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.Operation;
+import io.weirlog.server.MirrorProblems;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.SiteCheck;
 import io.weirlog.server.SiteStates;
@@ -31,7 +32,7 @@ import java.util.stream.Stream;
 
 /// Lets a rehearsal serve only the clients that ask for it, and refuses those clients at any other time (Y13). Calls
 /// that only monitor pass for all clients, and operators can still run the cluster.
-record RehearsalGate(Supplier<MetadataImage> metadata) implements ServerInterceptor {
+public record RehearsalGate(Supplier<MetadataImage> metadata) implements ServerInterceptor {
     /// The methods that read or change what the end of a rehearsal discards.
     private static final Set<String> REHEARSED = Stream.concat(
                     Stream.of(DataRpcs.ROWS, QueueRights.ROWS, SchemaRights.ROWS)
@@ -72,6 +73,23 @@ record RehearsalGate(Supplier<MetadataImage> metadata) implements ServerIntercep
                 ? watched(call, headers, next, check, readsRecords)
                 : Contexts.interceptCall(
                         Context.current().withValue(SiteStates.REHEARSES, rehearses), call, headers, next);
+    }
+
+    /// Refuses the calls of a broker that has missed the start or the end of a rehearsal, because it has admitted its
+    /// clients by the wrong rule.
+    public static ServerInterceptor ofRelayed(Supplier<MetadataImage> metadata) {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, R> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+                boolean rehearses = headers.containsKey(SiteStates.REHEARSAL_HEADER);
+                if (!rehearses && metadata.get().site().pair().isEmpty()) {
+                    return next.startCall(call, headers);
+                }
+                return watched(
+                        call, headers, next, () -> MirrorProblems.rehearsalChanged(metadata.get(), rehearses), false);
+            }
+        };
     }
 
     /// The mirrors and the commands fetch their state in every role.

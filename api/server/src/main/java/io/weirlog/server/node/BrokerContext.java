@@ -98,6 +98,7 @@ final class BrokerContext {
                 identity,
                 new NodeConnections(metadata.tls(), Runnable::run, times.brokenMillis()),
                 metadata::internalAddress,
+                () -> topics.image().isRehearsing(),
                 NodeBroker.answerBytesMax(config.limits()),
                 config.limits().relayMaxInFlight(),
                 registry));

@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.backup.BackupContext;
+import io.weirlog.server.grpc.RehearsalGate;
 import io.weirlog.server.grpc.SiteGate;
 import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.listener.ServedBroker;
@@ -107,7 +108,10 @@ final class BrokerServices implements AutoCloseable {
     List<ServerServiceDefinition> forNodes() {
         var relayed = all(parts, BrokerPart::relayed).stream()
                 .map(service -> ServerInterceptors.intercept(
-                        service, CallerHeader.gate(context.identity), RequestOrigin.reading()));
+                        service,
+                        RehearsalGate.ofRelayed(context.topics::image),
+                        CallerHeader.gate(context.identity),
+                        RequestOrigin.reading()));
         return Stream.concat(all(parts, BrokerPart::forNodes).stream(), relayed).toList();
     }
 

@@ -4,6 +4,7 @@ import static io.weirlog.fixture.Await.await;
 import static io.weirlog.server.fixture.Refusals.problemOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -13,15 +14,20 @@ import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.weirlog.common.OffsetGaps;
 import io.weirlog.log.fault.FaultyStore;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.mirror.role.Failback;
+import io.weirlog.mirror.role.Promotion;
+import io.weirlog.mirror.site.Site;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.SiteStates;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.StorageKeys;
+import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.server.fixture.Refusals;
 import io.weirlog.server.fixture.SomeRequests;
@@ -32,11 +38,16 @@ import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ConsumerServiceGrpc;
+import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.Job;
+import io.weirlog.v1.ListQueuesRequest;
+import io.weirlog.v1.ListQueuesResponse;
 import io.weirlog.v1.ProducerServiceGrpc;
+import io.weirlog.v1.QueueServiceGrpc;
+import io.weirlog.v1.QueueTopic;
 import io.weirlog.v1.Record;
 import io.weirlog.v1.RegisterSchemaRequest;
 import io.weirlog.v1.SchemaDefinition;
@@ -49,7 +60,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -201,6 +214,93 @@ class RehearsedFailoverTest {
         sites.b.start(3);
         b.awaitInSync(ORDERS, 3);
         assertEquals(0, sites.b.node(3).samples("weirlog_partitions_cut", "").sum());
+    }
+
+    @Test
+    void aBrokerWithOldMetadataPassesOnNoWriteOfTheWrongKind() throws Exception {
+        start(new VirtualCluster(1, 1), new VirtualCluster(3, 1));
+        a.create("spread", 3);
+        sites.awaitCheckpoint(sites.follow());
+        int partition = ledBySecondNode("spread");
+        var stray = SomeRequests.appendRequest("spread", partition, NodeCalls.records("stray"));
+        var behind = sites.b.node(3);
+
+        sites.rehearse(sites.b);
+        sites.b.awaitServing();
+        sites.b.cut(3, 1);
+        new Promotion(new Site(b.client()), true, Duration.ofMinutes(1)).run(_ -> {});
+
+        assertTrue(behind.image().isRehearsing());
+        var problem = problemOf(
+                () -> ProducerServiceGrpc.newBlockingStub(asRehearsal(behind)).append(stray));
+        assertEquals(List.of(), b.committedValues("spread", partition), problem::toString);
+    }
+
+    @Test
+    void aRequestThatWaitsForItsCoordinatorEndsWithTheRehearsal() throws Exception {
+        start(new VirtualCluster(1, 1), new VirtualCluster(2, 1));
+        sites.awaitCheckpoint(sites.follow());
+        sites.rehearse(sites.b);
+        var settings = TestQueue.settings().setDeadTopic("");
+        new TestQueue(rehearsing, ORDERS).create(settings);
+
+        sites.b.pause(2);
+        var late = IntStream.range(0, 6)
+                .mapToObj(number -> QueueServiceGrpc.newFutureStub(rehearsing)
+                        .createQueue(CreateQueueRequest.newBuilder()
+                                .setQueue("late-" + number)
+                                .addTopics(QueueTopic.newBuilder().setTopic(ORDERS))
+                                .setSettings(settings)
+                                .build()))
+                .toList();
+        sites.b.runFor(Duration.ofMillis(500));
+        become(SiteImage.Role.STANDBY);
+        sites.b.resume(2);
+        await(() -> late.stream().allMatch(Future::isDone));
+
+        sites.b.awaitServing();
+        assertEquals(
+                ListQueuesResponse.getDefaultInstance(),
+                QueueServiceGrpc.newBlockingStub(b.channel).listQueues(ListQueuesRequest.getDefaultInstance()));
+    }
+
+    @Test
+    void aBrokerThatMissesTheEndKeepsTheEarlierRecordsOfACompactedTopic() throws Exception {
+        start(new VirtualCluster(1, 1), new VirtualCluster(2, 1).with(TopicKeys.DEFAULT_REPLICATION_FACTOR, "1"));
+        a.create("table", 2);
+        int partition;
+        try (var mirror = sites.follow()) {
+            sites.awaitCheckpoint(mirror);
+            partition = ledBySecondNode("table");
+            a.producer()
+                    .append(keyed("kept").toBuilder().setPartition(partition).build());
+            sites.awaitCheckpoint(mirror);
+        }
+        b.admin().alterTopic(SomeRequests.configRequest("table", "cleanup.policy", "compact"));
+        sites.rehearse(sites.b);
+        sites.b.runFor(Duration.ofSeconds(10)); // The brokers save their watermarks.
+
+        sites.b.kill(2);
+        become(SiteImage.Role.STANDBY);
+        sites.b.start(2);
+
+        assertEquals(List.of("kept"), b.values("table", partition));
+    }
+
+    private int ledBySecondNode(String topic) {
+        return b.describe(topic).getPartitionsList().stream()
+                .filter(one -> one.getLeader().getBrokerId() == 2)
+                .findFirst()
+                .orElseThrow()
+                .getPartition();
+    }
+
+    private void become(SiteImage.Role role) {
+        var now = b.image().site();
+        var next = new SiteImage(role, now.term(), now.pair(), now.primary(), now.version());
+        var command = new MetadataCommand.AlterSite(Uuids.newRequestId(), next, false);
+        var done = assertInstanceOf(MetadataReply.Done.class, b.propose(command));
+        await(() -> b.image().index() >= done.index());
     }
 
     @Test
