@@ -70,14 +70,15 @@ final class RecordComparison {
     }
 
     /// Looks for a record in `[start, end)`, which the source has deleted, that a later leader may never have had. The
-    /// next checkpoint would delete its only copy (Y7).
+    /// next checkpoint would delete its only copy (Y7). A leader of 0.6.0 can prove nothing, so it is trusted, or a
+    /// rolling upgrade would stop the copies of drained queues.
     private Optional<String> unprovenRecord(MirroredPartition checked, long start, long end) {
         if (hasEqualRecord || start >= end || checked.getLeaderEpoch() == leaderEpoch()) {
             return Optional.empty();
         }
         long provenEnd = original.bounds(Isolation.ISOLATION_READ_UNCOMMITTED, OptionalInt.of(checked.getLeaderEpoch()))
                 .exactEpochEnd()
-                .orElse(0);
+                .orElse(end);
         // A former primary's records before the fork have no epoch of the source.
         long from = Math.max(Math.max(start, provenEnd), checked.hasLeaderEpoch() ? 0 : checked.getCheckedOffset());
         return budget.within(

@@ -56,7 +56,8 @@ public final class RemotePartition {
     /// Offsets that a leader has reported after a proof of its leadership.
     ///
     /// @param epochEnd where the epoch of the query ends
-    /// @param exactEpochEnd the same, also if that is before the start; empty if the leader has forgotten it
+    /// @param exactEpochEnd the same, also if that is before the start; 0 if the leader has forgotten it, and empty
+    ///     if it runs 0.6.0
     record Bounds(long start, long end, OptionalLong epochEnd, OptionalLong exactEpochEnd) {}
 
     private RemotePartition(

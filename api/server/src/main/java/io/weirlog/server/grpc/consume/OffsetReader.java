@@ -98,7 +98,8 @@ final class OffsetReader {
         return switch (query) {
             case OffsetQuery.Earliest _, OffsetQuery.At _ -> withBacklog(id, found.offset(), counted, listed);
             case OffsetQuery.EndOfEpoch(var epoch) -> {
-                reads.exactEndOfEpoch(id, epoch).ifPresent(end -> listed.setExactEpochEnd(end.value()));
+                listed.setExactEpochEnd(
+                        reads.exactEndOfEpoch(id, epoch).map(Offset::value).orElse(0L));
                 yield listed.setOffset(found.offset().value());
             }
             case OffsetQuery.AtTime _,
