@@ -29,11 +29,6 @@ record BehaviourDifference(Cause cause, String reason, List<Change> changes) {
                     "the registry refuses a promotion that loses digits",
                     new Change("script: schema check script-value ~/double.avsc: exit code", "0", "1")),
             of(
-                    Cause.NEWEST_LEVEL,
-                    "a queue holds its unfinished jobs",
-                    new Change("node: new topic: own configs", "[]", "[retention.holds=true]"),
-                    new Change("python: new topic: own configs", "[]", "[retention.holds=true]")),
-            of(
                     Cause.CLIENT,
                     "a script needs --yes for a change of configs that deletes records",
                     new Change("topic alter script-mistake -c retention.ms=30: exit code", "0", "1")),

@@ -13,7 +13,9 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.ResourceType;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.CreateQueueRequest;
+import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.QueueSettings;
 import java.time.Duration;
@@ -114,7 +116,10 @@ final class KeptQueueDefaults {
         for (var queue : QUEUES) {
             boolean keepsLetters = !queue.equals(COUNTING);
             checkSettings(client, queue, keepsLetters);
-            assertEquals("true", KeptDefaults.config(client, queue, "retention.holds"), queue);
+            var topic = AdminServiceGrpc.newBlockingStub(client.channel())
+                    .describeTopic(
+                            DescribeTopicRequest.newBuilder().setName(queue).build());
+            assertTrue(topic.getTopic().getMayBeHeld(), queue);
             var worked = new ArrayList<String>();
             await(() -> queue + " hands out more than " + worked, () -> {
                 for (var job : queues.take(queue, 1, KeptData.POLL)) {

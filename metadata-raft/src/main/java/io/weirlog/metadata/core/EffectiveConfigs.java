@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -14,17 +15,20 @@ public final class EffectiveConfigs {
     /// @param explicit whether the value was set for this topic, and not left at its default
     public record Entry(TopicConfigKey key, String value, boolean explicit) {}
 
+    private static final Set<String> UNLISTED = Set.of(TopicConfigs.OFFSET_GAPS, TopicConfigs.RETENTION_HOLDS);
+
     private final Map<String, String> explicit;
 
     EffectiveConfigs(Map<String, String> explicit) {
         this.explicit = new TreeMap<>(explicit);
     }
 
-    /// Every config of [TopicConfigs], and the others that are set, in the order of the names. The gaps are left
-    /// out, because tools copy these configs to topics with other offsets.
+    /// Every config of [TopicConfigs], and the others that are set, in the order of the names. The gaps and the
+    /// mark of holds are left out, because tools copy these configs to topics with other offsets and queues, and to
+    /// clusters that refuse both.
     public List<Entry> entries() {
         var others = Stream.concat(LenientConfigs.keys().values().stream(), TopicConfigs.TOOL_KEYS.values().stream())
-                .filter(key -> explicit.containsKey(key.name()) && !key.name().equals(TopicConfigs.OFFSET_GAPS));
+                .filter(key -> explicit.containsKey(key.name()) && !UNLISTED.contains(key.name()));
         return Stream.concat(TopicConfigs.keys().values().stream(), others)
                 .sorted(Comparator.comparing(TopicConfigKey::name))
                 .map(key -> new Entry(key, text(key), explicit.containsKey(key.name())))

@@ -143,6 +143,10 @@ public final class Catalog {
         if (!topic.getOffsetGaps().isEmpty()) {
             overridden.add(TopicConfigs.OFFSET_GAPS);
         }
+        if (topic.getMayBeHeld()) {
+            configs.put(TopicConfigs.RETENTION_HOLDS, "true");
+            overridden.add(TopicConfigs.RETENTION_HOLDS);
+        }
         var leaders = topic.getPartitionsList().stream()
                 .map(one -> one.getLeader().toBuilder()
                         .setLeaderEpoch(one.getLeaderEpoch())

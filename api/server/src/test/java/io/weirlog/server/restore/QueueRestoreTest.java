@@ -182,10 +182,7 @@ class QueueRestoreTest {
             assertEquals(List.of(), RestoreScene.restore(node.client(), options).problems());
             holds.forEach((name, hold) -> {
                 assertEquals(hold, node.client().queues().status(name).holds());
-                assertEquals(
-                        hold,
-                        node.describe(name).getConfigsList().stream()
-                                .anyMatch(config -> config.getKey().equals("retention.holds")));
+                assertEquals(hold, node.describe(name).getMayBeHeld());
             });
         }
     }

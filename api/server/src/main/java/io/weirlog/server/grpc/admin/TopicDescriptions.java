@@ -47,7 +47,9 @@ final class TopicDescriptions {
         }
         var configs =
                 SafeDefaults.shown(topics.image().state(), topic.name(), topic.configs(), topic.replicationFactor());
-        for (var config : TopicConfigs.effective(configs).entries()) {
+        var effective = TopicConfigs.effective(configs);
+        description.setMayBeHeld(effective.mayBeHeld());
+        for (var config : effective.entries()) {
             description.addConfigs(ConfigEntry.newBuilder()
                     .setKey(config.key().name())
                     .setValue(config.value())
