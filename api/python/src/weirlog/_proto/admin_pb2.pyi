@@ -14,6 +14,7 @@ ELECTION_OUTCOME_LEADS_ALREADY: ElectionOutcome
 ELECTION_OUTCOME_NOT_AVAILABLE: ElectionOutcome
 ELECTION_OUTCOME_UNKNOWN_PARTITION: ElectionOutcome
 ELECTION_OUTCOME_UNSPECIFIED: ElectionOutcome
+TOPIC_FATE_KIND_DELETED: TopicFateKind
 TOPIC_FATE_KIND_ERASED: TopicFateKind
 TOPIC_FATE_KIND_LIVE: TopicFateKind
 TOPIC_FATE_KIND_RESTORED: TopicFateKind
@@ -564,20 +565,22 @@ class SpreadTopic(_message.Message):
     def __init__(self, name: _Optional[str] = ..., broker_ids: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class Topic(_message.Message):
-    __slots__ = ["configs", "name", "offset_gaps", "partition_count", "partitions", "topic_id"]
+    __slots__ = ["configs", "may_be_held", "name", "offset_gaps", "partition_count", "partitions", "topic_id"]
     CONFIGS_FIELD_NUMBER: _ClassVar[int]
+    MAY_BE_HELD_FIELD_NUMBER: _ClassVar[int]
     NAME_FIELD_NUMBER: _ClassVar[int]
     OFFSET_GAPS_FIELD_NUMBER: _ClassVar[int]
     PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     PARTITION_COUNT_FIELD_NUMBER: _ClassVar[int]
     TOPIC_ID_FIELD_NUMBER: _ClassVar[int]
     configs: _containers.RepeatedCompositeFieldContainer[ConfigEntry]
+    may_be_held: bool
     name: str
     offset_gaps: str
     partition_count: int
     partitions: _containers.RepeatedCompositeFieldContainer[Partition]
     topic_id: bytes
-    def __init__(self, name: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partitions: _Optional[_Iterable[_Union[Partition, _Mapping]]] = ..., configs: _Optional[_Iterable[_Union[ConfigEntry, _Mapping]]] = ..., partition_count: _Optional[int] = ..., offset_gaps: _Optional[str] = ...) -> None: ...
+    def __init__(self, name: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partitions: _Optional[_Iterable[_Union[Partition, _Mapping]]] = ..., configs: _Optional[_Iterable[_Union[ConfigEntry, _Mapping]]] = ..., partition_count: _Optional[int] = ..., offset_gaps: _Optional[str] = ..., may_be_held: bool = ...) -> None: ...
 
 class TopicConfig(_message.Message):
     __slots__ = ["allowed", "default_value", "description", "key"]
@@ -592,7 +595,7 @@ class TopicConfig(_message.Message):
     def __init__(self, key: _Optional[str] = ..., default_value: _Optional[str] = ..., description: _Optional[str] = ..., allowed: _Optional[str] = ...) -> None: ...
 
 class TopicFate(_message.Message):
-    __slots__ = ["awaits_compaction", "erased_before", "kind", "mirror", "name", "topic_id"]
+    __slots__ = ["awaits_compaction", "erased_before", "kind", "mirror", "name", "successor_id", "topic_id"]
     class ErasedBeforeEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -605,14 +608,16 @@ class TopicFate(_message.Message):
     KIND_FIELD_NUMBER: _ClassVar[int]
     MIRROR_FIELD_NUMBER: _ClassVar[int]
     NAME_FIELD_NUMBER: _ClassVar[int]
+    SUCCESSOR_ID_FIELD_NUMBER: _ClassVar[int]
     TOPIC_ID_FIELD_NUMBER: _ClassVar[int]
     awaits_compaction: bool
     erased_before: _containers.ScalarMap[int, int]
     kind: TopicFateKind
     mirror: str
     name: str
+    successor_id: bytes
     topic_id: bytes
-    def __init__(self, topic_id: _Optional[bytes] = ..., kind: _Optional[_Union[TopicFateKind, str]] = ..., name: _Optional[str] = ..., mirror: _Optional[str] = ..., erased_before: _Optional[_Mapping[int, int]] = ..., awaits_compaction: bool = ...) -> None: ...
+    def __init__(self, topic_id: _Optional[bytes] = ..., kind: _Optional[_Union[TopicFateKind, str]] = ..., name: _Optional[str] = ..., mirror: _Optional[str] = ..., erased_before: _Optional[_Mapping[int, int]] = ..., awaits_compaction: bool = ..., successor_id: _Optional[bytes] = ...) -> None: ...
 
 class TopicMeasure(_message.Message):
     __slots__ = ["bytes_read_per_second", "bytes_written_per_second", "followed_partitions", "leaderless_partitions", "led_partitions", "offsets", "out_of_sync_partitions", "partitions", "records_written_per_second", "replication_factor", "size_bytes", "topic", "under_min_in_sync_partitions", "under_replicated_partitions"]
