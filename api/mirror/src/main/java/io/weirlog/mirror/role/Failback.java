@@ -22,13 +22,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The steps of `weirlog mirror failback`, which makes a former primary fit to be the standby. Its methods block, and
-/// may
-/// be repeated after a kill. Not thread-safe.
+/// may be repeated after a kill. Not thread-safe.
 ///
 /// ```
 /// demote ──► save the tails ──► hand over the delayed jobs ──► cut the tails, or delete their topics
@@ -116,7 +117,13 @@ public final class Failback {
         primary.createState();
         var all = survey(former, primary, topic -> topic.isMarked(MirrorMark.State.DEMOTED));
         var changed = all.stream().filter(Work::changesTopic).toList();
-        mark(primary, changed.stream().map(Work::name).toList(), false);
+        var savedNames = changed.stream().collect(Collectors.toMap(Work::name, Work::savedName));
+        update(
+                primary,
+                changed.stream().map(Work::name).toList(),
+                (name, entry) -> entry.setDone(false)
+                        .setSavedName(savedNames.get(name))
+                        .setDemotion(former.role().getDemotion()));
         for (var work : changed.stream().filter(Work::savesTail).toList()) {
             primary.step(() ->
                     new TailCopy(former.site, primary.site, primary.log.state(), work.tail(), work.savedName()).run());
@@ -136,7 +143,7 @@ public final class Failback {
                 new TailCut(former, work.tail()).run(work.obstacle());
             }
         }
-        mark(primary, pending, true);
+        update(primary, pending, (_, entry) -> entry.setDone(true));
     }
 
     /// With the wrong cluster as the primary, all topics would count as tails.
@@ -205,8 +212,14 @@ public final class Failback {
                         state,
                         Optional.ofNullable(originals.get(topic.name())),
                         primaryState);
-                found.add(new Work(
-                        tail, tail.savedName(term), tail.obstacle(Optional.ofNullable(theirs.get(topic.name())))));
+                var savedName = primaryState
+                        .get(Kind.HANDOVER, topic.name())
+                        .filter(begun ->
+                                !begun.getDone() && !begun.getSavedName().isEmpty())
+                        .filter(begun -> begun.getDemotion().equals(state.role().getDemotion()))
+                        .map(MirrorHandover::getSavedName)
+                        .orElseGet(() -> tail.savedName(term, originals.keySet()));
+                found.add(new Work(tail, savedName, tail.obstacle(Optional.ofNullable(theirs.get(topic.name())))));
             }
             return Optional.empty();
         });
@@ -224,12 +237,18 @@ public final class Failback {
         return primary.log.state().get(Kind.HANDOVER, topic).orElse(MirrorHandover.getDefaultInstance()).toBuilder();
     }
 
-    private static void mark(RoleChange primary, List<String> topics, boolean isDone) throws RoleChangeFailed {
+    private static void update(
+            RoleChange primary,
+            List<String> topics,
+            BiFunction<String, MirrorHandover.Builder, MirrorHandover.Builder> how)
+            throws RoleChangeFailed {
         primary.step(() -> {
             primary.log.read();
             var changes = new Changes();
             topics.forEach(name -> changes.put(
-                    Kind.HANDOVER, name, handover(primary, name).setDone(isDone).build()));
+                    Kind.HANDOVER,
+                    name,
+                    how.apply(name, handover(primary, name)).build()));
             primary.log.write(changes);
         });
     }
@@ -275,7 +294,7 @@ public final class Failback {
         recipients.forEach((name, recipient) -> changes.put(
                 Kind.HANDOVER,
                 name,
-                MirrorHandover.newBuilder()
+                handover(primary, name)
                         .setDone(!pending.contains(name))
                         .setNextGeneration(recipient.own().generation() + 1)
                         .build()));

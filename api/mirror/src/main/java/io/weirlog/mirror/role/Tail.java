@@ -1,5 +1,6 @@
 package io.weirlog.mirror.role;
 
+import io.weirlog.common.OffsetGaps;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.mirror.core.Forks;
 import io.weirlog.mirror.site.Extent;
@@ -9,6 +10,7 @@ import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.storage.v1.MirrorEnds;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /// How a topic of a former primary differs from the primary's. It makes no calls.
@@ -16,6 +18,8 @@ import java.util.stream.IntStream;
 /// @param fork the offsets before which the primary has, or has had, the same records
 /// @param successor the primary's topic that continues this one
 record Tail(TopicView own, Extent extent, MirrorEnds fork, Optional<TopicView> successor) {
+    static final String SAVED_PREFIX = "tail-";
+
     /// The offsets of a partition from `from` to before `end`.
     record Range(int partition, long from, long end) {
         @Override
@@ -40,8 +44,14 @@ record Tail(TopicView own, Extent extent, MirrorEnds fork, Optional<TopicView> s
                         number,
                         Math.max(Forks.offset(fork, number), extent.starts().get(number)),
                         extent.ends().get(number)))
-                .filter(range -> own.gaps().of(range.partition()).between(range.from(), range.end()) > 0)
+                .filter(range -> range.from() < range.end() && !isOnlyGap(range.partition(), range.end()))
                 .toList();
+    }
+
+    /// A count from inside a gap is too low, so only whole gaps prove that no record follows the fork.
+    private boolean isOnlyGap(int partition, long end) {
+        long from = Forks.offset(fork, partition);
+        return (end - from) % OffsetGaps.UNIT == 0 && own.gaps().of(partition).between(from, end) == 0;
     }
 
     /// Returns the ends that the partitions may keep.
@@ -73,10 +83,19 @@ record Tail(TopicView own, Extent extent, MirrorEnds fork, Optional<TopicView> s
                 : Optional.empty();
     }
 
-    /// Returns the name of the primary's topic for these records. It does not begin with the topic's own name, so that
-    /// no subscription by pattern and no rule by prefix includes it by chance.
-    String savedName(long term) {
-        var name = "tail-" + term + "." + own.name();
+    /// Returns a free name for the primary's topic with these records. It does not begin with the topic's own name, so
+    /// that no subscription by pattern includes it by chance. One term can have several failbacks, because a
+    /// failover that is called off leaves the primary's term as it is.
+    String savedName(long term, Set<String> taken) {
+        var name = savedName(Long.toString(term));
+        for (int number = 2; taken.contains(name); number++) {
+            name = savedName(term + "-" + number);
+        }
+        return name;
+    }
+
+    private String savedName(String failback) {
+        var name = SAVED_PREFIX + failback + "." + own.name();
         var hash = "-" + Integer.toHexString(name.hashCode());
         int charsMax = MetadataLimits.TOPIC_NAME_CHARS_MAX;
         return name.length() <= charsMax ? name : name.substring(0, charsMax - hash.length()) + hash;

@@ -20,7 +20,9 @@ import io.weirlog.server.backup.RestoreProblems;
 import io.weirlog.server.partition.AbortedBatches;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.AccessServiceGrpc;
+import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
+import io.weirlog.v1.AclRule;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterRulesRequest;
 import io.weirlog.v1.AlterTopicRequest;
@@ -33,13 +35,16 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.FetchedPartition;
 import io.weirlog.v1.Isolation;
+import io.weirlog.v1.ListRolesRequest;
 import io.weirlog.v1.ListRulesRequest;
 import io.weirlog.v1.RecordForm;
+import io.weirlog.v1.RoleSummary;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Copies the committed records of a [Tail] into a topic of the primary, at their offsets. It blocks. A repetition goes
@@ -52,6 +57,9 @@ record TailCopy(Site former, Site primary, MirrorState primaryState, Tail tail, 
 
     /// Each may have 8 MiB in flight.
     private static final int PARTITIONS_AT_ONCE = 4;
+
+    private static final Set<AclOperation> READING =
+            Set.of(AclOperation.ACL_OPERATION_READ, AclOperation.ACL_OPERATION_ALL);
 
     void run() {
         copyDenials();
@@ -85,15 +93,27 @@ record TailCopy(Site former, Site primary, MirrorState primaryState, Tail tail, 
         }
     }
 
-    /// A user who may read all topics but this one must not get its records under another name.
+    /// Nobody may get the topic's records under another name. The primary may lack the newest rules of the former one.
     private void copyDenials() {
         var topic = tail.own().name();
-        var denials = primary.pages(AccessServiceGrpc.getListRulesMethod(), ListRulesRequest.getDefaultInstance())
-                .flatMap(page -> page.getRulesList().stream())
-                .filter(rule -> rule.getDeny() && rule.getResourceType() == AclResourceType.ACL_RESOURCE_TYPE_TOPIC)
-                .filter(rule ->
-                        rule.getPrefix() ? topic.startsWith(rule.getResource()) : topic.equals(rule.getResource()))
-                .map(rule -> rule.toBuilder().setResource(name).setPrefix(false).build())
+        var roles = primary.pages(AccessServiceGrpc.getListRolesMethod(), ListRolesRequest.getDefaultInstance())
+                .flatMap(page -> page.getRolesList().stream())
+                .map(RoleSummary::getName)
+                .collect(Collectors.toSet());
+        var denials = Stream.concat(
+                        Stream.concat(topicRules(primary), topicRules(former))
+                                .filter(rule -> rule.getDeny() && names(rule, topic)),
+                        topicRules(primary)
+                                .filter(rule -> readsByChance(rule) && !names(rule, topic))
+                                .map(rule -> rule.toBuilder()
+                                        .setOperation(AclOperation.ACL_OPERATION_READ)
+                                        .build()))
+                .filter(rule -> rule.getRole().isEmpty() || roles.contains(rule.getRole()))
+                .map(rule -> rule.toBuilder()
+                        .setResource(name)
+                        .setPrefix(false)
+                        .setDeny(true)
+                        .build())
                 .distinct()
                 .toList();
         if (!denials.isEmpty()) {
@@ -101,6 +121,24 @@ record TailCopy(Site former, Site primary, MirrorState primaryState, Tail tail, 
                     AccessServiceGrpc.getAlterRulesMethod(),
                     AlterRulesRequest.newBuilder().addAllAdd(denials).build());
         }
+    }
+
+    private static Stream<AclRule> topicRules(Site site) {
+        return site.pages(AccessServiceGrpc.getListRulesMethod(), ListRulesRequest.getDefaultInstance())
+                .flatMap(page -> page.getRulesList().stream())
+                .filter(rule -> rule.getResourceType() == AclResourceType.ACL_RESOURCE_TYPE_TOPIC);
+    }
+
+    private static boolean names(AclRule rule, String topic) {
+        return rule.getPrefix() ? topic.startsWith(rule.getResource()) : topic.equals(rule.getResource());
+    }
+
+    /// A prefix such as `t` was not meant for the saved tails.
+    private boolean readsByChance(AclRule rule) {
+        return !rule.getDeny()
+                && READING.contains(rule.getOperation())
+                && names(rule, name)
+                && !rule.getResource().startsWith(Tail.SAVED_PREFIX);
     }
 
     /// The records stay until a person deletes them.

@@ -2,13 +2,24 @@ package io.weirlog.simulation.mirror;
 
 import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.common.OffsetGaps;
+import io.weirlog.log.fault.FaultyStore;
+import io.weirlog.metadata.access.AccessImage;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.TopicAudience;
 import io.weirlog.mirror.role.Failback;
+import io.weirlog.mirror.role.RoleChangeFailed;
+import io.weirlog.mirror.site.Site;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.server.fixture.SomeRequests;
+import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.AccessServiceGrpc;
@@ -16,15 +27,16 @@ import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AclRule;
 import io.weirlog.v1.AlterRulesRequest;
-import io.weirlog.v1.ListRulesRequest;
+import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.QueueServiceGrpc;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -39,9 +51,12 @@ class FailbackTest {
     private VirtualNode a;
     private VirtualNode b;
 
-    @BeforeEach
-    void start() {
-        sites = new TwoSites();
+    private void start() {
+        start(new VirtualCluster(1, 1));
+    }
+
+    private void start(VirtualCluster first) {
+        sites = new TwoSites(first, new VirtualCluster(1, 1));
         a = sites.a.node(1);
         b = sites.b.node(1);
     }
@@ -53,6 +68,7 @@ class FailbackTest {
 
     @Test
     void savesTheTailOfEveryPartitionAndCopiesNothingAgain() throws Exception {
+        start();
         a.create("orders", 24);
         IntStream.range(0, 24).forEach(number -> a.append("orders", number, "copied"));
         copy();
@@ -60,21 +76,6 @@ class FailbackTest {
         var id = a.describe("orders").getTopicId();
         sites.promote(sites.b, true);
         b.append("orders", 23, "new");
-        var denial = AclRule.newBuilder()
-                .setResourceType(AclResourceType.ACL_RESOURCE_TYPE_TOPIC)
-                .setResource("ord")
-                .setPrefix(true)
-                .setPrincipal("User:eve")
-                .setHost("*")
-                .setOperation(AclOperation.ACL_OPERATION_READ)
-                .setDeny(true)
-                .build();
-        var access = AccessServiceGrpc.newBlockingStub(b.channel);
-        access.alterRules(AlterRulesRequest.newBuilder()
-                .addAdd(denial)
-                .setForce(true)
-                .setLenient(true)
-                .build());
         sites.assertFails(
                 () -> new Failback(sites.site(sites.b), sites.site(sites.a), TIMEOUT, Set.of()).run(_ -> {}),
                 "Exchange the two");
@@ -89,8 +90,6 @@ class FailbackTest {
             assertTrue(sites.notes.contains("saved " + range + " in topic '" + saved + "'"), sites.notes::toString);
             assertEquals(List.of("lost " + number, "too"), NodeCalls.values(b.fetch(saved, number, 1)));
         }
-        assertTrue(access.listRules(ListRulesRequest.getDefaultInstance()).getRulesList().stream()
-                .anyMatch(rule -> rule.getDeny() && rule.getResource().equals(saved)));
         assertEquals(List.of(), failback().plan());
         sites.awaitCheckpoint(sites.run(sites.b, sites.a));
         assertEquals(id, a.describe("orders").getTopicId());
@@ -99,6 +98,7 @@ class FailbackTest {
 
     @Test
     void aTopicThatNoCutMakesACopyIsSavedAndCopiedAgain() throws Exception {
+        start();
         a.create("table", 1, Map.of("cleanup.policy", "compact"));
         a.create("grown", 1);
         appendKeyed("copied");
@@ -123,6 +123,7 @@ class FailbackTest {
 
     @Test
     void noDelayedJobRunsInBothSitesAndNoneIsLost() throws Exception {
+        start();
         a.create("mail", 1);
         a.create("grown", 1);
         put("mail", 15, "due in b");
@@ -155,6 +156,7 @@ class FailbackTest {
 
     @Test
     void savesOnlyTheTransactionThatTheFailoverHasAbortedAndLeavesNoneOpen() throws Exception {
+        start();
         a.create("ledger", 1);
         var early = a.transactions().initTransactions(SomeRequests.initRequest("early"));
         var late = a.transactions().initTransactions(SomeRequests.initRequest("late"));
@@ -180,7 +182,161 @@ class FailbackTest {
     }
 
     @Test
+    void aTailThatOnlyTheArchiveHasIsSavedAndItsTopicIsCopiedAgain() throws Exception {
+        start(new VirtualCluster(1, 1).withArchive(new FaultyStore()).with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "1000"));
+        await(() -> a.image().archivePrefix().isPresent());
+        a.create("orders", 1, Map.of("local.retention.bytes", "1", "segment.ms", "1000"));
+        a.append("orders", 0, "copied");
+        copy();
+        for (var value : List.of("lost", "too")) {
+            sites.a.runFor(Duration.ofSeconds(3));
+            a.append("orders", 0, value);
+        }
+        await(() -> a.replicas("orders").getFirst().getLogStartOffset() > 1);
+        var id = a.describe("orders").getTopicId();
+        sites.promote(sites.b, true);
+        b.append("orders", 0, "new");
+
+        failback().run(sites.notes::add);
+
+        assertEquals(List.of("lost", "too"), NodeCalls.values(b.fetch(savedName("orders"), 0, 1)));
+        assertTrue(
+                sites.notes.contains("deleted topic 'orders' here, because its archive has records after the fork"),
+                sites.notes::toString);
+        sites.awaitCheckpoint(sites.run(sites.b, sites.a));
+        assertNotEquals(id, a.describe("orders").getTopicId());
+        assertEquals(List.of("copied", "new"), TwoSites.allValues(a, "orders"));
+        assertEquals(List.of(), sites.status(sites.a).problems());
+    }
+
+    @Test
+    void aFailbackThatIsKilledLaterAndLaterLosesAndDoublesNothing() throws Exception {
+        start();
+        a.create("mail", 1);
+        a.append("mail", 0, "copied");
+        put("mail", 600, "taken");
+        copy();
+        a.append("mail", 0, "lost");
+        put("mail", 601, "not copied");
+        a.create("young", 1);
+        a.append("young", 0, "first");
+        sites.promote(sites.b, true);
+        sites.demote(sites.a);
+
+        int calls = 0;
+        while (!failsBackWithin(calls)) {
+            calls += 5;
+            assertTrue(calls < 1_000, sites.notes::toString);
+        }
+
+        assertTrue(calls > 20, "calls: " + calls);
+        assertEquals(List.of("lost"), saved(b, "mail", 1));
+        assertEquals(List.of("first"), saved(b, "young", 0));
+        assertEquals(List.of(), failback().plan());
+        sites.b.stepClock(1, Duration.ofSeconds(610));
+        await(() -> b.committedValues("mail", 0).size() >= 3);
+        sites.awaitCheckpoint(sites.run(sites.b, sites.a));
+        assertEquals(List.of("copied", "taken", "not copied"), a.committedValues("mail", 0));
+    }
+
+    private boolean failsBackWithin(int calls) {
+        var left = new AtomicInteger(calls);
+        BooleanSupplier isKilled = () -> left.decrementAndGet() < 0;
+        try (var former = WeirlogClient.connect(sites.a.clientAddresses());
+                var primary = WeirlogClient.connect(sites.b.clientAddresses())) {
+            new Failback(new Site(former, isKilled), new Site(primary, isKilled), TIMEOUT, Set.of()).run(_ -> {});
+            return true;
+        } catch (RoleChangeFailed e) {
+            assertTrue(left.get() < 0, e::getMessage);
+            return false;
+        }
+    }
+
+    @Test
+    void aSecondFailbackInOneTermSavesItsTailInAnotherTopic() throws Exception {
+        start();
+        a.create("orders", 1);
+        copy();
+        a.append("orders", 0, "first");
+        sites.promote(sites.b, true);
+        failback().run(sites.notes::add);
+        try (var back = sites.run(sites.b, sites.a)) {
+            sites.awaitCheckpoint(back);
+        }
+        sites.promote(sites.a, true);
+        long offset = a.describe("orders").getPartitions(0).getHighWatermark();
+        a.append("orders", 0, "second");
+        sites.demote(sites.a);
+
+        failback().run(sites.notes::add);
+
+        assertEquals(List.of("first"), b.values("tail-1.orders", 0));
+        assertEquals(List.of("second"), NodeCalls.values(b.fetch("tail-1-2.orders", 0, offset)));
+    }
+
+    @Test
+    void savesATailWhoseLogBeginsInsideAGap() throws Exception {
+        start();
+        a.create("orders", 1);
+        copy();
+        sites.promote(sites.b, true);
+        b.append("orders", 0, "new");
+        b.admin().deleteRecords(SomeRequests.deletionRequest("orders", 60));
+        sites.demote(sites.b);
+
+        new Failback(sites.site(sites.b), sites.site(sites.a), TIMEOUT, Set.of()).run(sites.notes::add);
+
+        assertEquals(List.of("new"), saved(a, "orders", OffsetGaps.UNIT));
+    }
+
+    @Test
+    void aSavedTailHasNoReaderThatEitherSiteKeepsFromItsTopic() throws Exception {
+        start();
+        a.create("salaries", 1);
+        copy();
+        a.append("salaries", 0, "lost");
+        add(a, reading("eve", "salaries").setDeny(true));
+        sites.promote(sites.b, true);
+        List.of("ann", "eve", "max").forEach(user -> add(b, reading(user, "*")));
+        add(b, reading("max", "sal").setPrefix(true).setDeny(true));
+        add(b, reading("tom", "t").setPrefix(true));
+        add(b, reading("auditor", "tail-").setPrefix(true));
+
+        failback().run(sites.notes::add);
+
+        var readers = new TopicAudience(b.image().access(), Operation.READ, savedName("salaries"))
+                .beyond(new TopicAudience(AccessImage.EMPTY, Operation.READ, "none"));
+        assertEquals(List.of("ann", "auditor"), readers.sorted().toList());
+    }
+
+    private static AclRule.Builder reading(String user, String topic) {
+        return AclRule.newBuilder()
+                .setResourceType(AclResourceType.ACL_RESOURCE_TYPE_TOPIC)
+                .setResource(topic)
+                .setPrincipal(user)
+                .setOperation(AclOperation.ACL_OPERATION_READ);
+    }
+
+    private static void add(VirtualNode node, AclRule.Builder rule) {
+        AccessServiceGrpc.newBlockingStub(node.channel)
+                .alterRules(AlterRulesRequest.newBuilder()
+                        .addAdd(rule)
+                        .setForce(true)
+                        .build());
+    }
+
+    /// Returns the records from this offset on in all saved tails of the topic.
+    private static List<String> saved(VirtualNode primary, String topic, long from) {
+        return primary.admin().listTopics(ListTopicsRequest.getDefaultInstance()).getTopicsList().stream()
+                .map(one -> one.getName())
+                .filter(name -> name.endsWith("." + topic))
+                .flatMap(name -> NodeCalls.values(primary.fetch(name, 0, from)).stream())
+                .toList();
+    }
+
+    @Test
     void refusesAClusterThatWasNeverTheOtherSite() {
+        start();
         a.create("orders", 1);
 
         sites.assertFails(() -> failback().run(_ -> {}), "neither cluster has been the other's standby");

@@ -1,5 +1,6 @@
 package io.weirlog.simulation.mirror;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,11 +15,14 @@ import io.weirlog.mirror.role.Rehearsal;
 import io.weirlog.mirror.role.Remedies;
 import io.weirlog.mirror.role.RoleChangeFailed;
 import io.weirlog.mirror.site.Site;
+import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.simulation.VirtualCluster;
+import io.weirlog.simulation.VirtualNode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.function.Executable;
 
 /// Two clusters in virtual time, and the commands of `weirlog mirror`.
@@ -105,6 +109,19 @@ final class TwoSites implements AutoCloseable {
         Await.await(
                 () -> "no checkpoint: " + mirror.progress() + " after " + notes,
                 () -> mirror.progress().recoveryMillis().orElse(0) > now);
+    }
+
+    /// Reads partition 0 to its end. One fetch stops at the end of a segment, or of an archived block.
+    static List<String> allValues(VirtualNode node, String topic) {
+        var values = new ArrayList<String>();
+        var next = new AtomicLong();
+        Await.await(() -> {
+            var page = node.fetchAvailable(topic, 0, next.get());
+            assertFalse(page.hasProblem(), page::toString);
+            values.addAll(NodeCalls.values(page));
+            return next.accumulateAndGet(page.getNextOffset(), Math::max) >= page.getHighWatermark();
+        });
+        return values;
     }
 
     @Override
