@@ -1,5 +1,6 @@
 package io.weirlog.server.http;
 
+import io.weirlog.common.OffsetGaps;
 import io.weirlog.v1.Problem;
 import java.time.Duration;
 import java.util.HashMap;
@@ -126,11 +127,16 @@ final class BackwardSearch {
         return previous;
     }
 
-    /// Counts the offsets before [#previous] in the partitions that can be read.
-    long olderOffsets() {
+    /// Counts the offsets before [#previous] in the partitions that can be read. Only a search proves that a gap has
+    /// no record before it, so a partition with any offset counts at least 1.
+    long olderOffsets(OffsetGaps gaps) {
         return cursors.entrySet().stream()
                 .filter(one -> !problems.containsKey(one.getKey()))
-                .mapToLong(one -> Math.max(0, resumption(one.getKey(), one.getValue()) - one.getValue().start))
+                .mapToLong(one -> {
+                    long start = one.getValue().start;
+                    long end = resumption(one.getKey(), one.getValue());
+                    return start < end ? Math.max(1, gaps.of(one.getKey()).between(start, end)) : 0;
+                })
                 .sum();
     }
 

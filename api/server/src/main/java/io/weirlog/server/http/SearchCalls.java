@@ -1,6 +1,7 @@
 package io.weirlog.server.http;
 
 import com.google.gson.JsonObject;
+import io.weirlog.common.OffsetGaps;
 import io.weirlog.common.SafeText;
 import io.weirlog.server.Positions;
 import io.weirlog.server.ProtoTimes;
@@ -14,6 +15,7 @@ import io.weirlog.v1.ListOffsetsRequest;
 import io.weirlog.v1.ListedOffset;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.StartPosition;
+import io.weirlog.v1.Topic;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.Collections;
@@ -115,7 +117,7 @@ final class SearchCalls {
             return written(
                     backward(scope, new Beginnings(positions("previous", previous.get())), false, page), view, page);
         }
-        int count = partitions(topic);
+        int count = describe(topic).getPartitionCount();
         var partitions = chosen(topic, count, text(query, "partitions"));
         var from = query.text("from").orElse("newest");
         // A partition whose end is unknown gets no position: its oldest records would pass for new ones.
@@ -152,7 +154,10 @@ final class SearchCalls {
                 ? forward(scope, ends, page)
                 : new Answer(result.frame(scope.topic), result.found());
         answer.frame.addProperty("previous", SearchResult.cursor(search.previous()));
-        answer.frame.addProperty("older_offsets", search.olderOffsets());
+        var gaps = OffsetGaps.mayInclude(search.olderOffsets(OffsetGaps.NONE))
+                ? OffsetGaps.parse(describe(scope.topic).getOffsetGaps()).orElse(OffsetGaps.NONE)
+                : OffsetGaps.NONE;
+        answer.frame.addProperty("older_offsets", search.olderOffsets(gaps));
         return answer;
     }
 
@@ -172,12 +177,12 @@ final class SearchCalls {
         return positions;
     }
 
-    private int partitions(String topic) {
+    private Topic describe(String topic) {
         var request = DescribeTopicRequest.newBuilder()
                 .setName(topic)
                 .setMaxPartitions(0)
                 .build();
-        return admin.get().describeTopic(request).getTopic().getPartitionCount();
+        return admin.get().describeTopic(request).getTopic();
     }
 
     /// @param count how many partitions the topic has

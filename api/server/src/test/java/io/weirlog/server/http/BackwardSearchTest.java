@@ -2,11 +2,13 @@ package io.weirlog.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import com.google.protobuf.util.Timestamps;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.weirlog.common.OffsetGaps;
 import io.weirlog.server.http.SearchCalls.Beginnings;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.ConsumerServiceGrpc;
@@ -14,9 +16,11 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.FetchResponse;
 import io.weirlog.v1.Isolation;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Random;
@@ -24,6 +28,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -90,13 +96,7 @@ class BackwardSearchTest {
                 .start();
         var channel = InProcessChannelBuilder.forName(name).directExecutor().build();
         try {
-            var found = allPages(new SearchCalls.Scope(
-                    _ -> ConsumerServiceGrpc.newBlockingStub(channel),
-                    "topic",
-                    Isolation.ISOLATION_READ_COMMITTED,
-                    ShownRecord::new,
-                    new RecordFilter(Optional.empty(), Optional.empty(), Optional.empty()),
-                    _ -> {}));
+            var found = allPages(scope(_ -> ConsumerServiceGrpc.newBlockingStub(channel)));
             for (int partition : starts.keySet()) {
                 assertEquals(
                         List.of(),
@@ -110,6 +110,28 @@ class BackwardSearchTest {
         }
     }
 
+    @Test
+    void theOlderOffsetsLeaveOutTheGapOfAFailover() {
+        var gaps = OffsetGaps.NONE.with(OffsetGaps.Gap.after(List.of(10L, 0L), 0));
+        var ends = new TreeMap<>(Map.of(0, OffsetGaps.UNIT + 15L, 1, (long) OffsetGaps.UNIT, 2, 7L));
+        var unused = scope(_ -> fail("a count reads nothing"));
+
+        var search = new BackwardSearch(unused, new Beginnings(starts), new Beginnings(ends), 11);
+
+        assertEquals(15 + 1 + 7, search.olderOffsets(gaps));
+    }
+
+    private static SearchCalls.Scope scope(
+            Function<Duration, ConsumerServiceGrpc.ConsumerServiceBlockingStub> consumer) {
+        return new SearchCalls.Scope(
+                consumer,
+                "topic",
+                Isolation.ISOLATION_READ_COMMITTED,
+                ShownRecord::new,
+                new RecordFilter(Optional.empty(), Optional.empty(), Optional.empty()),
+                _ -> {});
+    }
+
     private Set<String> allPages(SearchCalls.Scope scope) {
         var found = new HashSet<String>();
         var ends = new TreeMap<>(starts);
@@ -120,7 +142,7 @@ class BackwardSearchTest {
             for (var one : result.found().byTime()) {
                 assertTrue(found.add(one.partition() + ":" + one.record().getOffset()), "repeated: " + one);
             }
-            if (search.olderOffsets() == 0 && result.problems().isEmpty()) {
+            if (search.olderOffsets(OffsetGaps.NONE) == 0 && result.problems().isEmpty()) {
                 return found;
             }
             ends.putAll(search.previous());
