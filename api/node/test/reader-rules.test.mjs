@@ -35,6 +35,17 @@ test('a partition that keeps growing ends at its first high watermark', () => {
   assert.deepEqual(ends, [false, true]);
 });
 
+test('the lag leaves out the gap of a failover until the position has passed it', () => {
+  const gap = 2 ** 30;
+  const reading = new Reading({}, null);
+  reading.highWatermark = gap + 20;
+  const lags = [[0, 4, gap], [4, gap + 12, gap], [gap + 12, gap + 15, 0]].map(([baseOffset, nextOffset, gapOffsets]) => {
+    reading.load({ baseOffset, nextOffset, gapOffsets, highWatermark: gap + 20 });
+    return reading.lag;
+  });
+  assert.deepEqual(lags, [16, 8, 5]);
+});
+
 test('a stalled consumer merges empty batches and ends, but not across records or problems', () => {
   const inbox = new Inbox();
   const receive = (message) => inbox.push(message);

@@ -171,3 +171,17 @@ class RoutesTest(unittest.TestCase):
                 (history := History(seed)).play()
                 used.update(history.batches)
         self.assertEqual({"", "a", "b"}, used)
+
+    def test_the_lag_leaves_out_the_gap_of_a_failover_while_older_records_are_buffered(self) -> None:
+        gap, routes = 2**30, Routes(1 << 20, lambda _: True, lambda *_: None)
+        cursor = Reading(Subscription(TOPIC), routes).add(TOPIC, 0, b"", 0)
+        cursor.link, routes.main.by_number[0] = routes.main, cursor
+        for base, skipped in ((0, gap), (gap + 2, 0)):
+            batch = pb.Batch(base_offset=base, next_offset=base + 2, high_watermark=gap + 4, gap_offsets=skipped)
+            for offset in (base, base + 1):
+                batch.records.records.add(offset=offset)
+            routes.on_batch(routes.main, batch, decode_batch(TOPIC, 0, batch))
+        lags = [cursor.lag]
+        while routes.prefetch.take(1):
+            lags.append(cursor.lag)
+        self.assertEqual([4, 3, 2, 1, 0], lags)
