@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -153,7 +154,10 @@ final class UpgradedSite implements AutoCloseable {
         return Run.of(builder);
     }
 
+    /// Waits for the end of the process, because the next node needs its ports.
     private void closeNode() {
+        var process = Optional.ofNullable(releasedNode)
+                .flatMap(node -> ProcessHandle.of(node.run(1).pid()));
         try (var _ = releasedNode;
                 var _ = upgradedNode;
                 var _ = admin) {
@@ -161,6 +165,7 @@ final class UpgradedSite implements AutoCloseable {
             upgradedNode = null;
             admin = null;
         }
+        process.ifPresent(killed -> killed.onExit().join());
     }
 
     @Override
