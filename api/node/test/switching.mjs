@@ -1,11 +1,12 @@
-// switching.mjs ADDRESSES NAME: uses a pair of sites in every way until its input ends. SwitchingProgram.java describes
-// the reports.
+// switching.mjs ADDRESSES NAME production|rehearsal [CA PASSWORD]: uses a pair of sites in every way until its input
+// ends. SwitchingProgram.java describes the reports.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from 'weirlog';
 
-const PAUSE_MS = 50;
-const [addresses, name] = process.argv.slice(2);
-const client = new Client(addresses);
+const PAUSE_MS = 200;
+const [addresses, name, purpose, caFile, password] = process.argv.slice(2);
+const login = caFile ? { tls: { caFile }, user: name, password } : {};
+const client = new Client(addresses, { timeoutMs: 120_000, rehearsal: purpose === 'rehearsal', ...login });
 const producer = client.producer();
 const ended = new AbortController();
 const { signal } = ended;

@@ -1,6 +1,6 @@
 """Uses a pair of sites in every way until standard input ends. SwitchingProgram.java describes the reports.
 
-Usage: switching.py ADDRESSES NAME
+Usage: switching.py ADDRESSES NAME production|rehearsal [CA PASSWORD]
 """
 
 import itertools
@@ -12,8 +12,11 @@ from concurrent.futures import ThreadPoolExecutor
 
 import weirlog
 
-PAUSE_SECONDS = 0.05
-addresses, name = sys.argv[1:]
+PAUSE_SECONDS = 0.2
+addresses, name, purpose, *login = sys.argv[1:]
+options = {"timeout": 120, "rehearsal": purpose == "rehearsal"}
+if login:
+    options |= {"tls": weirlog.Tls(login[0]), "user": name, "password": login[1]}
 
 
 def report(line):
@@ -73,7 +76,7 @@ def work():
     client.work(name, lambda job: report(f"done {job.record.text}"))
 
 
-with weirlog.Client(addresses) as client, ThreadPoolExecutor(7) as pool:
+with weirlog.Client(addresses, **options) as client, ThreadPoolExecutor(7) as pool:
     threading.Thread(target=lambda: (os.read(0, 1), client.stop()), daemon=True).start()
     parts = [pool.submit(part) for part in (send, transfer, put, copy, work)]
     parts += [pool.submit(read, "read", f"{name}-reader"), pool.submit(read, "followed", None)]

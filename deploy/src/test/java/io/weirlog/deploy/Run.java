@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// A program that was started: its output line by line, and its end. Closing it kills it.
@@ -24,6 +25,7 @@ public final class Run implements AutoCloseable {
     private final Process process;
     private final List<String> lines = new ArrayList<>();
     private final Thread reader;
+    private Consumer<String> listener = _ -> {};
     private boolean outputEnded;
 
     private Run(String name, Process process) {
@@ -85,6 +87,7 @@ public final class Run implements AutoCloseable {
             for (var line = output.readLine(); line != null; line = output.readLine()) {
                 synchronized (lines) {
                     lines.add(line);
+                    listener.accept(line);
                     lines.notifyAll();
                 }
             }
@@ -118,6 +121,15 @@ public final class Run implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /// Passes on the lines so far, and each later one as it arrives.
+    public Run forEachLine(Consumer<String> action) {
+        synchronized (lines) {
+            lines.forEach(action);
+            listener = action;
+        }
+        return this;
     }
 
     /// Waits for a line.

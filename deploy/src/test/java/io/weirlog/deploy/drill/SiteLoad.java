@@ -81,7 +81,7 @@ final class SiteLoad implements AutoCloseable {
     private void write(WeirlogClient client, LoadThreads own) {
         try (var producer = client.producer();
                 var transactions = client.transactions("billing")) {
-            while (own.goesOnAfter(Duration.ofMillis(10))) {
+            while (own.goesOnAfter(Duration.ofMillis(200))) {
                 int round = rounds.incrementAndGet();
                 producer.send(ProducerRecord.of("orders", "order " + round)).join();
                 acknowledge("order " + round);
@@ -124,7 +124,7 @@ final class SiteLoad implements AutoCloseable {
     void stop() {
         stops.removeFirst().run();
         stops.removeFirst().run();
-        awaitRounds(5);
+        awaitRounds(3);
         threads.finish();
         stops.removeFirst().run();
     }

@@ -1,13 +1,12 @@
 package io.weirlog.deploy.library;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import io.weirlog.client.Consumer;
+import com.google.common.base.Throwables;
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.GroupOptions;
 import io.weirlog.client.JobResult;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
+import io.weirlog.client.TlsOptions;
 import io.weirlog.client.TransactionAbortedException;
 import io.weirlog.client.TransactionInDoubtException;
 import io.weirlog.client.TransactionalProducer;
@@ -15,17 +14,18 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
+import io.weirlog.deploy.library.SwitchingPrograms.Setup;
 import java.time.Duration;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// A program whose one client has the addresses of both sites, and uses them in every way. Its records are rising
-/// numbers, and its topics, groups and queue begin with the library's name.
+/// numbers, and its user, topics, groups and queue begin with the library's name. Its calls wait for two minutes, which
+/// outlasts the time between a site's loss and the promotion.
 ///
 /// | It reports | When |
 /// |---|---|
@@ -38,37 +38,39 @@ import java.util.stream.Stream;
 interface SwitchingProgram extends AutoCloseable {
     List<String> KINDS = List.of("sent", "read", "followed", "copied", "transferred", "put", "done");
 
-    /// Returns the reports so far, and fails if the program has.
-    List<String> lines();
+    boolean isAlive();
 
     @Override
     void close();
 
-    static SwitchingProgram start(String library, String addresses) {
-        var arguments = " " + addresses + " " + library;
+    /// @param lines gets the reports, and all else that the program prints
+    static SwitchingProgram start(String library, Setup setup, Consumer<String> lines) {
         return switch (library) {
-            case "python" ->
-                Script.of("env PYTHONPATH=api/python/src /usr/bin/python3 api/python/tests/switching.py" + arguments);
-            case "node" -> Script.of("node api/node/test/switching.mjs" + arguments);
-            default -> new InJava(addresses);
+            case "python" -> Script.of("/usr/bin/python3 api/python/tests/switching.py", library, setup, lines);
+            case "node" -> Script.of("node api/node/test/switching.mjs", library, setup, lines);
+            default -> new InJava(setup, lines);
         };
     }
 
     record Script(Run run) implements SwitchingProgram {
-        static Script of(String command) {
-            return new Script(Run.shell("exec " + command, Repository.ROOT));
+        static Script of(String program, String library, Setup setup, Consumer<String> lines) {
+            var line = "exec env -C '%s' PATH='%s' PYTHONPATH=api/python/src %s %s %s %s %s"
+                    .formatted(
+                            Repository.ROOT,
+                            System.getenv("PATH"),
+                            program,
+                            setup.addresses(),
+                            library,
+                            setup.isRehearsal() ? "rehearsal" : "production",
+                            setup.authority()
+                                    .map(file -> "'" + file + "' " + SwitchingPrograms.PASSWORD)
+                                    .orElse(""));
+            return new Script(setup.shell().apply(line).forEachLine(lines));
         }
 
         @Override
-        public List<String> lines() {
-            assertTrue(
-                    run.isAlive(),
-                    () -> String.join(
-                            "\n",
-                            run.lines().stream()
-                                    .filter(line -> !line.matches("\\w+ \\d+"))
-                                    .toList()));
-            return run.lines();
+        public boolean isAlive() {
+            return run.isAlive();
         }
 
         @Override
@@ -78,28 +80,41 @@ interface SwitchingProgram extends AutoCloseable {
     }
 
     final class InJava implements SwitchingProgram {
-        private static final Duration PAUSE = Duration.ofMillis(50);
+        private static final Duration PAUSE = Duration.ofMillis(200);
         private static final Duration POLL = Duration.ofSeconds(1);
 
-        private final Queue<String> lines = new ConcurrentLinkedQueue<>();
+        private final Consumer<String> lines;
         private final WeirlogClient client;
         private final CompletableFuture<?> ended;
 
-        InJava(String addresses) {
-            client = WeirlogClient.connect(addresses);
+        InJava(Setup setup, Consumer<String> lines) {
+            this.lines = lines;
+            var builder = WeirlogClient.builder()
+                    .bootstrap(setup.addresses())
+                    .requestTimeout(Duration.ofMinutes(2))
+                    .rehearsal(setup.isRehearsal());
+            setup.authority()
+                    .ifPresent(file -> builder.tls(TlsOptions.trusting(file))
+                            .login("java", SwitchingPrograms.PASSWORD.toCharArray()));
+            client = builder.build();
             var member = client.process(
                     group("java-reader"),
                     (records, _) -> records.forEach(
-                            record -> lines.add("read " + record.valueText().orElseThrow())));
+                            record -> lines.accept("read " + record.valueText().orElseThrow())));
             var worker = client.worker("java", job -> {
-                lines.add("done " + job.text());
+                lines.accept("done " + job.text());
                 return JobResult.done();
             });
             var loops = Stream.<Runnable>of(this::send, this::transfer, this::put, this::follow, this::copy)
                     .map(loop ->
                             CompletableFuture.runAsync(loop, Thread.ofPlatform().daemon()::start));
             ended = CompletableFuture.anyOf(Stream.concat(loops, Stream.of(member.ended(), worker.ended()))
-                    .toArray(CompletableFuture<?>[]::new));
+                            .toArray(CompletableFuture<?>[]::new))
+                    .whenComplete((_, failure) -> {
+                        if (failure != null) {
+                            lines.accept(Throwables.getStackTraceAsString(failure));
+                        }
+                    });
         }
 
         private static GroupOptions group(String name) {
@@ -118,7 +133,7 @@ interface SwitchingProgram extends AutoCloseable {
 
         private void failed(String kind, String number, Throwable failure) {
             var outcome = ((WeirlogException) failure).outcome().map(Enum::name).orElse("UNKNOWN");
-            lines.add("failed %s %s %s %s"
+            lines.accept("failed %s %s %s %s"
                     .formatted(kind, number, outcome.replace("APPEND_OUTCOME_", ""), failure.getMessage()));
         }
 
@@ -127,7 +142,7 @@ interface SwitchingProgram extends AutoCloseable {
             count(number -> {
                 var _ = producer.send(ProducerRecord.of("java-records", number)).whenComplete((_, failure) -> {
                     if (failure == null) {
-                        lines.add("sent " + number);
+                        lines.accept("sent " + number);
                     } else {
                         failed("sent", number, failure);
                     }
@@ -140,7 +155,7 @@ interface SwitchingProgram extends AutoCloseable {
             count(number -> {
                 try {
                     client.queues().put(List.of(ProducerRecord.of("java", number)));
-                    lines.add("put " + number);
+                    lines.accept("put " + number);
                 } catch (WeirlogException e) {
                     failed("put", number, e);
                 }
@@ -155,7 +170,7 @@ interface SwitchingProgram extends AutoCloseable {
                     transaction.send("java-debits", number);
                     transaction.send("java-credits", number);
                 });
-                lines.add("transferred " + number);
+                lines.accept("transferred " + number);
             }));
         }
 
@@ -169,20 +184,20 @@ interface SwitchingProgram extends AutoCloseable {
                                 (records, transaction) -> records.forEach(record -> transaction.send(
                                         "java-copies", record.valueText().orElseThrow())))
                         > 0) {
-                    lines.add("copied " + number);
+                    lines.accept("copied " + number);
                 }
             }));
         }
 
         private void follow() {
-            Consumer consumer = client.consumer(ConsumerOptions.builder()
+            var consumer = client.consumer(ConsumerOptions.builder()
                     .topic("java-records")
                     .start(StartAt.earliest())
                     .build());
             while (true) {
                 consumer.poll(POLL)
                         .forEach(record ->
-                                lines.add("followed " + record.valueText().orElseThrow()));
+                                lines.accept("followed " + record.valueText().orElseThrow()));
             }
         }
 
@@ -197,13 +212,13 @@ interface SwitchingProgram extends AutoCloseable {
             }
 
             /// Returns false if the work must be repeated.
-            boolean run(java.util.function.Consumer<TransactionalProducer> work) {
+            boolean run(Consumer<TransactionalProducer> work) {
                 try {
                     work.accept(producer);
                 } catch (TransactionAbortedException _) {
                     return false;
                 } catch (TransactionInDoubtException e) {
-                    lines.add("failed " + id + " 0 UNKNOWN " + e.getMessage());
+                    lines.accept("failed " + id + " 0 UNKNOWN " + e.getMessage());
                     producer.close();
                     producer = client.transactions(id);
                 }
@@ -212,9 +227,8 @@ interface SwitchingProgram extends AutoCloseable {
         }
 
         @Override
-        public List<String> lines() {
-            assertTrue(!ended.isDone(), () -> "the program has ended: " + ended.join());
-            return List.copyOf(lines);
+        public boolean isAlive() {
+            return !ended.isDone();
         }
 
         @Override
