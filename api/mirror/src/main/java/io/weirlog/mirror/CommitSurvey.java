@@ -30,6 +30,7 @@ import io.weirlog.v1.MirrorServiceGrpc;
 import io.weirlog.v1.SnapshotCommitsRequest;
 import io.weirlog.v1.SnapshotCommitsResponse;
 import io.weirlog.v1.TopicBounds;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,10 @@ import org.jspecify.annotations.Nullable;
 /// called beside the survey, and only they do not block.
 final class CommitSurvey {
     private static final int SNAPSHOTS_MAX = 3;
+
+    /// The broker makes about ten calls in a row for a snapshot. One that is given up has delayed the commits in vain,
+    /// and the source refuses the next for a while.
+    private static final Duration SNAPSHOT_MAX = Duration.ofSeconds(15);
 
     private final Site source;
     private final StateLog log;
@@ -116,7 +121,9 @@ final class CommitSurvey {
                 .collect(Collectors.toSet());
         for (int snapshots = 0; snapshots < SNAPSHOTS_MAX; snapshots++) {
             last = source.callOnce(
-                    MirrorServiceGrpc.getSnapshotCommitsMethod(), SnapshotCommitsRequest.getDefaultInstance());
+                    MirrorServiceGrpc.getSnapshotCommitsMethod(),
+                    SnapshotCommitsRequest.getDefaultInstance(),
+                    SNAPSHOT_MAX);
             var later = last.getHasDelays() ? delayScan.get() : delays;
             if (!hasSkipped(delays, later)) {
                 var changed =

@@ -125,7 +125,12 @@ public class ServiceCalls {
 
     /// Makes one attempt, for a caller that judges the failure itself within [#retry].
     public <Q, R> R callOnce(MethodDescriptor<Q, R> method, Q request) {
-        var options = CallOptions.DEFAULT.withDeadlineAfter(attemptMax.toMillis(), TimeUnit.MILLISECONDS);
+        return callOnce(method, request, attemptMax);
+    }
+
+    /// The same with another deadline.
+    public <Q, R> R callOnce(MethodDescriptor<Q, R> method, Q request, Duration max) {
+        var options = CallOptions.DEFAULT.withDeadlineAfter(max.toMillis(), TimeUnit.MILLISECONDS);
         try {
             return ClientCalls.blockingUnaryCall(services(), method, options, request);
         } catch (StatusRuntimeException e) {
