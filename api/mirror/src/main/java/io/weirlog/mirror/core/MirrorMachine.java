@@ -163,7 +163,7 @@ public final class MirrorMachine {
                 && Admission.follows(survey.target(), survey.source())) {
             following().surveyed(survey, now, effects);
         } else {
-            leave("the source has changed its role", now, effects);
+            leave("one of the clusters has changed its role", now, effects);
         }
     }
 
