@@ -26,7 +26,7 @@ final class CommitPause {
     /// A hold ends by itself once it has delayed a commit for this long.
     static final long DELAY_MILLIS_MAX = 2_000;
 
-    /// A delay is followed by so many times its length without a hold, whatever the callers do.
+    /// A delay is followed by so many times its length without a hold, unless the site is demoted.
     static final int REST_FACTOR = 9;
 
     record Delayed(RequestNumber number, TransactionRequest request) {}
@@ -53,7 +53,8 @@ final class CommitPause {
             end(changes);
             return Optional.of(new TransactionReply.Done());
         }
-        if (delayingSinceMillis.isPresent() || changes.now().monotonicMillis() < restEndMillis) {
+        boolean isResting = !request.isSiteDemoted() && changes.now().monotonicMillis() < restEndMillis;
+        if (delayingSinceMillis.isPresent() || isResting) {
             return Optional.of(TransactionRefusals.refused(
                     TransactionError.BUSY, "a snapshot has just delayed commits: try again later"));
         }

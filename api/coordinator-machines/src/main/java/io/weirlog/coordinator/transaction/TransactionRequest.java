@@ -129,7 +129,8 @@ public sealed interface TransactionRequest {
     /// One step of a [CommitPause].
     ///
     /// @param token is the same in all steps of a pause
-    record PauseCommits(UUID token, Step step) implements TransactionRequest {
+    /// @param isSiteDemoted then no program commits here, and the other site waits for this snapshot
+    record PauseCommits(UUID token, Step step, boolean isSiteDemoted) implements TransactionRequest {
         public enum Step {
             AWAIT,
             HOLD,

@@ -20,7 +20,7 @@ class CommitPauseTest {
     private final TransactionBench bench = new TransactionBench();
 
     private static PauseCommits step(PauseCommits.Step step) {
-        return new PauseCommits(new UUID(0, 1), step);
+        return new PauseCommits(new UUID(0, 1), step, false);
     }
 
     /// Ends a transaction, and returns the request for its markers.
@@ -55,7 +55,7 @@ class CommitPauseTest {
         var _ = bench.ask(Done.class, step(HOLD));
         var commit = commit();
         var markers = bench.send(new TransactionRequest.TakeEndings());
-        assertEquals(TransactionError.BUSY, bench.refusal(new PauseCommits(new UUID(0, 2), RELEASE)));
+        assertEquals(TransactionError.BUSY, bench.refusal(new PauseCommits(new UUID(0, 2), RELEASE, false)));
         assertEquals(Optional.empty(), bench.reply(commit));
         assertEquals(Optional.empty(), bench.reply(markers));
 
@@ -89,6 +89,19 @@ class CommitPauseTest {
         assertEquals(TransactionError.BUSY, bench.refusal(step(HOLD)));
         bench.pass(1);
         assertEquals(Optional.empty(), bench.reply(bench.send(step(HOLD))));
+    }
+
+    @Test
+    void noRestDelaysTheLastSnapshotOfADemotedSite() {
+        var _ = bench.ask(Done.class, step(HOLD));
+        var _ = commit();
+        bench.pass(CommitPause.DELAY_MILLIS_MAX);
+        bench.writeMarkers();
+        assertEquals(TransactionError.BUSY, bench.refusal(step(AWAIT)));
+
+        for (var step : PauseCommits.Step.values()) {
+            var _ = bench.ask(Done.class, new PauseCommits(new UUID(0, 2), step, true));
+        }
     }
 
     @Test

@@ -7,11 +7,13 @@ import io.weirlog.coordinator.transaction.TransactionRequest.PauseCommits;
 import io.weirlog.internal.v1.PauseCommitsRequest;
 import io.weirlog.internal.v1.PauseCommitsResponse;
 import io.weirlog.internal.v1.TransactionCoordinatorServiceGrpc;
+import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.coordinator.Coordinators;
+import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ErrorReason;
 import java.util.List;
@@ -20,7 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// Takes the steps of a pause of commits to all coordinators, and serves those addressed to this broker.
-public record CommitPauses(LostMarkerCalls routes, Coordinators<TransactionRequest, TransactionReply> coordinators) {
+public record CommitPauses(
+        TopicLookup topics, LostMarkerCalls routes, Coordinators<TransactionRequest, TransactionReply> coordinators) {
     private static final long WAIT_MILLIS_MAX = 1_500;
 
     /// In the order of their numbers in a request.
@@ -51,8 +54,9 @@ public record CommitPauses(LostMarkerCalls routes, Coordinators<TransactionReque
         if (coordinator.isEmpty() || token.isEmpty() || request.getStep() < 0 || request.getStep() >= STEPS.size()) {
             return ProblemException.failed(ServerProblems.invalidRequest("an invalid partition, token or step"));
         }
+        boolean isDemoted = topics.image().site().role() == SiteImage.Role.DEMOTED;
         return coordinators
-                .ask(coordinator.get(), new PauseCommits(token.get(), STEPS.get(request.getStep())))
+                .ask(coordinator.get(), new PauseCommits(token.get(), STEPS.get(request.getStep()), isDemoted))
                 .completeOnTimeout(new Answer.NotCoordinator<>(), WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .thenCompose(answer -> switch (answer) {
                     case Answer.Given<TransactionReply>(TransactionReply.Refused refusal) ->

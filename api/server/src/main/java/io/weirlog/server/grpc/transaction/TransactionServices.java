@@ -131,7 +131,7 @@ public final class TransactionServices implements AutoCloseable {
     }
 
     private CommitPauses pauses() {
-        return new CommitPauses(lostMarkerCalls, coordinators);
+        return new CommitPauses(topics, lostMarkerCalls, coordinators);
     }
 
     /// Creates the service for a mirror.
