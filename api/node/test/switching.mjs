@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from 'weirlog';
 
-const PAUSE_MS = 200;
+const PAUSE_MS = 1000;
 const [addresses, name, purpose, caFile, password] = process.argv.slice(2);
 const login = caFile ? { tls: { caFile }, user: name, password } : {};
 const client = new Client(addresses, { timeoutMs: 120_000, rehearsal: purpose === 'rehearsal', ...login });

@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import weirlog
 
-PAUSE_SECONDS = 0.2
+PAUSE_SECONDS = 1
 addresses, name, purpose, *login = sys.argv[1:]
 options = {"timeout": 120, "rehearsal": purpose == "rehearsal"}
 if login:

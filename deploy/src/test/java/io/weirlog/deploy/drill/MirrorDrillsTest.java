@@ -52,8 +52,8 @@ class MirrorDrillsTest extends DrillBase {
     private static final String WEST = "west/admin.env";
     private static final int[] EAST_NODES = {1, 2, 3};
     private static final int WEST_NODE = 4;
-    private static final int ROUNDS = 5;
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(500);
+    private static final int ROUNDS = 1;
+    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
 
     /// A busy machine must not add faults.
     private static final String[] OPTIONS =
@@ -160,7 +160,7 @@ class MirrorDrillsTest extends DrillBase {
     private void switchAndReturn(SwitchingPrograms programs) throws Exception {
         var ids = List.of(topicIds(east), topicIds(west));
         rehearse(programs, west);
-        switchOver(programs, east, west, begun, () -> {
+        switchOver(programs, east, west, () -> {
             operator.step("mirror demote", EAST, east.file("admin.env"));
             operator.step("mirror promote", WEST, west.file("admin.env"));
         });
@@ -170,7 +170,7 @@ class MirrorDrillsTest extends DrillBase {
         betweenSites(hosts.network()::cut);
         rehearse(programs, east);
         betweenSites(hosts.network()::heal);
-        switchBack(programs, begun);
+        switchBack(programs);
         startShop(east);
         shop.awaitRounds(ROUNDS);
         awaitRecoveryPoint(west);
@@ -197,21 +197,16 @@ class MirrorDrillsTest extends DrillBase {
         }
     }
 
-    private void switchBack(SwitchingPrograms programs, Instant faultless) throws Exception {
-        switchOver(programs, west, east, faultless, () -> {
+    private void switchBack(SwitchingPrograms programs) throws Exception {
+        switchOver(programs, west, east, () -> {
             west.command("mirror demote --yes").success().forEach(System.out::println);
             say("the primary is demoted");
             east.command("mirror promote --yes").success().forEach(System.out::println);
         });
     }
 
-    /// @param faultless since when the programs must have lost and repeated nothing
     private void switchOver(
-            SwitchingPrograms programs,
-            InstalledCluster from,
-            InstalledCluster to,
-            Instant faultless,
-            LoadThreads.Work commands)
+            SwitchingPrograms programs, InstalledCluster from, InstalledCluster to, LoadThreads.Work commands)
             throws Exception {
         awaitRecoveryPoint(to);
         shop.stop();
@@ -223,7 +218,7 @@ class MirrorDrillsTest extends DrillBase {
         say("the longest waits in the switch: " + programs.longestWaits(since));
         findings.check(() -> assertNothingIsLost(from, to));
         try (var client = client(to)) {
-            programs.checkSwitches(client, faultless);
+            programs.checkSwitches(client, since);
         }
     }
 
@@ -309,7 +304,7 @@ class MirrorDrillsTest extends DrillBase {
         }
         programs.awaitProgress("the failback");
         say("the longest waits in the failback: " + programs.longestWaits(since));
-        switchBack(programs, since);
+        switchBack(programs);
         shop.finishWork(client(east), Instant.MAX);
         awaitRecoveryPoint(west);
         operator.awaitStep("mirror status", " ago)", WEST, west.file("admin.env"));

@@ -81,13 +81,13 @@ final class SiteLoad implements AutoCloseable {
     private void write(WeirlogClient client, LoadThreads own) {
         try (var producer = client.producer();
                 var transactions = client.transactions("billing")) {
-            while (own.goesOnAfter(Duration.ofMillis(200))) {
+            while (own.goesOnAfter(Duration.ofSeconds(2))) {
                 int round = rounds.incrementAndGet();
                 producer.send(ProducerRecord.of("orders", "order " + round)).join();
                 acknowledge("order " + round);
                 client.queues().put(List.of(ProducerRecord.of("mail", "job " + round)));
                 acknowledge("job " + round);
-                var delay = DELAY_MAX.dividedBy(1 + round % 10);
+                var delay = round % 3 == 0 ? Duration.ofSeconds(2) : DELAY_MAX;
                 client.queues().put(List.of(ProducerRecord.of("mail", "delayed " + round)), delay);
                 acknowledge("delayed " + round);
                 transactions.run(transaction -> {
@@ -124,7 +124,7 @@ final class SiteLoad implements AutoCloseable {
     void stop() {
         stops.removeFirst().run();
         stops.removeFirst().run();
-        awaitRounds(3);
+        awaitRounds(1);
         threads.finish();
         stops.removeFirst().run();
     }

@@ -80,7 +80,7 @@ interface SwitchingProgram extends AutoCloseable {
     }
 
     final class InJava implements SwitchingProgram {
-        private static final Duration PAUSE = Duration.ofMillis(200);
+        private static final Duration PAUSE = Duration.ofSeconds(1);
         private static final Duration POLL = Duration.ofSeconds(1);
 
         private final Consumer<String> lines;

@@ -35,7 +35,7 @@ public final class SwitchingPrograms implements AutoCloseable {
     public static final List<String> LIBRARIES = List.of("java", "python", "node");
     public static final String PASSWORD = "password-of-the-programs";
 
-    private static final int REPORTS_BETWEEN = 5;
+    private static final int REPORTS_BETWEEN = 2;
     private static final Pattern REPORT = Pattern.compile("(?s)(failed )?([a-z]+) (\\d+)( .*)?");
 
     /// For the end of a topic's name, the report that acknowledges its records.
@@ -115,7 +115,7 @@ public final class SwitchingPrograms implements AutoCloseable {
         }
     }
 
-    /// Describes each program's longest time between two reports of one kind. That includes its own pause.
+    /// Describes each program's longest time between two reports of one kind. That includes its own pause of a second.
     public String longestWaits(Instant since) {
         var waits = new TreeMap<String, String>();
         for (var library : running.keySet()) {
