@@ -138,9 +138,7 @@ final class MirrorOracle implements MirrorSite.Listener {
     /// A copy must not continue behind records that its source has given up.
     private static void checkBefore(WatchedLog copy, WatchedLog source, Entry appended) {
         if (source.has(appended)) {
-            copy.committed.values().stream()
-                    .filter(source::contradicts)
-                    .findFirst()
+            copy.forkedFrom(source)
                     .ifPresent(forked -> check(false, "Y1: %s has %s behind the forked %s", copy, appended, forked));
         }
     }
@@ -322,7 +320,7 @@ final class MirrorOracle implements MirrorSite.Listener {
     private boolean isForked(WatchedLog copy) {
         return sourceOf(copy)
                 .filter(source -> !source.topic.isDeleted)
-                .filter(source -> copy.committed.values().stream().anyMatch(source::contradicts))
+                .flatMap(copy::forkedFrom)
                 .isPresent();
     }
 

@@ -120,6 +120,14 @@ final class WatchedLog {
         return !has(entry) && (ever.contains(entry.record()) || committed.containsKey(entry.offset()));
     }
 
+    /// Returns the first record of this copy that its source contradicts. The copy no longer has what it deleted while
+    /// it was the primary's log, and the other site never gets those records back if its failback has cut them.
+    Optional<Entry> forkedFrom(WatchedLog source) {
+        return committed.tailMap(Math.min(start, ownStart)).values().stream()
+                .filter(source::contradicts)
+                .findFirst();
+    }
+
     /// Whether compaction may have removed the record.
     boolean isCompactable(Entry entry) {
         return topic.wasCompacted
