@@ -24,6 +24,7 @@ import io.weirlog.record.TransactionMarker;
 import io.weirlog.replication.core.Bug;
 import io.weirlog.server.backup.PackedReader;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,10 +38,17 @@ public final class MirrorBugs {
 
     /// @param invariant the one whose oracle must find the bug
     /// @param needs the ingredients without which it does not show
-    record Known(String invariant, Patch patch, Set<MirrorTrait> needs) {
+    /// @param hindrances the ingredients that mostly hide it
+    record Known(String invariant, Patch patch, Set<MirrorTrait> needs, Set<MirrorTrait> hindrances) {
+        Known(String invariant, Patch patch, Set<MirrorTrait> needs) {
+            this(invariant, patch, needs, Set.of());
+        }
+
         List<Long> seeds(long from, int count) {
             return LongStream.iterate(from, seed -> seed + 1)
-                    .filter(seed -> Subject.ingredientsOf(seed).containsAll(needs))
+                    .filter(seed -> Subject.of(seed) == Subject.MIRROR)
+                    .filter(seed -> MirrorTrait.of(seed).containsAll(needs))
+                    .filter(seed -> Collections.disjoint(MirrorTrait.of(seed), hindrances))
                     .limit(count)
                     .boxed()
                     .toList();
@@ -96,12 +104,9 @@ public final class MirrorBugs {
                         new Known(
                                 "Y9",
                                 new Patch.Returns(MIRROR + "role.Failback", "hasJobs", false),
-                                Set.of(
-                                        FAILOVER,
-                                        MirrorTrait.LIVING_PRIMARY,
-                                        WAY_BACK,
-                                        MIRRORED_QUEUE,
-                                        MIRRORED_DELAYS));
+                                Set.of(FAILOVER, WAY_BACK, MIRRORED_QUEUE, MIRRORED_DELAYS),
+                                // The oracle judges neither a second failover nor a topic that is copied again.
+                                Set.of(MirrorTrait.FORCED_RETURN, MIRRORED_DELETIONS, MirrorTrait.MIRRORED_ARCHIVE));
                     case FAILOVER_WITHOUT_GAP ->
                         new Known(
                                 "Y8",
@@ -166,7 +171,15 @@ public final class MirrorBugs {
                         new Known(
                                 "Y3",
                                 new Patch.Returns(MIRROR + "core.FollowedTopic", "isOwed", false),
-                                Set.of(SITE_LOSSES));
+                                Set.of(SITE_LOSSES, WAY_BACK),
+                                // A copy stops only if it has the lost records, so the mirror must keep up.
+                                Set.of(
+                                        FAILOVER,
+                                        SLOW_STREAMS,
+                                        MirrorTrait.MIRROR_KILLS,
+                                        MirrorTrait.MIRROR_PAUSES,
+                                        MirrorTrait.SITE_KILLS,
+                                        MirrorTrait.SITE_PAUSES));
                     case ERASURES_STAY_IN_PRIMARY ->
                         new Known(
                                 "Y14",

@@ -22,6 +22,8 @@ import java.util.function.Consumer;
 final class MirrorCommands {
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
     private static final int CALLS_BEFORE_KILL_MAX = 50;
+    /// A stopped topic must outlast some intervals of the mirror, or no run would show what it holds back.
+    private static final long REACTION_MICROS = 3_000_000;
 
     String lastFailure = "";
     private final MirrorSim sim;
@@ -148,16 +150,23 @@ final class MirrorCommands {
                 && entry.getReason().contains("weirlog topic delete");
     }
 
+    private static boolean isToBeDeleted(WatchedTopic topic) {
+        var entry = topic.site.mirrored.get(topic.name);
+        return entry != null && advisesDeletion(entry) && entry.getTopicId().equals(Uuids.bytes(topic.id));
+    }
+
     /// Deletes the topics that have diverged, and the subject that has a conflict. [MirrorOracle] has seen their
     /// causes.
     void deleteStopped(MirrorSite standby) {
+        if (standby.living().anyMatch(MirrorCommands::isToBeDeleted)) {
+            sim.run.sleep(REACTION_MICROS);
+        }
         if (standby.mirrored.values().stream()
                 .anyMatch(entry -> entry.getReason().contains("weirlog mirror failback"))) {
             var _ = failBack(standby);
         }
         for (var topic : standby.living().toList()) {
-            var entry = standby.mirrored.get(topic.name);
-            if (entry != null && advisesDeletion(entry) && entry.getTopicId().equals(Uuids.bytes(topic.id))) {
+            if (isToBeDeleted(topic)) {
                 sim.world.count("mirror: stopped topic deleted");
                 MirrorAdmin.delete(sim, topic);
             }
