@@ -22,6 +22,7 @@ import io.weirlog.metadata.image.TrashTable;
 import io.weirlog.metadata.image.TrashedMarkers;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -259,7 +260,7 @@ public final class TrashRules {
                     trash = erased(state, trash, erasure, upTo);
                 }
                 if (upTo > 0 && !makesRoom) {
-                    trash = ErasedTopics.recorded(state, trash, erasures);
+                    trash = withErased(state, trash, erasures);
                 }
             }
             case TrashRequest.KeepMarkers(var topic, var markers) ->
@@ -435,5 +436,34 @@ public final class TrashRules {
             }
         }
         return trash.withSetting(isOnByDefault, keepMillis);
+    }
+
+    /// Records which deleted topics were erased on request. A topic also leaves the trash when it expires, when the
+    /// trash is full or switched off, and when it is restored. None of that may erase a standby's copy (Y7).
+    ///
+    /// @param state the state before the erasures
+    /// @param trash the table after them
+    private static TrashTable withErased(MetadataState state, TrashTable trash, List<TrashRequest.Erasure> erasures) {
+        if (!state.has(Feature.MIRRORED_DELETIONS) || state.site().role() == SiteImage.Role.REHEARSING) {
+            return trash;
+        }
+        var deleted = new HashSet<>(state.topics().deleted());
+        var erased = trash.erased()
+                .plusAll(erasures.stream()
+                        .map(TrashRequest.Erasure::topic)
+                        .filter(id -> deleted.contains(id) && trash.entry(id).isEmpty())
+                        // The unfinished copy of a restore leaves its source as it is.
+                        .filter(id -> state.trash()
+                                .entry(id)
+                                .flatMap(TrashEntry::deletion)
+                                .flatMap(TrashEntry.Deletion::copyOf)
+                                .isEmpty())
+                        .toList());
+        return trash.withErased(
+                erased.size() > MetadataLimits.DELETED_TOPICS_MAX
+                        ? erased.minusAll(erased.stream()
+                                .filter(id -> !deleted.contains(id))
+                                .toList())
+                        : erased);
     }
 }
