@@ -18,6 +18,7 @@ import io.grpc.stub.ClientCalls;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.Rpc;
 import io.weirlog.server.grpc.RpcTable;
+import io.weirlog.v1.DescribeQueueRequest;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.TrashServiceGrpc;
 import java.math.BigDecimal;
@@ -129,6 +130,10 @@ final class RpcCalls {
             throw HttpRefusal.of("the body is not a valid "
                     + rpc.request.getDescriptorForType().getName() + ": "
                     + ServerProblems.shortened(String.valueOf(e.getMessage())));
+        }
+        // An export has the hashes of keys and the reasons of deaths, which no mask would hide.
+        if (request instanceof DescribeQueueRequest.Builder describing && describing.getExport()) {
+            throw HttpRefusal.of("a queue is exported only over gRPC");
         }
         var options = CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
         var json = JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();

@@ -3,8 +3,10 @@ package io.weirlog.server.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -127,7 +129,16 @@ class MasksTest {
             }
         }
         fields.removeIf(name -> name.endsWith("_id"));
-        assertEquals(Set.of("RefusedReceipt.receipt"), fields);
+        assertEquals(Set.of("QueuePartition.progress", "RefusedReceipt.receipt"), fields);
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // The refusal comes before the call, which would need the two.
+    void theProgressOfAQueueIsNotOfferedByName() {
+        var export = JsonParser.parseString("{\"queue\":\"mail\",\"export\":true}");
+        var refusal = assertThrows(
+                HttpRefusal.class, () -> new RpcCalls(true).call(null, null, "QueueService/DescribeQueue", export));
+        assertEquals("a queue is exported only over gRPC", refusal.getMessage());
     }
 
     private static void addFieldsOfBytes(Descriptor message, Set<Descriptor> seen, Set<String> fields) {
