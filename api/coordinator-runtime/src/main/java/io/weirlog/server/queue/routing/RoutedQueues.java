@@ -147,8 +147,11 @@ public final class RoutedQueues implements Queues {
                             .thenAccept(found -> found.forEach(one -> message.addOffsets(one.offset())))
                             .thenCompose(_ -> positions.starts(queue, QueueSettings.DEFAULT, settings));
                 })
-                .thenCompose(offsets -> calls.create(
-                        signed(message, client).addAllOffsets(offsets).build()))
+                .thenCompose(offsets -> {
+                    check.run(); // Again, because the steps before may have waited.
+                    return calls.create(
+                            signed(message, client).addAllOffsets(offsets).build());
+                })
                 .thenApply(done -> CreateQueueResponse.newBuilder()
                         .addAllWarnings(QueueNotices.warnings(
                                 queue, request.getSettings().getDeadTopic().isEmpty()))

@@ -7,6 +7,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.server.MirrorProblems;
 import io.weirlog.server.delay.DelayedCensus;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.ConfigQueues;
@@ -128,11 +129,14 @@ public final class QueueApi {
         if (refusal.isPresent()) {
             return refuseUnlessExists(request.getQueue(), refusal.get());
         }
+        boolean wasRehearsing = topics.image().isRehearsing();
         return new SafeQueues(topics, queues, services)
                 .create(
                         whole,
                         ConfigQueues.readsOwnTopic(request),
                         one -> queues.create(one, client, () -> {
+                            ProblemException.throwIfPresent(
+                                    MirrorProblems.rehearsalChanged(topics.image(), wasRehearsing));
                             requireTopics(SettingsMessages.asChange(one));
                             holds.require(held);
                         }));
