@@ -139,9 +139,11 @@ public final class RemotePartition {
         var request = FetchRequest.newBuilder()
                 .setForm(RecordForm.RECORD_FORM_RECORDS)
                 .setIsolation(isolation)
-                .setMaxBytes(bytesMax)
-                .setMinBytes(1)
-                .setMaxWait(ProtoTimes.duration(WAIT_MAX));
+                .setMaxBytes(bytesMax);
+        // Only an open transaction is worth a wait. A page in a failover's gap has no bytes, and would wait in vain.
+        if (isolation == Isolation.ISOLATION_READ_COMMITTED) {
+            request.setMinBytes(1).setMaxWait(ProtoTimes.duration(WAIT_MAX));
+        }
         var wanted = request.addPartitionsBuilder()
                 .setTopic(partition.topic())
                 .setPartition(partition.partition())
