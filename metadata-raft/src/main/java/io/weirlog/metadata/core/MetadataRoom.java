@@ -20,6 +20,7 @@ final class MetadataRoom {
         return sharedBytes(state)
                 + trash.deletedBytes()
                 + trash.markers() * MetadataSize.MARKER_BYTES
+                + state.trash().erased().size() * MetadataSize.ID_BYTES
                 + state.archives().deletedBytes()
                 + state.requests().heapBytes();
     }

@@ -8,6 +8,7 @@ import java.util.Map;
 public final class MetadataSize {
     public static final long MARKER_BYTES = 80;
     public static final long DIRECTORY_ENTRY_BYTES = 60;
+    public static final long ID_BYTES = 80;
 
     private static final long TOPIC_BYTES = 700;
     private static final long PARTITION_BYTES = 120;
@@ -17,7 +18,6 @@ public final class MetadataSize {
     private static final long NAME_COPIES = 5;
     /// With the key of its manifest.
     private static final long HEAD_BYTES = 900;
-    private static final long ID_BYTES = 80;
     private static final long TRASH_ENTRY_BYTES = 300;
 
     private MetadataSize() {}

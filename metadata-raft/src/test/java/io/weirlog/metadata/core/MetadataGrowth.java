@@ -104,6 +104,7 @@ final class MetadataGrowth {
         untilRefused(this::addSettings);
         startRebalance();
         fillHistory();
+        repeat(MetadataLimits.DELETED_TOPICS_MAX, this::addErasedTopic);
         fillTrash();
         repeat(60_000, () -> !accepts(new MetadataCommand.DeleteTopic(Commands.request(), ascii(249))));
         repeat(60_000, () -> accepts(new MetadataCommand.CheckState(Commands.request(), Optional.empty())));
@@ -284,6 +285,15 @@ final class MetadataGrowth {
         var recovery = new Recovery(false, Recovery.NONE.cause(), brokers, brokers, adopted);
         state = state.evolve(new MetadataEvent.HistoryChanged(state.history().with(recovery)))
                 .remembering(ids);
+    }
+
+    private boolean addErasedTopic() {
+        var topic = onFirstBroker("erased", 1, Map.of());
+        require(new MetadataCommand.CreateTopic(Commands.request(), topic));
+        require(new MetadataCommand.DeleteTopic(Commands.request(), topic.topicId()));
+        var erasure = new TrashRequest.Erasure(topic.topicId(), Map.of());
+        return accepts(new MetadataCommand.AlterTrash(
+                Commands.request(), new TrashRequest.Erase(List.of(erasure), state.index())));
     }
 
     /// Deletes archived topics with all that their entries can keep, each as another user.
