@@ -44,9 +44,11 @@ public final class MirrorProblems {
 
     /// @param what says what the cluster refuses, such as "no job is handed out"
     public static Problem notPrimary(SiteImage site, String what) {
-        var problem = notPrimary(what + ", because " + site.whyNotPrimary()).toBuilder()
-                .putMetadata("term", Long.toString(site.term()));
-        return (site.primary().isEmpty() ? problem : problem.putMetadata("primary", site.primary())).build();
+        return Problems.problem(
+                Status.Code.FAILED_PRECONDITION,
+                ErrorReason.ERROR_REASON_POLICY_VIOLATION,
+                what + ", because " + site.whyNotPrimary(),
+                Map.of("not_primary", "true", "term", Long.toString(site.term()), "primary", site.primary()));
     }
 
     public static Problem notPrimary(String message) {
