@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
 import org.junit.jupiter.api.Test;
 
 /// What pages and the contract's comments call by name is there under that name: keys, commands with their options,
@@ -80,6 +81,7 @@ class DocumentedNamesTest {
         known.add(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG);
         known.add(ConsumerConfig.RETRY_BACKOFF_MAX_MS_CONFIG);
         known.add(ConsumerConfig.RECONNECT_BACKOFF_MS_CONFIG);
+        known.add(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG);
 
         GroupConfigs.keys().forEach(known::add);
         ConfigKeys.ALL.forEach(key -> known.add(key.name()));

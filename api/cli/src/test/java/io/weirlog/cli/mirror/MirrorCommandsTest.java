@@ -100,7 +100,12 @@ class MirrorCommandsTest {
             }
             assertTrue(mirror("demote --yes" + atTarget).succeeded().out().contains("ended the rehearsal in"));
 
-            assertFails(1, "waiting for the source's demotion", mirror("promote --yes --timeout 2s" + atTarget));
+            // The mirror needs a moment for its first checkpoint after the rehearsal.
+            Await.await(() -> {
+                var early = mirror("promote --yes --timeout 2s" + atTarget);
+                assertEquals(1, early.code(), early::toString);
+                return early.err().contains("waiting for the source's demotion");
+            });
 
             assertTrue(Console.runWithInput("y\n", ("mirror demote" + atSource).split(" ", -1))
                     .succeeded()

@@ -217,7 +217,7 @@ class FailbackTest {
         put("mail", 600, "taken");
         copy();
         a.append("mail", 0, "lost");
-        put("mail", 601, "not copied");
+        put("mail", 1_200, "not copied");
         a.create("young", 1);
         a.append("young", 0, "first");
         sites.promote(sites.b, true);
@@ -233,7 +233,10 @@ class FailbackTest {
         assertEquals(List.of("lost"), saved(b, "mail", 1));
         assertEquals(List.of("first"), saved(b, "young", 0));
         assertEquals(List.of(), failback().plan());
+        // Jobs that are overdue together come in any order.
         sites.b.stepClock(1, Duration.ofSeconds(610));
+        await(() -> b.committedValues("mail", 0).size() >= 2);
+        sites.b.stepClock(1, Duration.ofMinutes(10));
         await(() -> b.committedValues("mail", 0).size() >= 3);
         sites.awaitCheckpoint(sites.run(sites.b, sites.a));
         assertEquals(List.of("copied", "taken", "not copied"), a.committedValues("mail", 0));

@@ -4,19 +4,28 @@ import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.weirlog.client.ConsumerOptions;
+import io.weirlog.client.PartitionRef;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.TrashRestore;
 import io.weirlog.common.OffsetGaps;
+import io.weirlog.log.fault.FaultyStore;
+import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.NodeCalls;
 import io.weirlog.server.fixture.SomeRequests;
 import io.weirlog.server.fixture.TestQueue;
+import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
 import io.weirlog.v1.DescribeGroupRequest;
 import io.weirlog.v1.JobOutcome;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -146,6 +155,67 @@ class FailoverGapTest {
 
         long end = a.describe("orders").getPartitions(0).getHighWatermark();
         assertEquals(16 + 2L * OffsetGaps.UNIT, end);
+    }
+
+    @Test
+    void compactionTheArchiveAndARestartKeepTheRecordsAroundTwoGaps() throws Exception {
+        sites.close();
+        sites = new TwoSites(archived(), archived());
+        a = sites.a.node(1);
+        await(() -> a.image().archivePrefix().isPresent()
+                && sites.b.node(1).image().archivePrefix().isPresent());
+        a.create("orders", 1, Map.of("local.retention.bytes", "1", "segment.ms", "500"));
+        a.create(
+                "table", 1, Map.of("cleanup.policy", "compact", "segment.ms", "500", "min.cleanable.dirty.ratio", "0"));
+        writeKeys(a, "kept", "changed");
+        copy();
+        sites.promote(sites.b, true);
+        writeKeys(sites.b.node(1), "changed", "between");
+        sites.demote(sites.a);
+        try (var back = sites.run(sites.b, sites.a)) {
+            sites.awaitCheckpoint(back);
+        }
+        sites.promote(sites.a, true);
+        long secondMillis = Instant.now().toEpochMilli();
+        for (var key : List.of("changed", "late", "last")) {
+            writeKeys(a, key);
+            sites.a.runFor(Duration.ofSeconds(1));
+        }
+        sites.a.runFor(Duration.ofSeconds(3));
+
+        sites.a.crash(1);
+        sites.a.start(1);
+
+        a = sites.a.node(1);
+        assertEquals(List.of("kept", "between", "changed", "late", "last"), TwoSites.allValues(a, "table"));
+        assertEquals(
+                List.of("kept", "changed", "changed", "between", "changed", "late", "last"),
+                TwoSites.allValues(a, "orders"));
+        for (var topic : List.of("orders", "table")) {
+            var found = a.client()
+                    .admin()
+                    .listOffsets(
+                            List.of(new PartitionRef(topic, 0)), StartAt.timestamp(Instant.ofEpochMilli(secondMillis)));
+            assertEquals(
+                    OptionalLong.of(4 + 2L * OffsetGaps.UNIT), found.getFirst().offset());
+        }
+    }
+
+    private static VirtualCluster archived() {
+        return new VirtualCluster(1, 1)
+                .withArchive(new FaultyStore())
+                .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "1000")
+                .with(StorageKeys.LOG_CLEANER_BACKOFF_MS, "200");
+    }
+
+    private static void writeKeys(VirtualNode node, String... keys) {
+        for (var key : keys) {
+            var bytes = ByteString.copyFromUtf8(key);
+            var record = SomeRequests.listOf(
+                    io.weirlog.v1.Record.newBuilder().setKey(bytes).setValue(bytes));
+            List.of("orders", "table")
+                    .forEach(topic -> node.producer().append(SomeRequests.appendRequest(topic, 0, record)));
+        }
     }
 
     private void copy() throws Exception {

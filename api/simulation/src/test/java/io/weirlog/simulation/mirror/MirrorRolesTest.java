@@ -285,7 +285,7 @@ class MirrorRolesTest {
                 () -> new Demotion(sites.site(sites.a), SHORT).run(sites.notes::add));
         assertSays("waiting for topic 'jobs'", sites.notes);
         assertSays("the demotion is unfinished", sites.status(sites.a).problems());
-        assertFails("a transaction is open", this::promoteBriefly);
+        assertFails("waiting for the source's demotion", this::promoteBriefly);
 
         var _ = a.transactions()
                 .endTransaction(
@@ -342,8 +342,9 @@ class MirrorRolesTest {
         put(sites.a, "delayed", Duration.ofHours(1), new ArrayList<>());
         var mirror = sites.follow();
         sites.awaitCheckpoint(mirror);
-        // The job moves between steps at first, and only a checkpoint forgets its former places.
+        // The job moves between steps, and only a checkpoint forgets its former places. A stopped topic allows none.
         Await.await(() -> DelayedJobs.count(state(sites.b)) == 1);
+        assertSays("about 1 delayed job", new Promotion(sites.site(sites.b), true, LONG).plan());
         // The source has no record of these originals, as if its metadata had lost them.
         for (var name : List.of("gone", "replaced")) {
             var request = SomeRequests.topicRequest(name, 1).toBuilder()
@@ -361,7 +362,7 @@ class MirrorRolesTest {
                 "topic 'replaced' (the source's topic has another id",
                 "stay closed: gone",
                 "up to 2 of queue 'jobs'",
-                "about 1 delayed job")) {
+                "Puts about")) {
             assertSays(expected, plan);
         }
         sites.promote(sites.b, true);

@@ -45,11 +45,10 @@ class MirrorStateRightsTest {
                     topic("target", ACL_OPERATION_ALL, "*"),
                     configs("target"));
 
-            assertEquals(List.of(false, false), readsAndWrites(node, "analyst"));
-            assertEquals(List.of(false, false), readsAndWrites(node, "program"));
-            assertEquals(List.of(true, false), readsAndWrites(node, "source"));
-            assertEquals(List.of(true, true), readsAndWrites(node, "target"));
-            assertEquals(List.of(false, true), List.of(cuts(node, "program"), cuts(node, "target")));
+            assertEquals(List.of(false, false, false), readsWritesAndCuts(node, "analyst"));
+            assertEquals(List.of(false, false, false), readsWritesAndCuts(node, "program"));
+            assertEquals(List.of(true, false, false), readsWritesAndCuts(node, "source"));
+            assertEquals(List.of(true, true, true), readsWritesAndCuts(node, "target"));
         }
     }
 
@@ -66,24 +65,21 @@ class MirrorStateRightsTest {
         }
     }
 
-    private static boolean cuts(Callers node, String user) {
-        var cut = CutRecordsRequest.newBuilder().setTopic("orders").addEndOffsets(0);
-        return isAllowed(() -> AdminServiceGrpc.newBlockingStub(node.as(user)).cutRecords(cut.build()));
-    }
-
     private static boolean reports(Callers node, String user) {
         var report = ReportSiteRequest.newBuilder()
                 .setSite(SiteState.newBuilder().setPair("0123456789abcdef").setTerm(1));
         return isAllowed(() -> ClusterServiceGrpc.newBlockingStub(node.as(user)).reportSite(report.build()));
     }
 
-    private static List<Boolean> readsAndWrites(Callers node, String user) {
+    private static List<Boolean> readsWritesAndCuts(Callers node, String user) {
         var channel = node.as(user);
         var fetch = SomeRequests.fetchOf(MirrorMark.STATE_TOPIC, 0, 0);
         var append = SomeRequests.appendRequest(MirrorMark.STATE_TOPIC, 0, NodeCalls.records("x"));
+        var cut = CutRecordsRequest.newBuilder().setTopic("orders").addEndOffsets(0);
         return List.of(
                 isAllowed(() -> ConsumerServiceGrpc.newBlockingStub(channel).fetch(fetch.build())),
-                isAllowed(() -> ProducerServiceGrpc.newBlockingStub(channel).append(append)));
+                isAllowed(() -> ProducerServiceGrpc.newBlockingStub(channel).append(append)),
+                isAllowed(() -> AdminServiceGrpc.newBlockingStub(channel).cutRecords(cut.build())));
     }
 
     private static boolean isAllowed(Supplier<?> call) {
