@@ -4,6 +4,7 @@ import io.weirlog.mirror.state.Changes;
 import io.weirlog.mirror.state.Kind;
 import io.weirlog.mirror.state.MirrorState;
 import io.weirlog.storage.v1.MirrorCheckpoint;
+import io.weirlog.storage.v1.MirrorPhase;
 import io.weirlog.storage.v1.MirrorProcess;
 import io.weirlog.storage.v1.MirrorSchemas;
 import io.weirlog.storage.v1.MirroredTopic;
@@ -26,7 +27,7 @@ final class Following implements FollowedTopic.Context {
     /// The least pause before a survey that partitions or changed topics wait for.
     private static final long SURVEY_PAUSE_MILLIS = 200;
 
-    /// Clients wait during a planned switch, so a demoted source gets its checkpoints this often.
+    /// Clients wait during a planned switch, so checkpoints come this often once the demotion has begun.
     private static final long DEMOTED_INTERVAL_MILLIS = 500;
 
     /// Records arrive at once, so a revoked right must not wait for a checkpoint.
@@ -49,7 +50,7 @@ final class Following implements FollowedTopic.Context {
     private boolean isReadingPositions;
     private boolean hasSurveyed;
     private boolean hasChanged;
-    private boolean isSourceDemoted;
+    private boolean isSourceClosed;
     private long readMillis = Long.MIN_VALUE / 2;
     private String surveyProblem = "";
     private String readingProblem = "";
@@ -139,7 +140,7 @@ final class Following implements FollowedTopic.Context {
     }
 
     private void beginSurvey(Time now, List<Effect> effects) {
-        long interval = isSourceDemoted ? Math.min(intervalMillis(), DEMOTED_INTERVAL_MILLIS) : intervalMillis();
+        long interval = isSourceClosed ? Math.min(intervalMillis(), DEMOTED_INTERVAL_MILLIS) : intervalMillis();
         boolean reads = hasSurveyed && pending.isEmpty() && storing.isEmpty() && now.millis() - readMillis >= interval;
         boolean isAwaited = surveyProblem.isEmpty()
                 && (hasChanged || topics.values().stream().anyMatch(topic -> topic.awaitsSurvey(now)));
@@ -157,7 +158,7 @@ final class Following implements FollowedTopic.Context {
 
     void surveyed(Survey result, Time now, List<Effect> effects) {
         surveying.isRunning = false;
-        isSourceDemoted = result.sourceDemotion().isPresent();
+        isSourceClosed = result.source().state().phase() != MirrorPhase.MIRROR_PHASE_UNSPECIFIED;
         if (result.source().traits().isRecovering() || result.target().traits().isRecovering()) {
             surveyProblem = "the " + (result.source().traits().isRecovering() ? "source" : "target")
                     + " has a recovery open, which may still replace its logs";

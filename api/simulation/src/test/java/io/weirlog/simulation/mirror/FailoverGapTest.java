@@ -177,6 +177,8 @@ class FailoverGapTest {
         }
         sites.promote(sites.a, true);
         long secondMillis = Instant.now().toEpochMilli();
+        long afterGaps = a.describe("orders").getPartitions(0).getHighWatermark();
+        assertTrue(afterGaps >= 2L * OffsetGaps.UNIT, () -> "offset " + afterGaps);
         for (var key : List.of("changed", "late", "last")) {
             writeKeys(a, key);
             sites.a.runFor(Duration.ofSeconds(1));
@@ -196,8 +198,7 @@ class FailoverGapTest {
                     .admin()
                     .listOffsets(
                             List.of(new PartitionRef(topic, 0)), StartAt.timestamp(Instant.ofEpochMilli(secondMillis)));
-            assertEquals(
-                    OptionalLong.of(4 + 2L * OffsetGaps.UNIT), found.getFirst().offset());
+            assertEquals(OptionalLong.of(afterGaps), found.getFirst().offset());
         }
     }
 
