@@ -44,17 +44,21 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// How two clusters change roles, and what happens if a demotion or a promotion is interrupted, undone or refused.
 @VirtualTime
 @Tag("slow")
 class MirrorRolesTest {
+    private static final int RUNS_OF_A_FAULT = 3;
     private static final Duration SHORT = Duration.ofSeconds(8);
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final String JOBS = "jobs";
@@ -87,18 +91,24 @@ class MirrorRolesTest {
         sites.close();
     }
 
-    /// The clusters switch back and forth, and each switch is disturbed one call later than the last.
+    static Stream<Arguments> faultsAndFirstCalls() {
+        return Stream.of(Fault.values())
+                .flatMap(fault -> IntStream.range(0, RUNS_OF_A_FAULT).mapToObj(call -> Arguments.of(fault, call)));
+    }
+
+    /// The clusters switch back and forth, and each switch is disturbed later than the last. The runs of one fault
+    /// divide the calls among them, to stay short.
     @ParameterizedTest
-    @EnumSource
-    void aSwitchSurvivesAFaultBeforeAnyCall(Fault fault) throws Exception {
+    @MethodSource("faultsAndFirstCalls")
+    void aSwitchSurvivesAFaultBeforeAnyCall(Fault fault, int firstCall) throws Exception {
         var from = sites.a;
         var to = sites.b;
         from.node(1).client().queues().create(JOBS);
         var into = sites.follow();
         var back = sites.run(to, from);
         var put = new ArrayList<String>();
-        int call = 0;
-        for (boolean isHit = true; isHit; call++) {
+        int call = firstCall;
+        for (boolean isHit = true; isHit; call += RUNS_OF_A_FAULT) {
             sites.awaitCheckpoint(into);
             put(from, "job " + call, Duration.ZERO, put);
             // Only a planned switch moves the delayed jobs. After any other, both sites may deliver them.
@@ -365,12 +375,17 @@ class MirrorRolesTest {
                 "Puts about")) {
             assertSays(expected, plan);
         }
-        sites.promote(sites.b, true);
+        // The source changes during the promotion, because afterwards it closes itself.
+        new Promotion(sites.site(sites.b), true, LONG).run(note -> {
+            if (note.startsWith("topic 'jobs' lacks")) {
+                a.append(JOBS, 0, "three");
+                a.admin().deleteRecords(SomeRequests.deletionRequest(JOBS, 1));
+                a.admin().createPartitions(SomeRequests.partitionsRequest(JOBS, 2));
+                a.create("new", 1);
+            }
+        });
 
-        a.append(JOBS, 0, "three");
-        a.admin().deleteRecords(SomeRequests.deletionRequest(JOBS, 1));
-        a.admin().createPartitions(SomeRequests.partitionsRequest(JOBS, 2));
-        a.create("new", 1);
+        assertEquals(2, a.describe(JOBS).getPartitionCount());
         long stateEnd = state(sites.b).end();
         sites.b.runFor(TwoSites.INTERVAL.multipliedBy(5));
         assertEquals(List.of("one", "two"), b.values(JOBS, 0), "Y5");
