@@ -3,6 +3,7 @@ package io.weirlog.server.partition;
 import io.weirlog.coordinator.transaction.TransactionalId;
 import io.weirlog.metadata.access.CapacityQuotas.TopicLimit;
 import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.server.InternalTopics;
 import io.weirlog.server.QuotaProblems;
 import io.weirlog.v1.Problem;
 import java.util.List;
@@ -75,7 +76,8 @@ public final class StorageQuotas {
 
     private Optional<AppendRefusal.QuotaFull> refusal(String topic, Predicate<Full> refuses) {
         var known = full;
-        if (known.isEmpty()) {
+        // A prefix may match the mirror's state, without which no checkpoint and no failover could be stored.
+        if (known.isEmpty() || InternalTopics.isReadOnly(topic)) {
             return Optional.empty();
         }
         return known.stream()

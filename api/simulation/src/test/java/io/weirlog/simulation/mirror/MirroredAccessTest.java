@@ -210,6 +210,22 @@ class MirroredAccessTest {
         assertTrue(sites.b.node(1).image().topic("mail-late").isPresent());
     }
 
+    @Test
+    void aFullQuotaOnAllTopicsStopsNoCheckpointAndNoSwitch() throws Exception {
+        var a = sites.a.node(1);
+        a.create("mail", 1);
+        a.append("mail", 0, "x".repeat(1_000));
+        var mirror = sites.follow();
+        sites.awaitCheckpoint(mirror);
+
+        a.limitStoredBytes("", 1);
+        sites.b.runFor(Duration.ofSeconds(20));
+
+        sites.awaitCheckpoint(mirror);
+        sites.demote(sites.a);
+        sites.promote(sites.b, false);
+    }
+
     private static void add(Access site, AccessRule rule) {
         site.alterRules(List.of(), List.of(rule), false);
     }
