@@ -1,5 +1,12 @@
 package io.weirlog.simulation;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
 import io.weirlog.common.Durability;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.FaultyStore;
@@ -25,6 +32,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.function.Executable;
 
 /// Simulated nodes with their real controllers, heartbeats and feeds, and the default settings, for a test in
 /// [VirtualTime]. Node ids begin at 1. Each node is a broker, and keeps its address across restarts.
@@ -300,6 +308,20 @@ public final class VirtualCluster implements AutoCloseable {
     /// Lets virtual time pass.
     public void runFor(Duration time) {
         SimProcess.current().sleep(TimeUnit.MICROSECONDS.convert(time));
+    }
+
+    /// Runs a program whose messages each take this much longer, and waits for its end.
+    public void runAtDistance(Duration latency, Executable program) {
+        var distant = new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                return next.newCall(method, options.withOption(SimCallEnd.LATENCY, () -> latency.toNanos() / 1_000));
+            }
+        };
+        var process = new VirtualProcess(VirtualRun.running(), "distant program", (_, _) -> distant);
+        CompletableFuture.runAsync(() -> assertDoesNotThrow(program), process::spawn)
+                .join();
     }
 
     public VirtualNode node(int id) {

@@ -160,9 +160,11 @@ public final class TakenJobs {
     private void put(List<CopiedParcel> read) {
         turn.acquireUninterruptibly();
         try {
+            // An overdue parcel of a closed topic enters its step again and again, so one page may have it twice.
+            var seen = new ParcelIds();
             var parcels = read.stream()
                     .map(CopiedParcel::getParcel)
-                    .filter(parcel -> !taken.contains(parcel.getId()))
+                    .filter(parcel -> !taken.contains(parcel.getId()) && seen.add(parcel.getId()))
                     .flatMap(parcel -> Stream.ofNullable(recipients.get(parcel.getTopic()))
                             .filter(recipient ->
                                     parcel.getGeneration() >= recipient.own().generation())

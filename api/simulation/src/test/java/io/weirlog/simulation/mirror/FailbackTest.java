@@ -155,6 +155,24 @@ class FailbackTest {
     }
 
     @Test
+    void anOverdueJobThatIsPostponedDuringTheFailbackIsHandedOverOnce() throws Exception {
+        start();
+        a.create("mail", 1);
+        copy();
+        sites.promote(sites.b, true);
+        // In each second of the failback, one of them is postponed in the closed topic, and enters its step again.
+        var jobs = IntStream.range(10, 50).mapToObj(Integer::toString).toList();
+        jobs.forEach(job -> put("mail", Integer.parseInt(job), job));
+        sites.demote(sites.a);
+
+        sites.a.runAtDistance(Duration.ofMillis(100), () -> failback().run(sites.notes::add));
+
+        assertTrue(sites.notes.contains("put 40 delayed jobs into topic 'mail'"), sites.notes::toString);
+        sites.b.runFor(Duration.ofSeconds(50));
+        assertEquals(jobs, b.committedValues("mail", 0).stream().sorted().toList());
+    }
+
+    @Test
     void savesOnlyTheTransactionThatTheFailoverHasAbortedAndLeavesNoneOpen() throws Exception {
         start();
         a.create("ledger", 1);
