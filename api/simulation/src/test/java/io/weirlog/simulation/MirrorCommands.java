@@ -155,6 +155,14 @@ final class MirrorCommands {
         return entry != null && advisesDeletion(entry) && entry.getTopicId().equals(Uuids.bytes(topic.id));
     }
 
+    /// Waits for the first checkpoint, which a stopped topic would hold back for ever.
+    void awaitCheckpoint(MirrorSite standby) {
+        sim.await(() -> "no checkpoint: " + sim.faults.describeMirrors(), () -> {
+            deleteStopped(standby);
+            return standby.checkpoint.isPresent();
+        });
+    }
+
     /// Deletes the topics that have diverged, and the subject that has a conflict. [MirrorOracle] has seen their
     /// causes.
     void deleteStopped(MirrorSite standby) {
@@ -178,6 +186,7 @@ final class MirrorCommands {
                     standby.registry);
             if (!isSubjectDeleted) {
                 sim.world.count("mirror: stopped subject deleted");
+                sim.oracle.work.deletesSubject(standby);
                 var request =
                         DeleteSchemasRequest.newBuilder().setSubject(subject).setWholeSubject(true);
                 standby.call(SchemaServiceGrpc.getDeleteSchemasMethod(), request.build());

@@ -33,7 +33,7 @@ record MirrorRehearsal(MirrorSim sim, MirrorCommands commands, MirrorSite standb
     void play(boolean isEnded) {
         if (!standby.isStandby() || standby.checkpoint.isEmpty()) {
             sim.faults.calm();
-            sim.await(() -> "no checkpoint: " + sim.faults.describeMirrors(), () -> standby.checkpoint.isPresent());
+            commands.awaitCheckpoint(standby);
             sim.faults.begin();
         }
         commands.insist(() -> commands.rehearse(standby));

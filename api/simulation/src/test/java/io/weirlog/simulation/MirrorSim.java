@@ -223,10 +223,7 @@ final class MirrorSim {
         var standby = other(primary);
         if (standby.checkpoint.isEmpty()) {
             faults.calm();
-            await(() -> "no checkpoint: " + faults.describeMirrors(), () -> {
-                commands.deleteStopped(standby);
-                return standby.checkpoint.isPresent();
-            });
+            commands.awaitCheckpoint(standby);
             work(0, 2_000);
         }
         users.kill();

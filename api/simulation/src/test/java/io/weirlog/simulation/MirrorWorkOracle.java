@@ -47,6 +47,9 @@ final class MirrorWorkOracle {
     /// The values of the records whose schemas a forced promotion has lacked, in subjects that it named as stopped.
     private final Set<String> withoutSchema = new HashSet<>();
 
+    /// The sites in which the operator has deleted the shared subject, with the versions that were copied already.
+    private final Set<MirrorSite> emptied = new HashSet<>();
+
     private boolean hasFailedOver;
     private boolean areOffsetsNew;
 
@@ -242,15 +245,20 @@ final class MirrorWorkOracle {
                         && (input.getValue() >= checkpoint.getRecoveryMillis() || deleted.contains(input.getKey())));
     }
 
+    void deletesSubject(MirrorSite standby) {
+        emptied.add(standby);
+    }
+
     /// Y4 does not cover a stopped subject, and only a planned switch waits until none is stopped.
     private void forgiveStoppedSubjects(MirrorSite primary) {
         primary.topic(MirrorClients.TYPED).stream()
                 .flatMap(WatchedTopic::entries)
                 .filter(entry -> mayConflict(entry) && primary.registry.containsStoppedSubjects(entry.key()))
                 .map(Entry::value)
-                .filter(value -> SCHEMA.matcher(value)
-                        .results()
-                        .anyMatch(found -> !schemasOf(primary).contains(found.group())))
+                .filter(value -> emptied.contains(primary)
+                        || SCHEMA.matcher(value)
+                                .results()
+                                .anyMatch(found -> !schemasOf(primary).contains(found.group())))
                 .forEach(withoutSchema::add);
     }
 
