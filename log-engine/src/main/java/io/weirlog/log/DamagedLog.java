@@ -103,6 +103,11 @@ public final class DamagedLog implements AutoCloseable {
         return state.view().epochs().latest();
     }
 
+    /// See [PartitionLog#endOffsetForEpoch].
+    public EpochEnd endOffsetForEpoch(LeaderEpoch epoch) {
+        return state.view().endOfEpoch(epoch);
+    }
+
     /// Whether a power failure can explain damage at this offset, because no sync of it is recorded (L2).
     public boolean mayBeTornAt(Offset offset) {
         return offset.value() >= syncedEnd;

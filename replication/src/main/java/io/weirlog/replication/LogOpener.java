@@ -157,7 +157,7 @@ final class LogOpener {
                 // An older version may have dropped any committed delete. Sync first, so that the note never refers to
                 // records that a crash could lose.
                 log.sync();
-                var missedCut = assignment.missedCut(log.latestEpoch());
+                var missedCut = assignment.missedCut(log.latestEpoch(), log::endOffsetForEpoch);
                 log.compaction()
                         .deletes()
                         .noteUpTo(missedCut.filter(watermark::isAfter).orElse(watermark));

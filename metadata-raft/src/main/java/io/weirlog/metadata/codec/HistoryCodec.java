@@ -2,6 +2,7 @@ package io.weirlog.metadata.codec;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Fork;
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.SkippedEpochs;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
@@ -25,6 +26,7 @@ import io.weirlog.storage.v1.SchemaLeapRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// Encodes the history and its recoveries, in commands, events and snapshots.
@@ -130,6 +132,7 @@ public final class HistoryCodec {
                 .setMetadataIndex(fork.metadataIndex())
                 .setNextEpoch(fork.nextEpoch())
                 .setCut(fork.isCut());
+        fork.keptEpoch().ifPresent(kept -> record.setKeptEpoch(kept.value()));
         fork.trustedEnds()
                 .forEach((epoch, end) ->
                         record.addTrustedBuilder().setLeaderEpoch(epoch).setEndOffset(end));
@@ -140,9 +143,14 @@ public final class HistoryCodec {
         if (record.getOffset() < 0) {
             throw new MalformedRecordException("a fork at offset " + record.getOffset());
         }
+        if (record.getKeptEpoch() < 0) {
+            throw new MalformedRecordException("a cut after leader epoch " + record.getKeptEpoch());
+        }
+        var kept = Optional.of(new LeaderEpoch(record.getKeptEpoch())).filter(_ -> record.hasKeptEpoch());
         var ends = new TreeMap<Integer, Long>();
         record.getTrustedList().forEach(each -> ends.put(each.getLeaderEpoch(), each.getEndOffset()));
-        return new Fork(record.getOffset(), record.getMetadataIndex(), ends, record.getNextEpoch(), record.getCut());
+        return new Fork(
+                record.getOffset(), record.getMetadataIndex(), ends, record.getNextEpoch(), record.getCut(), kept);
     }
 
     static PartitionReviewRecord encoded(PartitionReview review) {

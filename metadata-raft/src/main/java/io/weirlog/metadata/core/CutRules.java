@@ -1,5 +1,6 @@
 package io.weirlog.metadata.core;
 
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.access.ReservedTopics;
 import io.weirlog.metadata.command.ArchiveRequest;
@@ -10,6 +11,7 @@ import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.command.TrashRequest;
+import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.Savepoint;
 import io.weirlog.metadata.image.SiteImage;
 import io.weirlog.metadata.image.SiteImage.Role;
@@ -39,7 +41,7 @@ final class CutRules {
         }
         return TopicRules.mirrorMismatch(topic, Optional.of(cut.ifMirror()))
                 .or(() -> refusalOfCut(state, topic, cut.ends()))
-                .orElseGet(() -> done(state, cuts(state, topic, cut.ends())));
+                .orElseGet(() -> done(state, cuts(state, topic, cut.ends(), List.of())));
     }
 
     private static Optional<Decision> refusalOfCut(MetadataState state, TopicImage topic, List<Long> ends) {
@@ -72,9 +74,14 @@ final class CutRules {
     }
 
     /// @param ends indexed by partition number
-    private static List<MetadataEvent> cuts(MetadataState state, TopicImage topic, List<Long> ends) {
+    /// @param keptEpochs likewise, or empty if only the offsets count
+    private static List<MetadataEvent> cuts(
+            MetadataState state, TopicImage topic, List<Long> ends, List<LeaderEpoch> keptEpochs) {
         return topic.partitions().stream()
-                .<MetadataEvent>map(one -> new ReviewChange(state, topic, one).cut(ends.get(one.partition())))
+                .<MetadataEvent>map(one -> new ReviewChange(state, topic, one)
+                        .cut(
+                                ends.get(one.partition()),
+                                keptEpochs.isEmpty() ? Optional.empty() : Optional.of(keptEpochs.get(one.partition()))))
                 .toList();
     }
 
@@ -119,12 +126,12 @@ final class CutRules {
             return List.of(new MetadataEvent.TopicDeleted(topic.id(), topic.name()));
         }
         var saved = Savepoint.of(topic)
-                .orElseGet(() ->
-                        new Savepoint(0, Collections.nCopies(topic.partitions().size(), 0L), topic.configs()));
+                .orElseGet(() -> new Savepoint(
+                        0, Collections.nCopies(topic.partitions().size(), 0L), List.of(), topic.configs()));
         var events = new ArrayList<>(
                 ConfigRules.altered(state, topic, saved.configs()).events());
         var after = state.evolve(events);
-        events.addAll(cuts(after, after.topics().existing(topic.id()), saved.ends()));
+        events.addAll(cuts(after, after.topics().existing(topic.id()), saved.ends(), saved.epochs()));
         return events;
     }
 
@@ -157,10 +164,12 @@ final class CutRules {
                         RejectReason.INVALID_PARTITIONS,
                         "the savepoint lacks the end of a partition of topic '" + topic.name() + "'");
             }
+            var epochs =
+                    topic.partitions().stream().map(PartitionImage::leaderEpoch).toList();
             events.add(new MetadataEvent.TopicConfigsChanged(
                     topic.id(),
                     topic.name(),
-                    new Savepoint(state.history().skipped(), ends, topic.configs()).stored()));
+                    new Savepoint(state.history().skipped(), ends, epochs, topic.configs()).stored()));
         }
         return done(state, events);
     }

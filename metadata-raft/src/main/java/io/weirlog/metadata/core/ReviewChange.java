@@ -62,10 +62,10 @@ final class ReviewChange {
     }
 
     /// Begins a leader epoch in which no replica has the earlier records from this offset on (R14).
-    PartitionChanged cut(long offset) {
+    PartitionChanged cut(long offset, Optional<LeaderEpoch> keptEpoch) {
         var former = lineage.cuts();
         lineage = lineage.with(
-                new Fork(offset, state.index(), Map.of(), epoch.next().value(), true), true);
+                new Fork(offset, state.index(), Map.of(), epoch.next().value(), true, keptEpoch), true);
         // A replica that has missed a forgotten cut must be allowed to truncate, as after an unclean election.
         cleanSince = Stream.concat(
                         cleanSince.stream(),

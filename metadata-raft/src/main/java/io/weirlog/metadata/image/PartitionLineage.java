@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// Separates a partition's leader epochs and readers from those of other histories (ADR 66). It is [#NONE] below
@@ -106,7 +107,15 @@ public record PartitionLineage(
             long dropped = kept.removeFirst().offset();
             var second = kept.getFirst();
             if (foldsOldest && dropped < second.offset()) {
-                kept.set(0, new Fork(dropped, second.metadataIndex(), Map.of(), second.nextEpoch(), false));
+                kept.set(
+                        0,
+                        new Fork(
+                                dropped,
+                                second.metadataIndex(),
+                                Map.of(),
+                                second.nextEpoch(),
+                                false,
+                                Optional.empty()));
             }
         }
         return new PartitionLineage(leap, leaps, skipped, choices, kept, false);

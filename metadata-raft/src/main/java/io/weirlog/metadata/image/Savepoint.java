@@ -1,21 +1,24 @@
 package io.weirlog.metadata.image;
 
+import io.weirlog.common.LeaderEpoch;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// What a topic had when a rehearsal began (ADR 180). The topic's configs keep it, under names that no request can set:
 ///
 /// ```
-/// savepoint=0,120,0,7              `skipped`, and then the ends of its partitions
+/// savepoint=0,120@3,0@1,7@1        `skipped`, and then the end and the leader epoch of each partition
 /// savepoint.retention.ms=86400000  each config that it had
 /// ```
 ///
 /// @param skipped the [MetadataLineage#skipped] of that time, which each recovery changes
-public record Savepoint(long skipped, List<Long> ends, Map<String, String> configs) {
+/// @param epochs a log that loses records takes the rehearsal's before its saved end, and only their epoch shows that
+public record Savepoint(long skipped, List<Long> ends, List<LeaderEpoch> epochs, Map<String, String> configs) {
     private static final String ENDS = "savepoint";
     private static final String PREFIX = ENDS + ".";
 
@@ -30,10 +33,19 @@ public record Savepoint(long skipped, List<Long> ends, Map<String, String> confi
 
     public static Optional<Savepoint> of(TopicImage topic) {
         return Optional.ofNullable(topic.configs().get(ENDS))
-                .map(text -> Arrays.stream(text.split(",")).map(Long::valueOf).toList())
-                .map(numbers -> new Savepoint(
-                        numbers.getFirst(),
-                        numbers.subList(1, numbers.size()),
+                .map(text -> Arrays.stream(text.split(","))
+                        .map(part -> part.split("@", -1))
+                        .toList())
+                .map(parts -> new Savepoint(
+                        Long.parseLong(parts.getFirst()[0]),
+                        parts.stream()
+                                .skip(1)
+                                .map(part -> Long.valueOf(part[0]))
+                                .toList(),
+                        parts.stream()
+                                .skip(1)
+                                .map(part -> new LeaderEpoch(Integer.parseInt(part[1])))
+                                .toList(),
                         topic.configs().entrySet().stream()
                                 .filter(config -> config.getKey().startsWith(PREFIX))
                                 .collect(Collectors.toMap(
@@ -44,7 +56,12 @@ public record Savepoint(long skipped, List<Long> ends, Map<String, String> confi
     public Map<String, String> stored() {
         var stored = new TreeMap<>(configs);
         configs.forEach((name, value) -> stored.put(PREFIX + name, value));
-        stored.put(ENDS, skipped + "," + ends.stream().map(String::valueOf).collect(Collectors.joining(",")));
+        stored.put(
+                ENDS,
+                IntStream.range(0, ends.size())
+                        .mapToObj(
+                                at -> "," + ends.get(at) + "@" + epochs.get(at).value())
+                        .collect(Collectors.joining("", Long.toString(skipped), "")));
         return stored;
     }
 }

@@ -7,6 +7,7 @@ import io.weirlog.common.Fork;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.log.EpochEnd;
 import io.weirlog.log.LogConfig;
 import io.weirlog.replication.core.CutDetails;
 import io.weirlog.replication.core.PartitionMetadata;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// The metadata of a partition that this broker hosts. Replication learns about the metadata only through this record.
 ///
@@ -92,10 +95,12 @@ public record PartitionAssignment(
 
     /// Returns the offset from which a log may have records that a cut has dropped (R14). A log that has begun or
     /// copied a later epoch has obeyed the cut, and one without an epoch has no records.
-    public Optional<Offset> missedCut(Optional<LeaderEpoch> latestEpoch) {
+    public Optional<Offset> missedCut(Optional<LeaderEpoch> latestEpoch, Function<LeaderEpoch, EpochEnd> epochEnds) {
         return latestEpoch.flatMap(latest -> elections.cuts().stream()
                 .filter(cut -> cut.mayBeMissedBy(latest.value()))
-                .map(cut -> new Offset(cut.offset()))
+                .flatMap(cut -> Stream.concat(
+                        Stream.of(new Offset(cut.offset())),
+                        cut.keptEpoch().map(epochEnds).map(EpochEnd::endOffset).stream()))
                 .min(Offset::compareTo));
     }
 

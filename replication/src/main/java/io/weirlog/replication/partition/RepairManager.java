@@ -357,7 +357,7 @@ public final class RepairManager {
                 .filter(published.highWatermark()::isBefore)
                 .orElse(published.highWatermark());
         return assignment
-                .missedCut(files.latestEpoch())
+                .missedCut(files.latestEpoch(), files::endOffsetForEpoch)
                 .filter(committed::isAfter)
                 .orElse(committed);
     }

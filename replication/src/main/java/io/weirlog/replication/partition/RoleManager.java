@@ -136,7 +136,7 @@ final class RoleManager implements RoleContext {
     private boolean beginsCut(PartitionLog openLog) {
         var assignment = host.assignment();
         var end = assignment
-                .missedCut(openLog.latestEpoch())
+                .missedCut(openLog.latestEpoch(), openLog::endOffsetForEpoch)
                 .filter(openLog.logEndOffset()::isAfter)
                 .orElse(null);
         if (end == null || assignment.elections().foreign().contains(services.self())) {

@@ -54,11 +54,14 @@ import io.weirlog.v1.SchemaDefinition;
 import io.weirlog.v1.SchemaServiceGrpc;
 import io.weirlog.v1.TransactionServiceGrpc;
 import io.weirlog.wire.Problems;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
@@ -285,6 +288,46 @@ class RehearsedFailoverTest {
         sites.b.start(2);
 
         assertEquals(List.of("kept"), b.values("table", partition));
+    }
+
+    @Test
+    void theEndAlsoDiscardsTheRecordsThatTookThePlaceOfLostOnes() throws Exception {
+        start(new VirtualCluster(1, 1), new VirtualCluster(1, 1));
+        a.create("frail", 1, Map.of("durability", "page-cache", "unclean.leader.election.enable", "true"));
+        a.append("frail", 0, "one", "two");
+        var folder = sites.b.dataDirectory(1).resolve("frail-0");
+        var older = new TreeMap<Path, byte[]>();
+        try (var mirror = sites.follow()) {
+            sites.awaitCheckpoint(mirror);
+            for (var file : sites.b.disk(1).files(folder)) {
+                older.put(file, sites.b.disk(1).content(file));
+            }
+            a.append("frail", 0, "three", "four");
+            sites.awaitCheckpoint(mirror);
+        }
+        sites.rehearse(sites.b);
+        sites.b.kill(1);
+        for (var file : sites.b.disk(1).files(folder)) {
+            sites.b.disk(1).delete(file);
+        }
+        for (var file : older.entrySet()) {
+            try (var out = sites.b.disk(1).openForWrite(file.getKey())) {
+                out.write(0, ByteBuffer.wrap(file.getValue()));
+            }
+        }
+        sites.b.start(1);
+        b = sites.b.node(1);
+        rehearsing = asRehearsal(b);
+        sites.b.awaitServing();
+        ProducerServiceGrpc.newBlockingStub(rehearsing)
+                .append(SomeRequests.appendRequest("frail", 0, NodeCalls.records("rehearsed")));
+        assertEquals(List.of("rehearsed"), rehearsed("frail", 2));
+
+        sites.demote(sites.b);
+
+        assertEquals(List.of("one", "two"), b.values("frail", 0));
+        sites.awaitCheckpoint(sites.run(sites.a, sites.b));
+        assertEquals(List.of("one", "two", "three", "four"), b.values("frail", 0));
     }
 
     private int ledBySecondNode(String topic) {
