@@ -118,8 +118,7 @@ final class MirrorForkOracle {
     }
 
     /// Y8: a record that a promoted topic takes has no offset that its former source has given out. A partition that
-    /// the
-    /// standby did not know is beyond the rule, and so is a log that faults may shorten.
+    /// the standby did not know is beyond the rule, and so is a log that faults may shorten.
     void written(WatchedLog log, Entry entry, WatchedLog former) {
         if (log.partition < forks.getOrDefault(log.topic.id, List.of()).size() && !log.topic.isFrail()) {
             check(

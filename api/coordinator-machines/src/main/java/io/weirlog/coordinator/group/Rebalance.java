@@ -28,8 +28,7 @@ import java.util.TreeSet;
 ///
 /// The last two arrows share one batch, unless b has not joined yet.
 ///
-/// A large group has a cooldown ("rest") after each assignment. Until its turn in the [CooldownQueue<GroupId>], new
-/// members get
+/// A large group has a cooldown ("rest") after each assignment. Until its turn in the [CooldownQueue], new members get
 /// no partitions, and the partitions of departed members stay unassigned.
 final class Rebalance {
     private final SubscribedTopics topics;

@@ -135,8 +135,7 @@ final class Source {
     }
 
     /// Whether a restore may import the queue's progress again, and so repeat the jobs that ran meanwhile. Leaders
-    /// offer
-    /// nothing during a restore, but do during a migration.
+    /// offer nothing during a restore, but do during a migration.
     boolean awaitsRestore() {
         return isFilling && lookahead.end().isEmpty();
     }

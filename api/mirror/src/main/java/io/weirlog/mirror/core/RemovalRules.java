@@ -153,8 +153,7 @@ record RemovalRules(ClusterView source, ClusterView target) {
     }
 
     /// A topic in the trash can only be erased as a whole. So an erasure of some records takes it only if a new copy
-    /// has
-    /// all the others.
+    /// has all the others.
     private static boolean isErased(TopicFate original, TopicFate copy, List<CopiedTopic> copies) {
         return original.getKind() == TopicFateKind.TOPIC_FATE_KIND_ERASED
                 || (original.getErasedBeforeMap().entrySet().stream()
