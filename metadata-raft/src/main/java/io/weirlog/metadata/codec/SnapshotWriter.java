@@ -96,6 +96,8 @@ final class SnapshotWriter {
         var settings = TrashTableRecord.newBuilder()
                 .setOnByDefault(trash.isOnByDefault())
                 .setKeepMillis(trash.keepMillis())
+                .build();
+        var erased = TrashTableRecord.newBuilder()
                 .addAllErasedTopics(trash.erased().stream()
                         .map(id -> Fields.bytes(id.value()))
                         .toList())
@@ -105,11 +107,12 @@ final class SnapshotWriter {
                         TrashTableRecord.ENTRIES_FIELD_NUMBER, TrashCodec.encoded(entry)))
                 .sum();
         out.writeTag(SnapshotRecord.TRASH_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-        out.writeUInt32NoTag(settings.getSerializedSize() + entriesBytes);
+        out.writeUInt32NoTag(settings.getSerializedSize() + entriesBytes + erased.getSerializedSize());
         settings.writeTo(out);
         for (var entry : trash.entries().toList()) {
             out.writeMessage(TrashTableRecord.ENTRIES_FIELD_NUMBER, TrashCodec.encoded(entry));
         }
+        erased.writeTo(out);
     }
 
     private <T> void each(Collection<T> rows, BiConsumer<SnapshotRecord.Builder, T> field) throws IOException {
