@@ -81,7 +81,7 @@ class MirrorAlertsTest implements Watched {
     void theSitesDriftApart() throws Exception {
         mirror.pause();
         succeed(target, "topic alter orders --partitions 9 --yes");
-        succeed(source, "acl add ann --read orders");
+        succeed(target, "acl add ann --read orders");
         register(source, "string");
         succeed(target, "schema mode readwrite");
         register(target, "long");
