@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
@@ -185,6 +186,15 @@ class GroupRulesTest {
             TxnOffsetCommitRequestData request, int generation, String member, @Nullable String instance) {
         request.setGenerationIdOrMemberEpoch(generation).setMemberId(member).setGroupInstanceId(instance);
         return error(ask(ApiKeys.TXN_OFFSET_COMMIT, 5, request));
+    }
+
+    @Test
+    void allOffsetsOfAGroupComeInTheOrderOfTheirPartitions() {
+        var group = SHARED.name("sorted");
+        node.create(group, 12);
+        var offsets = LongStream.range(0, 12).toArray();
+        assertEquals(Errors.NONE, commit(group, group, offsets));
+        assertEquals(LongStream.of(offsets).boxed().toList(), fetch(group));
     }
 
     @Test

@@ -9,8 +9,8 @@ import io.weirlog.server.partition.PartitionGaps;
 import io.weirlog.v1.ListOffsetsPartition;
 import io.weirlog.v1.StartPosition;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /// Moves committed offsets over a failover's gap that no record follows yet.
@@ -38,7 +38,7 @@ record IdleGaps(LogEnds ends, MetadataImage image) {
         });
         return ends.list(latest)
                 .thenCompose(last -> ends.list(counts).thenApply(unread -> {
-                    var moved = new HashMap<>(offsets);
+                    var moved = new TreeMap<>(offsets);
                     for (int i = 0; i < asked.size(); i++) {
                         long end = last.get(i).getOffset();
                         if (unread.get(i).hasUnreadRecords() && unread.get(i).getUnreadRecords() == 0) {

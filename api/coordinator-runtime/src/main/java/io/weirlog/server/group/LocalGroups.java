@@ -16,10 +16,10 @@ import io.weirlog.server.partition.OpenTransactions;
 import io.weirlog.v1.ListOffsetsPartition;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -59,7 +59,7 @@ public final class LocalGroups {
                             topic.name(), Uuids.bytes(topic.id().value()), id.partition(), Positions.EARLIEST));
                 }));
         return ends.list(queries).thenApply(listed -> {
-            var resolved = new HashMap<>(offsets);
+            var resolved = new TreeMap<>(offsets);
             for (int i = 0; i < asked.size(); i++) {
                 long start = listed.get(i).getOffset();
                 resolved.computeIfPresent(asked.get(i), (_, offset) -> offset.movedTo(start));
