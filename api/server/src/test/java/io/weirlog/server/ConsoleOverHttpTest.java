@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonElement;
+import com.google.protobuf.ByteString;
+import io.weirlog.v1.WriteRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -69,6 +71,38 @@ class ConsoleOverHttpTest extends TwoBrokersOverHttp {
                 400,
                 "must be a duration with its unit",
                 tryCall("QueueService/AlterQueue", "{'queue': 'units', 'settings': {'lease': '30'}}"));
+    }
+
+    /// Broker 2 serves no records. A marker follows the record of each `Write`.
+    @Test
+    void aScalerReadsBacklogsFromAnyBroker() throws Exception {
+        call("QueueService/CreateQueue", "{'queue': 'scaled'}");
+        call("AdminService/CreateTopic", "{'name': 'marked', 'partitions': 1}");
+        assertEquals(
+                "{\"backlog\":0,\"oldest_seconds\":0}",
+                ok(get(2, "/v1/queues/scaled")).toString());
+        call("topics/scaled/records", "{'partition': 0, 'records': [{'value': 'a'}, {'value': 'b'}]}");
+        call("queues/scaled/take", "{'wait': '20s'}");
+        assertEquals(2, ok(get(2, "/v1/queues/scaled")).get("backlog").getAsLong());
+
+        for (int i = 0; i < 3; i++) {
+            var write = WriteRequest.newBuilder().setRequestId(ByteString.copyFromUtf8("sixteen bytes: " + i));
+            write.addRecordsBuilder().setTopic("marked").addRecordsBuilder().setValue(ByteString.EMPTY);
+            var _ = cluster.node(1).transactions().write(write.build());
+            var end = "\"high_watermark\":" + 2 * (i + 1);
+            await(() -> get(1, "/v1/topics/marked/records?partition=0").body().contains(end));
+        }
+        var commit = "{'group_id': 'scaling', 'offsets': [{'topic': 'marked', 'next_offset': %d}]}";
+        call("GroupsService/CommitOffsets", commit.formatted(0));
+        assertEquals(3, ok(get(2, "/v1/groups/scaling")).get("backlog").getAsLong());
+        call("GroupsService/CommitOffsets", commit.formatted(5));
+        assertEquals(
+                "{\"backlog\":0,\"oldest_seconds\":0}",
+                ok(get(2, "/v1/groups/scaling")).toString());
+
+        assertRefused(404, "nowhere", get(2, "/v1/queues/nowhere"));
+        assertRefused(404, "nobody", get(2, "/v1/groups/nobody"));
+        assertRefused(405, "GET", post(2, "/v1/groups/scaling", "{}"));
     }
 
     @Test

@@ -78,6 +78,25 @@ class OutagesOverHttpTest {
         assertEquals(Set.of("1"), newest.getAsJsonObject("errors").keySet());
     }
 
+    /// Whichever broker coordinates them, either the coordinator or a partition is away.
+    @Test
+    void aBacklogThatIsNotKnownIsNotZero() throws Exception {
+        var calls = Map.of(
+                "QueueService/CreateQueue", "{'queue': 'jobs', 'topics': [{'topic': 'orders'}]}",
+                "GroupsService/CommitOffsets",
+                        "{'group_id': 'shop', 'offsets': [{'topic': 'orders'}, {'topic': 'orders', 'partition': 1}]}");
+        for (var call : calls.entrySet()) {
+            send(
+                    request(CONTROLLER, "/v1/" + call.getKey())
+                            .header("Content-Type", "application/json")
+                            .POST(BodyPublishers.ofString(call.getValue().replace('\'', '"'))),
+                    200);
+        }
+        cluster.stop(BROKER);
+        send(request(CONTROLLER, "/v1/queues/jobs"), 503);
+        send(request(CONTROLLER, "/v1/groups/shop"), 503);
+    }
+
     @Test
     void theOutcomeOfAnAppendCoversAllItsPartitions() throws Exception {
         var away = Replicas.newBuilder().addBrokerIds(BROKER);

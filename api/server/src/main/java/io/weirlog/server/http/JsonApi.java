@@ -99,6 +99,13 @@ public final class JsonApi {
         if (path.equals("topics") || path.startsWith("topics/")) {
             return topics(call, memory, path.split("/", -1));
         }
+        if (path.matches("(queues|groups)/[^/]+")) {
+            only(call, "GET");
+            query(call, Set.of());
+            var backlogs = new BacklogCalls(ChargedResponses.of(servicesFor(call), memory));
+            var name = Query.decoded(path.substring(path.indexOf('/') + 1));
+            return path.startsWith("queues/") ? backlogs.queue(name) : backlogs.group(name);
+        }
         if (path.equals("queues") || path.startsWith("queues/")) {
             return queues(call, memory, path.split("/", -1));
         }

@@ -63,7 +63,7 @@ final class JsonCalls {
         return searches.search(topic, query, views.ofTopic(topic, query));
     }
 
-    private static <S extends AbstractBlockingStub<S>> S within(S stub, Duration wait) {
+    static <S extends AbstractBlockingStub<S>> S within(S stub, Duration wait) {
         return stub.withDeadlineAfter(wait.plusSeconds(CALL_SECONDS_MAX).toMillis(), TimeUnit.MILLISECONDS);
     }
 
