@@ -328,8 +328,13 @@
     <profile>
       <!-- ./check lint. It has a folder of its own, so that classes of a plain build do not count as checked. -->
       <id>lint</id>
+      <properties>
+        <weirlog.lint.folder>lint</weirlog.lint.folder>
+        <!-- The paths that Error Prone and NullAway read. They take five times as long as javac. -->
+        <weirlog.lint.files>.*</weirlog.lint.files>
+      </properties>
       <build>
-        <directory>${project.basedir}/target/lint</directory>
+        <directory>${project.basedir}/target/${weirlog.lint.folder}</directory>
         <pluginManagement>
           <plugins>
             <plugin>
@@ -342,7 +347,7 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/lint/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/lint/.*|(?!${weirlog.lint.files}).* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>

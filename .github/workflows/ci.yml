@@ -55,6 +55,7 @@ jobs:
         run: |
           export PATH="$PATH:$PWD/.ci/target/bin"
           .ci/install
+          ./check lint
           ./check all
       - name: Search for new faults
         if: matrix.task == 'search'
