@@ -129,6 +129,21 @@ const editRights = async (page, {act, go, photo, press}) => {
 };
 
 /** @type {Scene} */
+const findTheLastRule = async (page, {act, go, photo, press}) => {
+  const rule = {operation: 'ACL_OPERATION_READ', resource_type: 'ACL_RESOURCE_TYPE_TOPIC', resource: 'payments'};
+  await call('AccessService/AlterRules', {add: Array.from({length: 521}, (_, i) => ({...rule, principal: `user-${1000 + i}`}))});
+  await go('topics', 'Topics');
+  await go('access', 'Users and rights');
+  await press('Next');
+  await page.getByText('21–40 of 521').waitFor();
+  await photo('many-rules');
+  await page.getByLabel('Find in rules').fill('payments USER-1520');
+  await press('Remove: user-1520 may read topic payments');
+  await act({}, /This rule ends/, 'Remove it', /is removed/, 'remove-a-rule');
+  await page.getByText('Nothing in this list matches').waitFor();
+};
+
+/** @type {Scene} */
 const editSettings = async (page, {act, dialog, fill, go, photo, press}) => {
   await go('settings', 'Settings');
   await press('logging.level');
@@ -149,7 +164,7 @@ const editSettings = async (page, {act, dialog, fill, go, photo, press}) => {
 };
 
 await browse(address, async (page, complaints) => {
-  for (const scene of [searchBackwards, keepMasks, sendExactBytes, missingThings, editRights, editSettings]) {
+  for (const scene of [searchBackwards, keepMasks, sendExactBytes, missingThings, editRights, findTheLastRule, editSettings]) {
     await scene(page, person(page, address, folder));
   }
   assert.deepEqual(complaints, []);

@@ -128,6 +128,11 @@ const seeOnlyWhatIsAllowed = async (page, {go, photo}) => {
     await assertNotOffered(page, ...hidden);
     await photo('member-' + path.replaceAll('/', '-'));
   }
+  for (const [path, heading, text] of [['trash', 'Trash', 'no entries that you may see'], ['schemas', 'Schemas', 'no schemas that you may see'],
+    ['transactions', 'Transactions', 'no transactions that you may see'], ['queues', 'Queues', 'There may be more than you may see']]) {
+    await go(path, heading);
+    await page.getByText(text).waitFor();
+  }
   // She may describe the queue's topic, but not read it.
   await go('queues/audit-jobs', 'audit-jobs');
   assert.equal(await page.getByRole('table', {name: 'Jobs'}).locator('tbody').innerText().then(text => text.replace(/\s+/g, ' ').trim()),

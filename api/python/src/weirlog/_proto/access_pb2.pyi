@@ -57,10 +57,12 @@ class AclRule(_message.Message):
     def __init__(self, resource_type: _Optional[_Union[AclResourceType, str]] = ..., resource: _Optional[str] = ..., prefix: bool = ..., principal: _Optional[str] = ..., host: _Optional[str] = ..., operation: _Optional[_Union[AclOperation, str]] = ..., deny: bool = ..., role: _Optional[str] = ...) -> None: ...
 
 class AllowedOperations(_message.Message):
-    __slots__ = ["operations"]
+    __slots__ = ["operations", "some_hidden"]
     OPERATIONS_FIELD_NUMBER: _ClassVar[int]
+    SOME_HIDDEN_FIELD_NUMBER: _ClassVar[int]
     operations: _containers.RepeatedScalarFieldContainer[AclOperation]
-    def __init__(self, operations: _Optional[_Iterable[_Union[AclOperation, str]]] = ...) -> None: ...
+    some_hidden: bool
+    def __init__(self, operations: _Optional[_Iterable[_Union[AclOperation, str]]] = ..., some_hidden: bool = ...) -> None: ...
 
 class AlterCapacityQuotaRequest(_message.Message):
     __slots__ = ["delete_limits", "owner", "request_id", "set_limits", "subject"]

@@ -92,6 +92,8 @@ final class SelfServiceCalls {
         var name = type == ResourceType.CLUSTER ? ResourcePattern.CLUSTER_NAME : resource.getName();
         var rights = CallRights.current();
         return AllowedOperations.newBuilder()
+                .setSomeHidden(
+                        name.isEmpty() && !rights.has(new RequiredPermission.Every(Operation.DESCRIBE, type, "")))
                 .addAllOperations(Stream.of(Operation.values())
                         .filter(operation -> operation != Operation.ALL
                                 && rights.has(

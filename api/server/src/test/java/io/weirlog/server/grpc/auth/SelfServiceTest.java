@@ -12,6 +12,7 @@ import static io.weirlog.v1.ErrorReason.ERROR_REASON_LOGIN_REFUSED;
 import static io.weirlog.v1.ErrorReason.ERROR_REASON_NOT_ALLOWED;
 import static io.weirlog.v1.ErrorReason.ERROR_REASON_UNKNOWN_TOKEN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -119,6 +120,8 @@ class SelfServiceTest {
                 .getAllowed(3)
                 .getOperationsList()
                 .containsAll(reading));
+        assertTrue(asker.whoAmI(request.build()).getAllowed(2).getSomeHidden());
+        assertFalse(node.access().whoAmI(request.build()).getAllowed(2).getSomeHidden());
 
         var tooMany = WhoAmIRequest.newBuilder().addAllResources(Collections.nCopies(1_001, request.getResources(0)));
         request.addResourcesBuilder().setName("without a type");

@@ -105,11 +105,8 @@ export const decoding = () => served.schemas || served.masks ? 'full' : '';
 /** Returns whether the broker offers a call. Pages hide unavailable actions. */
 export const serves = name => served.calls.has(name);
 
-/**
- * Fetches all pages of a list, up to `most` items. `problems` explains any items missing because a broker did not
- * answer, and `more` says that the list was cut.
- */
-export async function all(name, field, most = 10000, request = {}) {
+/** Fetches all pages of a list. `problems` explains any items missing because a broker did not answer. */
+export async function all(name, field, request = {}) {
   const items = [];
   const problems = [];
   let token = '';
@@ -118,6 +115,6 @@ export async function all(name, field, most = 10000, request = {}) {
     items.push(...(page[field] ?? []));
     problems.push(...(page.problems ?? []));
     token = page.next_page_token ?? '';
-  } while (token && items.length < most);
-  return {items, problems, more: Boolean(token)};
+  } while (token);
+  return {items, problems};
 }

@@ -2,6 +2,7 @@
 // @ts-nocheck
 import {Component, div, button, h, span, strong} from './dom.js';
 import {rpc} from './api.js';
+import {seesOnlySome} from './rights.js';
 
 /** Shows the broker's error message, with an optional retry button. */
 export const problem = (error, retry) => div({class: 'notice bad', role: 'alert'},
@@ -20,6 +21,17 @@ export const contacts = ids => ids.length > 0 && h(Live, {
 });
 
 export const nothing = (what, ...more) => div({class: 'nothing'}, strong(what), ...more);
+
+/**
+ * Says that a list is empty, but not that nothing exists if the user's rights may hide something.
+ *
+ * @type {(things: string, types: import('./rights.js').Type[], otherwise: unknown) => unknown}
+ */
+export const none = (things, types, otherwise) => !seesOnlySome(...types) ? otherwise
+  : nothing(`There are no ${things} that you may see.`, span('Your rights may hide some.'));
+
+/** @type {(...types: import('./rights.js').Type[]) => unknown} Stands below a list that the user's rights may shorten. */
+export const perhapsMore = (...types) => seesOnlySome(...types) && div({class: 'faint more'}, 'There may be more than you may see.');
 
 /** Debounces typing, so that each keystroke does not start a request. */
 const TYPING_MILLIS = 100;

@@ -2,7 +2,8 @@
 import {rpc, serves} from './api.js';
 
 /** @typedef {'CLUSTER' | 'TOPIC' | 'GROUP' | 'TRANSACTIONAL_ID'} Type */
-/** @typedef {{user: string, roles?: string[], super_user?: boolean, allowed: {operations?: string[]}[]}} Caller */
+/** @typedef {{operations?: string[], some_hidden?: boolean}} Allowed */
+/** @typedef {{user: string, roles?: string[], super_user?: boolean, allowed: Allowed[]}} Caller */
 /** @typedef {(operation: string, name?: string) => boolean} Rights without a name: to the first resource */
 
 /** @type {Type[]} */
@@ -18,8 +19,8 @@ let caller = {user: ANONYMOUS, allowed: []};
 const ask = resources => rpc('AccessService/WhoAmI',
   {resources: resources.map(({type, name}) => ({type: 'ACL_RESOURCE_TYPE_' + type, name}))});
 
-/** @type {(answer: Caller, index: number, operation: string) => boolean} */
-const allows = ({allowed}, index, operation) => allowed[index]?.operations?.includes('ACL_OPERATION_' + operation) ?? false;
+/** @type {(allowed: Allowed | undefined, operation: string) => boolean} */
+const allows = (allowed, operation) => allowed?.operations?.includes('ACL_OPERATION_' + operation) ?? false;
 
 export async function learnRights() {
   caller = await ask(TYPES.map(type => ({type})));
@@ -33,7 +34,10 @@ export const userRoles = () => caller.roles ?? [];
 export const isSuperUser = () => caller.super_user ?? false;
 
 /** @type {(operation: string, type?: Type) => boolean} Tells the right to the cluster, or to some resource of a type. */
-export const may = (operation, type = 'CLUSTER') => allows(caller, TYPES.indexOf(type), operation);
+export const may = (operation, type = 'CLUSTER') => allows(caller.allowed[TYPES.indexOf(type)], operation);
+
+/** @type {(...types: Type[]) => boolean} Tells whether lists may leave out resources of these types. */
+export const seesOnlySome = (...types) => types.some(type => caller.allowed[TYPES.indexOf(type)]?.some_hidden);
 
 /** @type {(call: string, operation: string, type?: Type) => boolean} Tells whether a call is served, and allowed. */
 export const offers = (call, operation, type) => serves(call) && may(operation, type);
@@ -46,9 +50,14 @@ export const offers = (call, operation, type) => serves(call) && may(operation, 
  * @returns {Promise<Rights>}
  */
 export async function rightsTo(type, names) {
-  const asked = [...new Set(names)].slice(0, RESOURCES_MAX);
-  const answer = asked.length === 0 ? {...caller, allowed: []} : await ask(asked.map(name => ({type, name})));
-  return (operation, name = asked[0]) => allows(answer, asked.indexOf(name), operation);
+  const asked = [...new Set(names)];
+  /** @type {Map<string, Allowed>} */
+  const known = new Map();
+  while (asked.length > 0) {
+    const some = asked.splice(0, RESOURCES_MAX);
+    (await ask(some.map(name => ({type, name})))).allowed.forEach((allowed, i) => known.set(some[i], allowed));
+  }
+  return (operation, name = names[0]) => allows(known.get(name), operation);
 }
 
 /**

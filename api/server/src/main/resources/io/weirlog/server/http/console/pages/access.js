@@ -13,16 +13,15 @@ import {OPERATIONS, addRule, createRole, deleteRole, grantRole, inWords, operati
 import {tokenColumns} from './account.js';
 import {createToken, createUser, deleteUser, revokeToken, setPassword} from './user-actions.js';
 
-const SHOWN_MAX = 500;
+/** The page has seven lists. */
+const PAGE = 20;
 
 /** @type {(title: string, onClick: () => void, label?: string) => unknown} */
 const action = (title, onClick, label) => may('ALTER') && button({type: 'button', onClick, 'aria-label': label}, title);
 
 const list = (title, call, field, key, columns, add) => section(header({class: 'title'}, h2(title), add), h(Live, {
-  load: () => all('AccessService/' + call, field, SHOWN_MAX), every: 30,
-  show: ({items}) => items.length === 0 ? p({class: 'faint'}, 'There are none.') : div(
-    table({label: title, rows: items.slice(0, SHOWN_MAX), key, columns}),
-    items.length >= SHOWN_MAX && p({class: 'faint'}, `The first ${SHOWN_MAX}.`)),
+  load: () => all('AccessService/' + call, field), every: 30,
+  show: ({items}) => items.length === 0 ? p({class: 'faint'}, 'There are none.') : table({label: title, rows: items, key, columns, size: PAGE}),
 }));
 
 const resource = rule => [word(rule.resource_type, 'ACL_RESOURCE_TYPE_'), ' ', code(rule.resource + (rule.prefix ? '*' : ''))];

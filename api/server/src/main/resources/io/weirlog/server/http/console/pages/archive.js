@@ -14,7 +14,7 @@ import {table} from '../js/table.js';
  *   unarchived_topics?: number}} Archive
  */
 
-const ROWS_MAX = 20;
+const PAGE = 20;
 
 /** @type {(topic: Topic) => unknown} */
 const state = topic => topic.losses?.[0] ? span({class: 'tag bad', title: topic.losses[0].problem}, 'records lost')
@@ -41,7 +41,7 @@ const overview = ({folder, brokers = [], topics = [], omitted_topics: omitted = 
     rest.unarchived_topics ? span({class: 'tag warn'}, `${plural(rest.unarchived_topics, 'topic')} without a backup`) : null,
     rest.at_risk_records && span(risk(rest))),
   topics.length > 0 && table({
-    label: 'Archive', rows: topics.slice(0, ROWS_MAX), key: one => one.topic,
+    label: 'Archive', rows: topics, size: PAGE, key: one => one.topic,
     columns: [
       {title: 'Topic', cell: one => a({href: link('topics', one.topic)}, one.topic)},
       {title: 'State', cell: state},
@@ -52,7 +52,7 @@ const overview = ({folder, brokers = [], topics = [], omitted_topics: omitted = 
         number: true, wide: true},
     ],
   }),
-  topics.length > ROWS_MAX && p({class: 'faint'}, `These are the ${ROWS_MAX} topics that are furthest behind.`));
+  omitted > 0 && p({class: 'faint'}, `The list lacks the ${plural(omitted, 'topic')} with the least lag.`));
 
 /** Without an archive there is no section, and no second request. */
 export function archive() {

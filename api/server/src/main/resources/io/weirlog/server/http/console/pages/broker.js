@@ -4,7 +4,7 @@ import {rpc} from '../js/api.js';
 import {trafficChart} from '../js/chart.js';
 import {why} from '../js/findings.js';
 import {bytes, bytesRate, count, plural, ranges} from '../js/format.js';
-import {Live} from '../js/live.js';
+import {Live, none, perhapsMore} from '../js/live.js';
 import {may, offers} from '../js/rights.js';
 import {finder, pager, table} from '../js/table.js';
 import {cordon, disks, drainButton, part, state} from './cluster.js';
@@ -39,7 +39,7 @@ class Partitions extends Component {
   };
 
   /** @param {{topics?: Share[], total?: number}} measured */
-  show = ({topics = [], total = 0}) => total === 0 ? p({class: 'faint'}, 'There are none.') : div(
+  show = ({topics = [], total = 0}) => total === 0 ? none('partitions', ['TOPIC'], p({class: 'faint'}, 'There are none.')) : div(
     table({label: 'Partitions', rows: topics, key: one => one.topic, mark: one => one.topic.startsWith('__') ? 'faint' : '',
       order: this.state.order, onOrder: order => this.setState({order, skip: 0}), columns: [
         {title: 'Topic', order: 'NAME', ascending: true, cell: one => a({href: link('topics', one.topic, 'partitions')}, one.topic)},
@@ -51,7 +51,8 @@ class Partitions extends Component {
         {title: 'Written', order: 'WRITTEN', number: true, wide: true, cell: one => bytesRate(one.bytes_written_per_second)},
         {title: 'Read', order: 'READ', number: true, wide: true, cell: one => bytesRate(one.bytes_read_per_second)},
       ]}),
-    pager({skip: this.state.skip, size: PAGE, total, onSkip: (/** @type {number} */ skip) => this.setState({skip})}));
+    pager({skip: this.state.skip, size: PAGE, total, onSkip: (/** @type {number} */ skip) => this.setState({skip})}),
+    perhapsMore('TOPIC'));
 
   render() {
     const {name, order, skip} = this.state;

@@ -1,12 +1,13 @@
 // Lists the connected gRPC and Kafka clients.
 // @ts-nocheck
-import {Component, div, h, h1, header, p, span} from '../js/dom.js';
+import {div, h, h1, header, p, span} from '../js/dom.js';
 import {rpc} from '../js/api.js';
 import {ago, count, plural} from '../js/format.js';
 import {Live, contacts, nothing} from '../js/live.js';
-import {contains, finder, page, pager, table} from '../js/table.js';
+import {table} from '../js/table.js';
 
-const PAGE = 100;
+/** The most that one broker reports. */
+const CLIENTS_MAX = 1000;
 const PROTOCOLS = {client: 'gRPC', kafka: 'Kafka'};
 
 const columns = [
@@ -21,26 +22,15 @@ const columns = [
 
 const key = one => [one.broker_id, one.listener, one.host, one.client_id, one.principal, one.plaintext].join('\n');
 
-class Clients extends Component {
-  state = {name: '', skip: 0};
-
-  show = ({clients = [], silent_brokers = []}) => {
-    const found = clients.filter(one => [one.client_id, one.host, one.principal].some(text => contains(text, this.state.name)));
-    const connections = found.reduce((sum, one) => sum + one.connections, 0);
-    return div(
-      silent_brokers.length > 0 && div({class: 'notice warn'}, `No answer from broker ${silent_brokers.join(', ')}.`,
-        contacts(silent_brokers)),
-      found.length === 0 ? nothing('No such client is connected.')
-        : table({label: 'Clients', rows: page(found, this.state.skip, PAGE), key, columns}),
-      found.length > 0 && p({class: 'faint'}, `${plural(connections, 'connection')} of ${plural(found.length, 'client')}.`),
-      pager({skip: this.state.skip, size: PAGE, total: found.length, onSkip: skip => this.setState({skip})}));
-  };
-
-  render(_, {name}) {
-    return div(
-      header({class: 'title'}, h1('Clients'), finder(name, found => this.setState({name: found, skip: 0}), 'Find a name, host or user')),
-      h(Live, {load: () => rpc('ClusterService/ListClients'), every: 10, show: this.show}));
-  }
+function show({clients: rows = [], silent_brokers: silent = []}) {
+  const crowded = [...Map.groupBy(rows, one => one.broker_id ?? 0)].filter(([, some]) => some.length >= CLIENTS_MAX).map(([id]) => id);
+  return div(
+    silent.length > 0 && div({class: 'notice warn'}, `No answer from broker ${silent.join(', ')}.`, contacts(silent)),
+    crowded.length > 0 && div({class: 'notice warn'}, `Broker ${crowded.join(', ')} reports only its first ${count(CLIENTS_MAX)} clients.`),
+    rows.length === 0 ? nothing('No client is connected.') : [
+      table({label: 'Clients', rows, key, columns, find: 'Find a name, host or user'}),
+      p({class: 'faint'}, `${plural(rows.reduce((sum, one) => sum + one.connections, 0), 'connection')} of ${plural(rows.length, 'client')}.`)]);
 }
 
-export const clients = () => h(Clients);
+export const clients = () => div(header({class: 'title'}, h1('Clients')),
+  h(Live, {load: () => rpc('ClusterService/ListClients'), every: 10, show}));

@@ -3,17 +3,15 @@
 import {Component, a, button, div, h, h1, h2, header, link, p, section, span} from '../js/dom.js';
 import {rpc, serves, servesRecords} from '../js/api.js';
 import {count, duration, number, plural, ranges, seconds} from '../js/format.js';
-import {Live} from '../js/live.js';
+import {Live, perhapsMore} from '../js/live.js';
 import {may, rightsTo} from '../js/rights.js';
-import {page, pager, table} from '../js/table.js';
+import {table} from '../js/table.js';
 import {COUNT, SECONDS, charts} from '../js/chart.js';
 import {recordLink} from '../js/route.js';
 import {behindBy} from './lags.js';
 import {why} from '../js/findings.js';
 import {groupState, lagOf} from './groups.js';
 import {deleteGroup, seek} from './group-actions.js';
-
-const PAGE = 100;
 
 const held = (topics = []) => topics.map(one => `${one.topic} ${ranges(one.partitions)}`).join('; ') || span({class: 'faint'}, 'nothing');
 
@@ -45,8 +43,6 @@ const offsetColumns = (group, names) => [
 ];
 
 class Group extends Component {
-  state = {skip: 0};
-
   load = async () => {
     const {name} = this.props;
     const [found, rights] = await Promise.all([rpc('GroupsService/DescribeGroup', {group_id: name}), rightsTo('GROUP', [name])]);
@@ -71,12 +67,11 @@ class Group extends Component {
             && button({type: 'button', onClick: () => seek(group)}, 'Seek'),
           serves('GroupsService/DeleteGroup') && group.may('DELETE')
             && button({type: 'button', onClick: () => deleteGroup(group)}, 'Delete the group')),
-        table({label: 'Offsets', rows: page(offsets, this.state.skip, PAGE), key: one => `${one.topic} ${one.partition}`,
+        table({label: 'Offsets', rows: offsets, key: one => `${one.topic} ${one.partition}`,
           columns: offsetColumns(group, names)}),
-        pager({skip: this.state.skip, size: PAGE, total: offsets.length, onSkip: skip => this.setState({skip})})),
+        perhapsMore('TOPIC')),
       section(h2('Members'), members.length === 0 ? p({class: 'faint'}, 'The group has no members.')
-        : table({label: 'Members', rows: members.slice(0, PAGE), key: one => one.member_id, columns: memberColumns}),
-      members.length > PAGE && p({class: 'faint'}, `The first ${PAGE} of ${count(members.length)}.`)));
+        : table({label: 'Members', rows: members, key: one => one.member_id, columns: memberColumns})));
   };
 
   render({name}) {

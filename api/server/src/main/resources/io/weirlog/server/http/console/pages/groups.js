@@ -3,7 +3,7 @@
 import {Component, a, button, div, h, h1, header, link, span} from '../js/dom.js';
 import {all, rpc} from '../js/api.js';
 import {count, number, seconds, word} from '../js/format.js';
-import {Live, missing, nothing} from '../js/live.js';
+import {Live, missing, none, nothing, perhapsMore} from '../js/live.js';
 import {may, offers} from '../js/rights.js';
 import {contains, finder, page, pager, table} from '../js/table.js';
 import {seek} from './group-actions.js';
@@ -66,11 +66,12 @@ class Groups extends Component {
     return div(
       missing(problems),
       total === 0
-        ? nothing(this.state.name ? `No group has “${this.state.name}” in its name.` : 'There are no groups yet.',
-          span(this.state.name ? '' : 'One appears when a consumer joins it, or commits offsets.'))
+        ? none(this.state.name ? 'such groups' : 'groups', ['GROUP'], this.state.name ? nothing(`No group has “${this.state.name}” in its name.`)
+          : nothing('There are no groups yet.', span('One appears when a consumer joins it, or commits offsets.')))
         : table({label: 'Groups', columns, rows, key: one => one.group_id, order: this.state.order,
           onOrder: order => this.setState({order, skip: 0})}),
-      pager({skip: this.state.skip, size: PAGE, total, onSkip: skip => this.setState({skip})}));
+      pager({skip: this.state.skip, size: PAGE, total, onSkip: skip => this.setState({skip})}),
+      total > 0 && perhapsMore('GROUP'));
   };
 
   render(_, {name, order, skip}) {

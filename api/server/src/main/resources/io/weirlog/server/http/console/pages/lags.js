@@ -2,7 +2,7 @@
 import {a, div, h, h2, header, link, p, section, span} from '../js/dom.js';
 import {rpc} from '../js/api.js';
 import {count, duration, seconds} from '../js/format.js';
-import {Live, nothing} from '../js/live.js';
+import {Live, none, nothing, perhapsMore} from '../js/live.js';
 import {table} from '../js/table.js';
 
 /** @typedef {{group_id: string, topic: string, members?: number, lag_records?: string, lag_age?: string}} Measured */
@@ -13,7 +13,6 @@ export const BEHIND_SECONDS = 60;
 const FAR_BEHIND_SECONDS = 900;
 const FIRST_PAGE_GROUPS = 5;
 const GROUPS_MAX = 10000;
-const CONSUMERS_MAX = 500;
 
 /** @param {number} age in seconds */
 export const lagClass = age => age >= FAR_BEHIND_SECONDS ? 'tag bad' : age >= BEHIND_SECONDS ? 'tag warn' : '';
@@ -21,7 +20,7 @@ export const lagClass = age => age >= FAR_BEHIND_SECONDS ? 'tag bad' : age >= BE
 /** @param {number} [age] in seconds */
 export const behindBy = age => age === undefined ? '–' : span({class: lagClass(age)}, duration(age));
 
-/** @type {(request?: {topic?: string, max_groups?: number}) => Promise<Lags>} */
+/** @type {(request?: {topic?: string}) => Promise<Lags>} */
 export const measuredLags = request => rpc('ClusterService/ListGroupLags', {max_groups: GROUPS_MAX, ...request});
 
 /** @type {(label: string, rows: Measured[], withTopic: boolean) => unknown} */
@@ -45,9 +44,11 @@ function behind({groups = []}) {
 export const groupsBehind = () => h(Live, {load: measuredLags, every: 10, quiet: true, show: behind});
 
 /** @param {string} topic */
-export const consumers = topic => h(Live, {key: 'consumers', load: () => measuredLags({topic, max_groups: CONSUMERS_MAX}),
+export const consumers = topic => h(Live, {key: 'consumers', load: () => measuredLags({topic}),
   show: (/** @type {Lags} */ {groups = [], incomplete}) => div(
-    groups.length > 0 ? lagTable('Consumers', groups, false)
-      : nothing('No group is known to read this topic.', span('A new group appears after the brokers’ next measurement.')),
-    groups.length === CONSUMERS_MAX && p({class: 'faint'}, `The first ${CONSUMERS_MAX}.`),
+    groups.length > 0 ? [lagTable('Consumers', groups, false), perhapsMore('GROUP')]
+      : none('groups of this topic', ['GROUP'],
+        nothing('No group is known to read this topic.', span('A new group appears after the brokers’ next measurement.'))),
+    groups.length === GROUPS_MAX && p({class: 'faint'}, `These are the ${count(GROUPS_MAX)} that are furthest behind. `,
+      a({href: link('groups')}, 'All groups')),
     incomplete && p({class: 'faint'}, 'Groups may be missing: a broker has not measured all of its own. See metrics.group.lag.'))});

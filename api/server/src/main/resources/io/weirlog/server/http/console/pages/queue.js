@@ -3,9 +3,9 @@
 import {Component, a, button, div, h, h1, h2, header, link, p, section, span} from '../js/dom.js';
 import {serves} from '../js/api.js';
 import {count, duration, number, plural, seconds} from '../js/format.js';
-import {Live} from '../js/live.js';
+import {Live, perhapsMore} from '../js/live.js';
 import {rightsTo} from '../js/rights.js';
-import {page, pager, table} from '../js/table.js';
+import {table} from '../js/table.js';
 import {COUNT, SECONDS, charts} from '../js/chart.js';
 import {why} from '../js/findings.js';
 import {figure} from './cluster.js';
@@ -13,7 +13,8 @@ import {Jobs} from './jobs.js';
 import {deleteQueue, describe, kick, pause, resume, retry} from './queue-actions.js';
 import {jobs, oldest} from './queues.js';
 
-const PAGE = 100;
+/** The most that the broker reports. */
+const WORKERS_MAX = 100;
 
 const time = given => duration(seconds(given) ?? 0);
 
@@ -63,8 +64,6 @@ const partitionColumns = (topics = []) => [
 ];
 
 class Queue extends Component {
-  state = {skip: 0};
-
   load = async () => {
     const {name} = this.props;
     const [found, may] = await Promise.all([describe(name), rightsTo('GROUP', [name])]);
@@ -97,10 +96,10 @@ class Queue extends Component {
       h(Jobs, {key: [...new Set(partitions.map(one => one.topic_id))].join(),
         name: this.props.name, settings, topics, reads, figures: summary.figures ?? {}, controls: may('READ')}),
       section(h2('Partitions'),
-        table({label: 'Partitions', rows: page(read, this.state.skip, PAGE), key: one => `${one.topic} ${one.partition}`,
+        table({label: 'Partitions', rows: read, key: one => `${one.topic} ${one.partition}`,
           columns: partitionColumns(summary.topics)}),
-        pager({skip: this.state.skip, size: PAGE, total: read.length, onSkip: skip => this.setState({skip})})),
-      workers.length > 0 && section(h2('Busy workers'),
+        perhapsMore('TOPIC')),
+      workers.length > 0 && section(h2(workers.length < WORKERS_MAX ? 'Busy workers' : `The ${WORKERS_MAX} busiest workers`),
         table({label: 'Busy workers', rows: workers, key: one => one.name, columns: workerColumns})));
   };
 

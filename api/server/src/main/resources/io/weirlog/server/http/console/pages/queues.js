@@ -1,14 +1,12 @@
 // All queues, with their jobs by state.
 // @ts-nocheck
-import {Component, a, button, div, h, h1, header, link, span} from '../js/dom.js';
+import {a, button, div, h, h1, header, link, span} from '../js/dom.js';
 import {all} from '../js/api.js';
 import {count, duration, number, seconds} from '../js/format.js';
-import {Live, missing, nothing} from '../js/live.js';
+import {Live, missing, none, nothing, perhapsMore} from '../js/live.js';
 import {may, offers} from '../js/rights.js';
-import {contains, finder, page, pager, table} from '../js/table.js';
+import {table} from '../js/table.js';
 import {createQueue} from './create-queue.js';
-
-const PAGE = 100;
 
 export const oldest = (jobs = {}) => jobs.oldest_age === undefined ? '–' : duration(seconds(jobs.oldest_age));
 
@@ -28,27 +26,13 @@ const columns = [
   {title: 'Idle workers', cell: one => count(one.idle_workers), number: true, wide: true},
 ];
 
-class Queues extends Component {
-  state = {name: '', skip: 0};
+const show = ({items, problems}) => div(
+  missing(problems),
+  items.length === 0 ? none('queues', ['GROUP'], nothing('There are no queues yet.'))
+    : [table({label: 'Queues', columns, rows: items, key: one => one.queue, find: 'Find a queue'}), perhapsMore('GROUP')]);
 
-  show = ({items, problems}) => {
-    const {name, skip} = this.state;
-    const found = items.filter(one => contains(one.queue, name));
-    return div(
-      missing(problems),
-      found.length > 0 ? table({label: 'Queues', columns, rows: page(found, skip, PAGE), key: one => one.queue})
-        : name ? nothing(`No queue has “${name}” in its name.`)
-          : nothing('There are no queues yet.'),
-      pager({skip, size: PAGE, total: found.length, onSkip: to => this.setState({skip: to})}));
-  };
-
-  render(_, {name}) {
-    return div(
-      header({class: 'title'}, h1('Queues'), finder(name, found => this.setState({name: found, skip: 0}), 'Find a queue'),
-        offers('QueueService/CreateQueue', 'ALTER_CONFIGS', 'GROUP') && may('READ', 'TOPIC')
-          && button({type: 'button', class: 'main', onClick: () => createQueue()}, 'Create a queue')),
-      h(Live, {load: () => all('QueueService/ListQueues', 'queues'), show: this.show}));
-  }
-}
-
-export const queues = () => h(Queues);
+export const queues = () => div(
+  header({class: 'title'}, h1('Queues'),
+    offers('QueueService/CreateQueue', 'ALTER_CONFIGS', 'GROUP') && may('READ', 'TOPIC')
+      && button({type: 'button', class: 'main', onClick: () => createQueue()}, 'Create a queue')),
+  h(Live, {load: () => all('QueueService/ListQueues', 'queues'), show}));

@@ -5,7 +5,7 @@ import {act, choice, field} from '../js/action.js';
 import {duration, sentence, word} from '../js/format.js';
 import {Live} from '../js/live.js';
 import {offers} from '../js/rights.js';
-import {contains, finder, table} from '../js/table.js';
+import {table} from '../js/table.js';
 import {missingUnit, withUnit} from './effects.js';
 
 /** @typedef {{value?: string, source: string, expire_time?: string}} Value */
@@ -61,8 +61,6 @@ function alter(node, setting) {
 }
 
 class Settings extends Component {
-  state = {name: ''};
-
   /** @type {(described: Described) => unknown} */
   show = ({settings: all = [], stored = [], node_ids: nodes = []}) => {
     const {node} = this.props;
@@ -71,12 +69,12 @@ class Settings extends Component {
     /** @param {Setting} one */
     const exceptions = ({key}) => [...new Set(stored.filter(one => one.key === key).flatMap(one => one.node_id ?? []))]
       .map(id => div(a({href: link('settings', id)}, `node ${id} has its own`)));
-    const rows = all.filter(one => contains(one.key, this.state.name)).sort((one, other) => Number(isSet(other)) - Number(isSet(one)));
+    const rows = [...all].sort((one, other) => Number(isSet(other)) - Number(isSet(one)));
     return div({class: 'settings'},
       node === undefined && nav({class: 'links', 'aria-label': 'Nodes'},
         span({class: 'faint'}, 'These change at run time, for the cluster. All settings of one node:'),
         nodes.map(id => a({href: link('settings', id)}, `Node ${id}`))),
-      table({label: 'Settings', rows, key: one => one.key, mark: one => isSet(one) ? 'marked' : '', columns: [
+      table({label: 'Settings', rows, size: rows.length, find: 'Find a setting', key: one => one.key, mark: one => isSet(one) ? 'marked' : '', columns: [
         {title: 'Setting', cell: one => canChange(one)
           ? button({type: 'button', class: 'plain', onClick: () => alter(node, one)}, one.key) : one.key},
         {title: 'Value', cell: one => [shown(one), one.values && source(one.values[0]), node === undefined && exceptions(one)]},
@@ -87,8 +85,7 @@ class Settings extends Component {
   /** @param {{node?: string}} props */
   render({node}) {
     return div(
-      header({class: 'title'}, node ? h1(a({href: link('settings')}, 'Settings'), ` / Node ${node}`) : h1('Settings'),
-        finder(this.state.name, (/** @type {string} */ name) => this.setState({name}), 'Find a setting')),
+      header({class: 'title'}, node ? h1(a({href: link('settings')}, 'Settings'), ` / Node ${node}`) : h1('Settings')),
       h(Live, {load: () => rpc('SettingsService/DescribeSettings', {node_id: node}), every: 15, show: this.show}));
   }
 }

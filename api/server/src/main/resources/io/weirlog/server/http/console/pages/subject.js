@@ -8,7 +8,7 @@ import {count, plural, word} from '../js/format.js';
 import {laidOut} from '../js/json.js';
 import {Live} from '../js/live.js';
 import {rightsTo} from '../js/rights.js';
-import {page, pager, table} from '../js/table.js';
+import {table} from '../js/table.js';
 import {FORMATS, registerSchema, topicOf} from './register-schema.js';
 
 /** @import {Line} from '../js/diff.js' */
@@ -118,12 +118,10 @@ function comparison(versions, shown, chosen, edit) {
 }
 
 export class Subject extends Component {
-  state = {skip: 0};
-
   load = async () => {
     const {subject} = this.props;
     const [{items}, {effective}, may] = await Promise.all([
-      all('SchemaService/ListSchemaVersions', 'versions', Infinity, {subject, include_deleted: true}),
+      all('SchemaService/ListSchemaVersions', 'versions', {subject, include_deleted: true}),
       rpc('SchemaService/GetSchemaSettings', {subject}), rightsTo('TOPIC', [topicOf(subject)])]);
     return {versions: items.reverse(), effective, writable: serves('SchemaService/RegisterSchema') && may('WRITE')};
   };
@@ -133,14 +131,12 @@ export class Subject extends Component {
     const {subject, version, other} = this.props;
     /** @param {Schema} schema */
     const edit = schema => registerSchema({subject, schema});
-    const {skip} = this.state;
     const shown = version ? versions.find(one => String(one.version) === version) : versions.find(one => !one.deleted) ?? versions[0];
     return div(
       div({class: 'summary'}, span(plural(versions.length, 'version')),
         span(`compatibility: ${word(effective.level, 'COMPATIBILITY_LEVEL_')}`), span(`mode: ${word(effective.mode, 'SCHEMA_MODE_')}`)),
-      table({label: 'Versions', rows: page(versions, skip, PAGE), key: one => one.version, mark: one => one === shown ? 'marked' : '',
+      table({label: 'Versions', rows: versions, size: PAGE, key: one => one.version, mark: one => one === shown ? 'marked' : '',
         columns: [{title: 'Version', cell: versionLink}, {title: 'Format', cell: formatOf}, {title: 'Id', cell: one => one.id, number: true}]}),
-      pager({skip, size: PAGE, total: versions.length, onSkip: (/** @type {number} */ to) => this.setState({skip: to})}),
       shown ? comparison(versions, shown, other, writable ? edit : undefined)
         : div({class: 'notice'}, `The subject has no version ${version}.`));
   };

@@ -8,7 +8,7 @@ import {query} from '../js/route.js';
 import {tell, why} from '../js/findings.js';
 import {Live} from '../js/live.js';
 import {offers, rightsTo} from '../js/rights.js';
-import {contains, finder, pager, table} from '../js/table.js';
+import {finder, pager, table} from '../js/table.js';
 import {addPartitions, alterConfig, deleteTopic} from './topic-actions.js';
 import {measureTopic, withUnit} from './effects.js';
 import {restoreLeaders, spread} from './leaders.js';
@@ -67,10 +67,11 @@ const partitionColumns = topic => [
 ];
 
 class Partitions extends Component {
-  state = {skip: 0};
+  state = {skip: 0, typed: ''};
 
-  render({topic}, {skip}) {
+  render({topic}, {skip, typed}) {
     const total = topic.partition_count;
+    const goTo = text => this.setState({typed: text, skip: Math.min(total - 1, Number(text.replace(/\D/g, '')))});
     return div(
       div({class: 'actions'},
         offers('AdminService/ElectLeaders', 'ALTER')
@@ -79,6 +80,7 @@ class Partitions extends Component {
           && button({type: 'button', onClick: () => spread(topic.name)}, 'Spread replicas'),
         serves('AdminService/CreatePartitions') && topic.may('ALTER') && !isInternal(topic)
           && button({type: 'button', onClick: () => addPartitions(topic)}, 'Add partitions')),
+      total > PAGE && finder(typed, goTo, 'Go to a partition'),
       h(Live, {about: `${skip}/${total}`, load: () => partitions(topic.name, skip), every: 10, show: rows =>
         table({label: 'Partitions', rows, key: one => one.partition, columns: partitionColumns(topic.name)})}),
       pager({skip, size: PAGE, total, onSkip: next => this.setState({skip: next})}));
@@ -91,33 +93,23 @@ const USUAL = ['retention.ms', 'retention.bytes', 'cleanup.policy', 'min.insync.
 const byInterest = (one, other) =>
   Boolean(other.overridden) - Boolean(one.overridden) || USUAL.includes(other.key) - USUAL.includes(one.key);
 
-class Configs extends Component {
-  state = {name: ''};
-
-  show = ({configs = []}) => {
-    const {topic} = this.props;
-    if (!topic.configs) {
-      return p({class: 'faint'}, 'The configs are hidden: they need the right to describe configs.');
-    }
-    const known = new Map(configs.map(one => [one.key, one]));
-    return table({
-      label: 'Configs', key: one => one.key, rows: topic.configs.filter(one => contains(one.key, this.state.name)).sort(byInterest),
-      mark: one => one.overridden ? 'marked' : '',
-      columns: [
-        {title: 'Config', class: 'key', cell: one => serves('AdminService/AlterTopic') && topic.may('ALTER_CONFIGS')
-          ? button({type: 'button', class: 'plain', onClick: () => alterConfig(topic.name, one, known.get(one.key))}, one.key)
-          : one.key},
-        {title: 'Value', cell: one => [withUnit(one.key, one.value), !one.overridden && span({class: 'faint'}, ' default')]},
-        {title: 'Meaning', cell: one => known.get(one.key)?.description ?? '', wide: true, class: 'text'},
-      ],
-    });
-  };
-
-  render(_, {name}) {
-    return div(finder(name, found => this.setState({name: found}), 'Find a config'),
-      h(Live, {load: () => rpc('AdminService/ListTopicConfigs'), every: 0, show: this.show}));
+const configTable = topic => ({configs = []}) => {
+  if (!topic.configs) {
+    return p({class: 'faint'}, 'The configs are hidden: they need the right to describe configs.');
   }
-}
+  const known = new Map(configs.map(one => [one.key, one]));
+  return table({
+    label: 'Configs', key: one => one.key, rows: topic.configs.toSorted(byInterest), find: 'Find a config',
+    mark: one => one.overridden ? 'marked' : '',
+    columns: [
+      {title: 'Config', class: 'key', cell: one => serves('AdminService/AlterTopic') && topic.may('ALTER_CONFIGS')
+        ? button({type: 'button', class: 'plain', onClick: () => alterConfig(topic.name, one, known.get(one.key))}, one.key)
+        : one.key},
+      {title: 'Value', cell: one => [withUnit(one.key, one.value), !one.overridden && span({class: 'faint'}, ' default')]},
+      {title: 'Meaning', cell: one => known.get(one.key)?.description ?? '', wide: true, class: 'text'},
+    ],
+  });
+};
 
 function records(topic) {
   if (!servesRecords()) {
@@ -136,7 +128,7 @@ const body = (tab, topic) => ({
   consumers: () => consumers(topic.name),
   traffic: () => h(Live, {key: 'traffic', load: measure(topic.name), show: measured => trafficChart({topic: topic.name}, measured)}),
   partitions: () => h(Partitions, {topic}),
-  configs: () => h(Configs, {topic}),
+  configs: () => h(Live, {key: 'configs', load: () => rpc('AdminService/ListTopicConfigs'), every: 0, show: configTable(topic)}),
 })[tab]?.() ?? p('There is no such tab.');
 
 /** Omits the partitions, because there may be thousands. */

@@ -3,7 +3,7 @@
 import {Component, a, button, div, h, h1, header, link, span} from '../js/dom.js';
 import {rpc, serves} from '../js/api.js';
 import {bytes, bytesRate, count, number, rate} from '../js/format.js';
-import {Live, contacts, nothing} from '../js/live.js';
+import {Live, contacts, none, nothing, perhapsMore} from '../js/live.js';
 import {may} from '../js/rights.js';
 import {finder, pager, table} from '../js/table.js';
 import {createTopic} from './topic-actions.js';
@@ -46,12 +46,13 @@ class Topics extends Component {
         `No answer from broker ${silent_brokers.join(', ')}: sizes and rates omit the partitions that it leads.`,
         contacts(silent_brokers)),
       total === 0
-        ? nothing(this.state.name ? `No topic has “${this.state.name}” in its name.` : may('DESCRIBE') ? 'There are no topics yet.'
-          : 'There are no topics that you may see.')
+        ? none(this.state.name ? 'such topics' : 'topics', ['TOPIC'],
+          nothing(this.state.name ? `No topic has “${this.state.name}” in its name.` : 'There are no topics yet.'))
         : table({label: 'Topics', columns, rows: topics, key: topic => topic.topic, order: this.state.order,
           onOrder: order => this.setState({order, skip: 0}),
           mark: topic => topic.topic.startsWith('__') ? 'faint' : ''}),
-      pager({skip: this.state.skip, size: PAGE, total, onSkip: skip => this.setState({skip})}));
+      pager({skip: this.state.skip, size: PAGE, total, onSkip: skip => this.setState({skip})}),
+      total > 0 && perhapsMore('TOPIC'));
   };
 
   render(_, {name, order, skip}) {

@@ -1,15 +1,14 @@
 // Lists transactions, beginning with those that block readers.
 // @ts-nocheck
-import {Component, button, code, div, h, h1, header, p, span} from '../js/dom.js';
+import {a, button, code, div, h, h1, header, link, p, span} from '../js/dom.js';
 import {all, explain, rpc, serves} from '../js/api.js';
 import {ago, duration, plural, seconds, word} from '../js/format.js';
-import {Live, missing, nothing} from '../js/live.js';
+import {Live, missing, none, nothing, perhapsMore} from '../js/live.js';
 import {may, rightsTo} from '../js/rights.js';
-import {contains, finder, page, pager, table} from '../js/table.js';
+import {table} from '../js/table.js';
 import {act} from '../js/action.js';
 import {findings} from '../js/findings.js';
 
-const PAGE = 100;
 const UNDER_WAY = ['open', 'committing', 'aborting'];
 
 const stateOf = one => word(one.state, 'TRANSACTION_STATE_');
@@ -51,33 +50,23 @@ const columns = rights => [
     && button({type: 'button', onClick: () => abort(one)}, 'Abort')},
 ];
 
-class Transactions extends Component {
-  state = {name: '', skip: 0};
-
-  load = async () => {
-    const {items, problems} = await all('TransactionService/ListTransactions', 'transactions');
-    items.sort((one, other) => isUnderWay(other) - isUnderWay(one) || (one.begin_time ?? '').localeCompare(other.begin_time ?? ''));
-    return {items, problems, rights: await rightsTo('TRANSACTIONAL_ID', items.filter(isUnderWay).map(one => one.transactional_id))};
-  };
-
-  show = ({items, problems, rights}) => {
-    const found = items.filter(one => this.state.name ? contains(one.transactional_id, this.state.name) : !isRoutine(one));
-    return div(
-      missing(problems),
-      found.length === 0 ? nothing(this.state.name ? 'No transactional id matches.'
-        : items.length > 0 ? 'No producer has a transactional id.' : 'There are no transactions yet.')
-        : table({label: 'Transactions', rows: page(found, this.state.skip, PAGE), key: one => one.transactional_id,
-          columns: columns(rights)}),
-      !this.state.name && found.length < items.length && p({class: 'faint'},
-        `Not shown: ${plural(items.length - found.length, 'finished transaction')} of single writes. Search for `, code('__write-'), '.'),
-      pager({skip: this.state.skip, size: PAGE, total: found.length, onSkip: skip => this.setState({skip})}));
-  };
-
-  render(_, {name}) {
-    return div(
-      header({class: 'title'}, h1('Transactions'), finder(name, found => this.setState({name: found, skip: 0}), 'Find a transactional id')),
-      h(Live, {load: this.load, every: 10, show: this.show}));
-  }
+async function load() {
+  const {items, problems} = await all('TransactionService/ListTransactions', 'transactions');
+  items.sort((one, other) => isUnderWay(other) - isUnderWay(one) || (one.begin_time ?? '').localeCompare(other.begin_time ?? ''));
+  return {items, problems, rights: await rightsTo('TRANSACTIONAL_ID', items.filter(isUnderWay).map(one => one.transactional_id))};
 }
 
-export const transactions = () => h(Transactions);
+const show = routine => ({items, problems, rights}) => {
+  const rows = items.filter(one => routine || !isRoutine(one));
+  return div(
+    missing(problems),
+    rows.length === 0 ? none('transactions', ['TRANSACTIONAL_ID'],
+      nothing(items.length > 0 ? 'No producer has a transactional id.' : 'There are no transactions yet.'))
+      : [table({label: 'Transactions', rows, key: one => one.transactional_id, columns: columns(rights), find: 'Find a transactional id'}),
+        perhapsMore('TRANSACTIONAL_ID')],
+    rows.length < items.length && p({class: 'faint'}, `Not shown: ${plural(items.length - rows.length, 'finished transaction')} of single writes. `,
+      a({href: link('transactions', 'routine')}, 'Show them')));
+};
+
+export const transactions = view => div(header({class: 'title'}, h1('Transactions')),
+  h(Live, {load, every: 10, show: show(view === 'routine')}));

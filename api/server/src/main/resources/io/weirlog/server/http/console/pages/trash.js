@@ -4,11 +4,9 @@ import {a, button, code, div, h, h1, header, link, p, span, strong} from '../js/
 import {rpc, serves} from '../js/api.js';
 import {ago, bytes, count, duration, number, plural, seconds, sentence, time, word} from '../js/format.js';
 import {act, choice, field} from '../js/action.js';
-import {Live, contacts, nothing} from '../js/live.js';
+import {Live, contacts, none, nothing, perhapsMore} from '../js/live.js';
 import {rightsTo} from '../js/rights.js';
 import {table} from '../js/table.js';
-
-const ROWS_MAX = 500;
 
 const brokers = ids => `${ids.length === 1 ? 'broker' : 'brokers'} ${ids.join(', ')}`;
 const isTopic = entry => entry.kind === 'TRASH_KIND_TOPIC';
@@ -94,7 +92,7 @@ function empty(entry) {
       const {entries = [], warnings = []} = await plan();
       shown = entries;
       return shown.length + warnings.length === 0 ? 'The trash has nothing that you may erase.' : div(
-        shown.length > 0 && table({label: 'Plan', rows: shown.slice(0, ROWS_MAX), key: one => one.id, columns: CONTENTS}),
+        shown.length > 0 && table({label: 'Plan', rows: shown, key: one => one.id, columns: CONTENTS}),
         warnings.map(text => p({class: 'notice warn'}, sentence(text))),
         p({class: 'notice bad'}, shown.length > 0 && `${plural(shown.length, 'entry is', 'entries are')} erased from all disks. `,
           'This cannot be undone.'));
@@ -132,8 +130,8 @@ const columns = (may, routine) => [
     button({type: 'button', 'aria-label': `Erase ${one.topic}`, onClick: () => empty(one)}, 'Erase')]},
 ];
 
-const none = ({keep}) => seconds(keep) > 0
-  ? nothing('The trash is empty.', span(`It keeps deleted topics and records for ${duration(seconds(keep))}.`))
+const vacant = ({keep}) => seconds(keep) > 0
+  ? none('entries', ['TOPIC'], nothing('The trash is empty.', span(`It keeps deleted topics and records for ${duration(seconds(keep))}.`)))
   : nothing('The trash is off.', span('The setting ', code('trash.keep.ms'), ' switches it on for later deletions.'));
 
 function show(list) {
@@ -141,12 +139,10 @@ function show(list) {
   return div(
     absent.length > 0 && div({class: 'notice warn'}, `No answer from ${brokers(absent)}, which may hold more.`,
       contacts(absent)),
-    entries.length === 0 ? none(list)
-      : table({label: 'Trash', rows: entries.slice(0, ROWS_MAX), key: one => one.id, columns: columns(may, routine)}),
+    entries.length === 0 ? vacant(list)
+      : [table({label: 'Trash', rows: entries, key: one => one.id, columns: columns(may, routine)}), perhapsMore('TOPIC')],
     omitted > 0 && p(a({href: link('trash', 'routine')}, `Show the finished or skipped jobs of ${plural(omitted, 'topic')}`)),
     routine && p(a({href: link('trash')}, 'Hide the finished or skipped jobs')),
-    entries.length > ROWS_MAX && p({class: 'faint'}, `These are the first ${ROWS_MAX} entries. `, code('weirlog trash list'),
-      ' shows all.'),
     entries.some(one => may('DELETE', one.topic)) && serves('TrashService/EmptyTrash')
       && p(button({type: 'button', onClick: () => empty()}, 'Empty the trash')));
 }
