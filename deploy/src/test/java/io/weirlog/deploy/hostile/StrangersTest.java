@@ -23,6 +23,7 @@ import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.ExplainServiceGrpc;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.MirrorServiceGrpc;
+import io.weirlog.v1.PlanServiceGrpc;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.QuorumServiceGrpc;
@@ -64,6 +65,7 @@ class StrangersTest {
             AdminServiceGrpc.getServiceDescriptor(),
             BackupServiceGrpc.getServiceDescriptor(),
             TrashServiceGrpc.getServiceDescriptor(),
+            PlanServiceGrpc.getServiceDescriptor(),
             BalanceServiceGrpc.getServiceDescriptor(),
             ClusterServiceGrpc.getServiceDescriptor(),
             ConsumerServiceGrpc.getServiceDescriptor(),

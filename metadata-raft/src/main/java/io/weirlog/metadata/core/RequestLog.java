@@ -34,6 +34,11 @@ public final class RequestLog {
         this.refusalBytes = refusalBytes;
     }
 
+    /// Returns whether the request has been answered, so that a repetition gets the same reply.
+    public boolean has(RequestId id) {
+        return find(id).isPresent();
+    }
+
     /// Also tries the id without its owner: the first attempt may predate [Feature#REQUEST_IDS_PER_USER] or the login.
     Optional<KeptAnswer> find(RequestId requestId) {
         return Optional.ofNullable(byRequest.get(requestId))

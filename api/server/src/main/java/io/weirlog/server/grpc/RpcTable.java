@@ -24,6 +24,7 @@ import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.ExplainServiceGrpc;
 import io.weirlog.v1.MirrorServiceGrpc;
 import io.weirlog.v1.PartitionRef;
+import io.weirlog.v1.PlanServiceGrpc;
 import io.weirlog.v1.QuorumServiceGrpc;
 import io.weirlog.v1.RecoveryServiceGrpc;
 import io.weirlog.v1.SettingsServiceGrpc;
@@ -53,6 +54,7 @@ public final class RpcTable {
                     balance(),
                     backups(),
                     trash(),
+                    plans(),
                     quorum(),
                     recovery(),
                     copiedTransactions(),
@@ -251,6 +253,14 @@ public final class RpcTable {
                                         ? new RequiredPermission.Some(DELETE, ResourceType.TOPIC)
                                         : RequiredPermission.topic(
                                                 DELETE, TrashedTopic.nameOf(image, request.getTopic())))));
+    }
+
+    /// The planned call passes its own row too, which checks its rights and records it in the audit trail.
+    private static Stream<Rpc> plans() {
+        var words = LOGIN + "; the rights of the planned call";
+        return Stream.of(
+                Rpc.reading(PlanServiceGrpc.getPlanChangeMethod(), words, _ -> identity()),
+                Rpc.writing(PlanServiceGrpc.getConfirmChangeMethod(), words, _ -> identity()));
     }
 
     private static Stream<Rpc> quorum() {

@@ -9,6 +9,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Duration;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.TypeRegistry;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -18,6 +19,7 @@ import io.grpc.stub.ClientCalls;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.Rpc;
 import io.weirlog.server.grpc.RpcTable;
+import io.weirlog.v1.Change;
 import io.weirlog.v1.DescribeQueueRequest;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.TrashServiceGrpc;
@@ -44,10 +46,14 @@ final class RpcCalls {
     private static final java.time.Duration DURATION_MAX = java.time.Duration.ofDays(36_500);
 
     /// No request has a duration below this many objects and arrays.
-    private static final int NESTING_MAX = 8;
+    private static final int NESTING_MAX = 10;
 
     /// The only stream that is offered. It sends few messages, and the same request continues it after the deadline.
     private static final MethodDescriptor<?, ?> RESTORE_TRASH = TrashServiceGrpc.getRestoreTrashMethod();
+
+    /// A confirmed plan returns the response of its call as an `Any`.
+    private static final TypeRegistry TYPES =
+            TypeRegistry.newBuilder().add(Change.getDescriptor()).build();
 
     private final Map<String, Offered> rpcs = new TreeMap<>();
 
@@ -136,7 +142,10 @@ final class RpcCalls {
             throw HttpRefusal.of("a queue is exported only over gRPC");
         }
         var options = CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
-        var json = JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
+        var json = JsonFormat.printer()
+                .usingTypeRegistry(TYPES)
+                .preservingProtoFieldNames()
+                .omittingInsignificantWhitespace();
         if (rpc.onlyReads) {
             var charged = ChargedResponses.of(services, memory);
             var response = ClientCalls.blockingUnaryCall(charged, rpc.method, options, request.build());

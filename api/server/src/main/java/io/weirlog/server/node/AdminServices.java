@@ -17,6 +17,7 @@ import io.weirlog.server.grpc.admin.CapacityQuotaCalls;
 import io.weirlog.server.grpc.admin.DeleteRecordsCalls;
 import io.weirlog.server.grpc.admin.RecordSkips;
 import io.weirlog.server.grpc.admin.SettingsApi;
+import io.weirlog.server.grpc.plan.PlanApi;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.MetadataPropagation;
 import io.weirlog.server.replication.LostOffsets;
@@ -40,7 +41,7 @@ final class AdminServices implements BrokerPart {
     private final MoveRate moveRate;
     private final PendingSwitchOffs switchOffs;
 
-    /// @param others the other parts' services that checkpoints and restores call
+    /// @param others the other parts' services that checkpoints, restores and plans call
     AdminServices(
             BrokerContext broker,
             StatusServices status,
@@ -99,10 +100,16 @@ final class AdminServices implements BrokerPart {
                         broker.partitions.account().work()),
                 executor);
         var mirror = status.transactions.mirrorApi(local, broker.partitions, executor);
-        forClients = Stream.concat(
+        var served = Stream.concat(
                         own.stream(),
                         Stream.of(backups.definition(status.flushes), trash.definition(), mirror.definition()))
                 .toList();
+        var plans = new PlanApi(
+                new PlanApi.Broker(topics, metadata.liveConfig(), broker.access),
+                Stream.concat(others.stream(), served.stream()).toList(),
+                dry -> new AccessApi(topics, dry, propagation, broker.access, capacity, executor).definition());
+        forClients =
+                Stream.concat(served.stream(), Stream.of(plans.definition())).toList();
     }
 
     /// @param services have no interceptors: a restore is authorized as a whole, and a checkpoint has no user

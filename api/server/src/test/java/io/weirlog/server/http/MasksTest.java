@@ -13,6 +13,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.weirlog.server.grpc.Rpc;
 import io.weirlog.server.grpc.RpcTable;
+import io.weirlog.v1.Change;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.Header;
 import java.util.HashSet;
@@ -129,6 +130,10 @@ class MasksTest {
             }
         }
         fields.removeIf(name -> name.endsWith("_id"));
+        // A plan returns the caller's own request, and the response of a call that is offered by name itself.
+        var ofRequests = new TreeSet<>(Set.of("Any.value"));
+        addFieldsOfBytes(Change.getDescriptor(), new HashSet<>(), ofRequests);
+        fields.removeAll(ofRequests);
         assertEquals(Set.of("QueuePartition.progress", "RefusedReceipt.receipt"), fields);
     }
 

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Proposes clients' changes to the metadata and turns every outcome into a response or an error.
-final class MetadataRequests {
+public final class MetadataRequests {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataRequests.class);
 
     private final MetadataClient metadata;
@@ -63,7 +63,7 @@ final class MetadataRequests {
     }
 
     /// @throws ProblemException if the reply is a rejection
-    static MetadataReply accepted(MetadataReply reply, String topic) {
+    public static MetadataReply accepted(MetadataReply reply, String topic) {
         if (reply instanceof MetadataReply.Rejected rejected) {
             throw new ProblemException(Rejections.problem(rejected, topic));
         }
@@ -84,7 +84,7 @@ final class MetadataRequests {
 
     /// Returns the id that the current call's user has chosen, or a new one if the request has none. The id names that
     /// user, for whom the cached reply and a deleted topic count.
-    static RequestId id(ByteString bytes) {
+    public static RequestId id(ByteString bytes) {
         var id = (bytes.isEmpty() ? Optional.of(UUID.randomUUID()) : Uuids.uuid(bytes))
                 .orElseThrow(() -> ProblemException.invalid("`request_id` must have 16 bytes, not " + bytes.size()));
         var client = RequestOrigin.current().client();

@@ -29,6 +29,7 @@ import io.weirlog.v1.LoginRequest;
 import io.weirlog.v1.LoginResponse;
 import java.time.ZoneOffset;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -126,6 +127,12 @@ public final class AccessControl implements AutoCloseable {
     public ServerInterceptor interceptor(Executor executor) {
         return enforced.<ServerInterceptor>map(Enforced::interceptor)
                 .orElseGet(() -> new IdentifyingInterceptor(authenticator, executor));
+    }
+
+    /// Returns the interceptors for calls that a service makes in the context of a client's call. They authorize and
+    /// audit those as the client's own.
+    public List<ServerInterceptor> nested() {
+        return enforced.stream().map(there -> there.interceptor().nested()).toList();
     }
 
     /// Returns the filter that lets the [#interceptor] remember a connection's identity.

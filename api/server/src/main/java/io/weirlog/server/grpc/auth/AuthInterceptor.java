@@ -22,6 +22,7 @@ import io.weirlog.server.security.BrokerAuthenticator;
 import io.weirlog.server.security.CallRights;
 import io.weirlog.server.security.LoginRefused;
 import io.weirlog.server.security.RequiredPermission;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -35,6 +36,7 @@ import java.util.function.Supplier;
 /// Services see only [CallRights].
 final class AuthInterceptor implements ServerInterceptor {
     private static final RequiredPermission SOMEBODY = new RequiredPermission.Identity();
+    private static final Context.Key<Authentication> CALLER = Context.key("weirlog-authentication");
 
     private final BrokerAuthenticator authenticator;
     private final AclAuthorizer authorizer;
@@ -90,6 +92,18 @@ final class AuthInterceptor implements ServerInterceptor {
         } catch (LoginRefused refused) {
             return refused(call, headers, next, rpc, refused);
         }
+    }
+
+    /// Returns the interceptor for calls within a call that this one has admitted. They have that call's login.
+    ServerInterceptor nested() {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, R> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+                var rpc = RpcTable.row(call.getMethodDescriptor()).orElseThrow();
+                return admit(call, headers, next, rpc, Objects.requireNonNull(CALLER.get()));
+            }
+        };
     }
 
     /// Authenticates and authorizes an HTTP request. May take as long as a login.
@@ -206,7 +220,7 @@ final class AuthInterceptor implements ServerInterceptor {
                 authentication.origin(),
                 callAuthorizer::lastingRefusal,
                 () -> open.loginLeft(authentication));
-        var context = Context.current().withValue(CallRights.KEY, rights);
+        var context = Context.current().withValues(CallRights.KEY, rights, CALLER, authentication);
         return AuthorizedCall.begin(call, headers, next, callAuthorizer, context, open);
     }
 }

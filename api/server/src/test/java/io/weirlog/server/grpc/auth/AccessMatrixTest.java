@@ -35,6 +35,7 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ExplainServiceGrpc;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.MirrorServiceGrpc;
+import io.weirlog.v1.PlanServiceGrpc;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.QuorumServiceGrpc;
@@ -83,6 +84,7 @@ class AccessMatrixTest {
                     AdminServiceGrpc.getServiceDescriptor(),
                     BackupServiceGrpc.getServiceDescriptor(),
                     TrashServiceGrpc.getServiceDescriptor(),
+                    PlanServiceGrpc.getServiceDescriptor(),
                     BalanceServiceGrpc.getServiceDescriptor(),
                     ClusterServiceGrpc.getServiceDescriptor(),
                     QueueServiceGrpc.getServiceDescriptor(),

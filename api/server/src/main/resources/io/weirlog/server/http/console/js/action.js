@@ -4,6 +4,7 @@ import {Component, button, dialog, div, footer, form, h, h2, input, label, optio
   from './dom.js';
 import {clusterName} from './api.js';
 import {problem} from './live.js';
+import {Stale, brokersPlan} from './plan.js';
 import {AS_TYPED} from './table.js';
 
 /** The length of a double click, whose second click must not confirm an unread plan. */
@@ -17,30 +18,30 @@ const isUnanswered = error => [0, 504].includes(error.status);
 let opened = () => {};
 
 /**
- * Opens an action's dialog. See Action for its properties.
+ * Opens an action's dialog. The broker plans the action and carries it out.
  *
  * @template Values
- * @param {{title: string, verb?: string, danger?: boolean, initial?: Values, fields?: (values:
- *     Values, set: (changed: Partial<Values>) => void) => unknown, plan: (values: Values) => Promise<unknown>, apply?:
- *     (values: Values) => Promise<unknown>}} action
+ * @param {object} action
+ * @param {string} action.title
+ * @param {string} [action.verb] the label of the confirmation button; without it, the dialog only shows the plan
+ * @param {boolean} [action.danger] whether the action cannot be undone
+ * @param {Values} [action.initial] the initial values of the fields
+ * @param {(values: Values, set: (changed: Partial<Values>) => void) => unknown} [action.fields]
+ * @param {string | ((values: Values) => string)} [action.call] such as 'AdminService/CreateTopic'
+ * @param {(values: Values) => object | Promise<object>} [action.request] the request of that call
+ * @param {(report: string, response: any, values: Values) => unknown} [action.done] replaces the broker's report
+ * @param {(values: Values) => Promise<unknown>} [action.plan] without `call`: a preview, or a string if there is nothing to do
+ * @param {(values: Values) => Promise<unknown>} [action.apply] without `call`: makes the change, and reports it
  */
-export const act = action => opened(action);
+export const act = action => opened(action.call ? {...action, ...brokersPlan(action)} : action);
 
-/**
- * An action's dialog, with these properties:
- * - title: the heading
- * - verb: the label of the confirmation button; without it, the dialog only shows the plan
- * - danger: whether the action cannot be undone
- * - initial: the initial values of the fields
- * - fields(values, set): renders the fields, if there are any
- * - plan(values): resolves to a preview and changes nothing; a string explains why there is nothing to do
- * - apply(values): makes the change, and resolves to a sentence or an element that reports it
- */
 class Action extends Component {
   state = {values: this.props.initial ?? {}, step: this.props.fields ? 'asking' : 'planning'};
+  page = location.hash;
 
   componentDidMount() {
     this.element.showModal();
+    addEventListener('hashchange', this.leave);
     if (!this.props.fields) {
       this.plan();
     }
@@ -71,9 +72,21 @@ class Action extends Component {
 
   componentWillUnmount() {
     clearTimeout(this.timer);
+    removeEventListener('hashchange', this.leave);
   }
 
-  set = changed => this.setState({values: {...this.state.values, ...changed}, error: undefined});
+  /** The dialog belongs to its page, but a running action stays to report its result. */
+  leave = () => this.state.step !== 'doing' && location.hash !== this.page && this.props.close();
+
+  /** Esc must not hide a running action, nor discard entries. */
+  holds = () => this.state.step === 'doing' || (this.state.edited && this.state.step !== 'done');
+
+  /** Some browsers close a dialog at the second Esc, whatever the page says. */
+  closed = () => this.holds() ? this.element?.showModal() : this.props.close();
+
+  cancel = () => this.setState({edited: false}, () => this.element.close());
+
+  set = changed => this.setState({values: {...this.state.values, ...changed}, edited: true, error: undefined});
 
   run = async (step, task, then) => {
     this.setState({step, error: undefined});
@@ -84,16 +97,19 @@ class Action extends Component {
     }
   };
 
-  plan = () => this.run('planning', this.props.plan, plan => {
+  planned = plan => {
     clearTimeout(this.timer);
     this.timer = setTimeout(() => this.setState({unread: false}), READ_MILLIS);
     return typeof plan === 'string' ? {done: plan, step: 'done'} : {plan, step: 'planned', unread: true};
-  });
+  };
+
+  plan = () => this.run('planning', this.props.plan, this.planned);
 
   apply = () => this.run('doing', this.props.apply, done => {
     // An action can change anything on the page, such as its findings, so all parts load again.
     dispatchEvent(new Event('changed'));
-    return {done, step: 'done'};
+    this.page = location.hash;
+    return done instanceof Stale ? this.planned(done.plan) : {done, step: 'done'};
   });
 
   submit = event => {
@@ -122,13 +138,15 @@ class Action extends Component {
       span({class: 'faint cluster'}, 'in ', clusterName()),
       step === 'planned' && fields && button({type: 'button', onClick: () => this.setState({step: 'asking', plan: undefined})}, 'Back'),
       // The second click of a double click must not close a result that is shown only once, such as a token.
-      button({type: 'button', onClick: event => !(over && event.detail > 1) && this.element.close()}, over ? 'Close' : 'Cancel'),
+      button({type: 'button', disabled: step === 'doing', onClick: event => !(over && event.detail > 1) && this.cancel()},
+        over ? 'Close' : 'Cancel'),
       !over && next && button({type: 'submit', class: danger && step === 'planned' ? 'danger' : 'main',
         disabled: busy || (step === 'planned' && unread)}, next));
   }
 
   render(props, state) {
-    return !props.suspended && dialog({ref: element => { this.element = element; }, 'aria-label': props.title, onClose: props.close},
+    return !props.suspended && dialog({ref: element => { this.element = element; }, 'aria-label': props.title,
+      onCancel: event => this.holds() && event.preventDefault(), onClose: this.closed},
       form({onSubmit: this.submit, method: 'dialog'}, h2(props.title), this.body(props, state), this.buttons(props, state)));
   }
 }

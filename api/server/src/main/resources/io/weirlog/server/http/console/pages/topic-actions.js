@@ -90,17 +90,8 @@ export const addPartitions = topic => act({
   fields: (values, set) => field('Partitions', values.partitions, partitions => set({partitions}), {
     inputMode: 'numeric', pattern: '[0-9]+', required: true, autofocus: true,
     hint: `Now there are ${topic.partition_count}.`}),
-  plan: async ({partitions}) => {
-    await rpc('AdminService/CreatePartitions', {name: topic.name, partitions: whole(partitions), validate_only: true});
-    return div(p(`${topic.name} will have ${partitions} partitions instead of ${topic.partition_count}.`),
-      p('Stored records stay where they are. New records with a key may go to another partition, so their order relative to'
-        + ' earlier records is lost.'),
-      await readers(topic.name, 'Groups divide the partitions anew.'));
-  },
-  apply: async ({partitions}) => {
-    await rpc('AdminService/CreatePartitions', {name: topic.name, partitions: whole(partitions)});
-    return `${topic.name} has ${partitions} partitions.`;
-  },
+  call: 'AdminService/CreatePartitions',
+  request: ({partitions}) => ({name: topic.name, partitions: whole(partitions)}),
 });
 
 export const deleteTopic = name => {

@@ -1,0 +1,58 @@
+// Asks the broker for the plan of an action, shows it, and confirms it. The page computes nothing itself.
+import {div, p} from './dom.js';
+import {rpc} from './api.js';
+import {plural} from './format.js';
+import {table} from './table.js';
+
+/** @typedef {{text?: string, tone?: string, columns?: string[], rows?: {cells: string[]}[], omitted_rows?: number}} Part */
+/** @typedef {{parts?: Part[], terms?: object}} Plan */
+
+/** @type {Record<string, string>} */
+const CLASSES = {PLAN_TONE_ASIDE: 'faint', PLAN_TONE_WARNING: 'notice warn', PLAN_TONE_LOSS: 'notice bad'};
+const STALE = 'Nothing was done, because the cluster has changed since the plan.';
+const FIGURE = /^[-+]?[\d,.]*$/;
+
+/** @param {Part} part */
+const shown = ({text = '', tone = '', columns, rows = [], omitted_rows: omitted}) => !columns ? p({class: CLASSES[tone]}, text) : [
+  table({label: text, rows, key: row => rows.indexOf(row), columns: columns.map((title, at) =>
+    ({title, cell: row => row.cells[at], number: at > 0 && rows.every(row => FIGURE.test(row.cells[at]))}))}),
+  omitted && p({class: 'faint'}, `The plan covers ${plural(omitted, 'more row')}.`)];
+
+/** The result of a confirmation that has changed nothing. */
+export class Stale {
+  /** @param {unknown} plan the new plan, as it is shown */
+  constructor(plan) {
+    this.plan = plan;
+  }
+}
+
+/**
+ * Returns the `plan` and `apply` of an action.
+ *
+ * @template Values
+ * @param {{call: string | ((values: Values) => string), request: (values: Values) => object | Promise<object>,
+ *   done?: (report: string, response: any, values: Values) => unknown}} action
+ */
+export function brokersPlan({call, request, done = report => report}) {
+  /** @type {object | undefined} */
+  let terms;
+  /** @type {(plan: Plan, stale?: string) => unknown} */
+  const show = (plan, stale) => {
+    const {parts = []} = plan;
+    terms = plan.terms;
+    return terms ? div(stale && p({class: 'notice warn', role: 'alert'}, stale, ' This is the new plan.'), ...parts.map(shown))
+      : [stale, ...parts.map(part => part.text)].join(' ').trim();
+  };
+  return {
+    /** @param {Values} values */
+    async plan(values) {
+      const field = (typeof call === 'string' ? call : call(values)).replace(/.*\/(.)/, (_, first) => first.toLowerCase());
+      return show((await rpc('PlanService/PlanChange', {change: {[field]: await request(values)}})).plan);
+    },
+    /** @param {Values} values */
+    async apply(values) {
+      const {new_plan: plan, report, response} = await rpc('PlanService/ConfirmChange', {terms});
+      return plan ? new Stale(show(plan, STALE)) : done(report, response, values);
+    },
+  };
+}
