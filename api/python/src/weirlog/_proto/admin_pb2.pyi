@@ -259,18 +259,20 @@ class DeletedRecords(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., log_start_offset: _Optional[int] = ..., leader: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., problem: _Optional[_Union[_common_pb2.Problem, _Mapping]] = ...) -> None: ...
 
 class DeletionEstimate(_message.Message):
-    __slots__ = ["records", "records_max", "total_records", "uncounted_partitions", "warnings"]
+    __slots__ = ["may_delete", "records", "records_max", "total_records", "uncounted_partitions", "warnings"]
+    MAY_DELETE_FIELD_NUMBER: _ClassVar[int]
     RECORDS_FIELD_NUMBER: _ClassVar[int]
     RECORDS_MAX_FIELD_NUMBER: _ClassVar[int]
     TOTAL_RECORDS_FIELD_NUMBER: _ClassVar[int]
     UNCOUNTED_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     WARNINGS_FIELD_NUMBER: _ClassVar[int]
+    may_delete: bool
     records: int
     records_max: int
     total_records: int
     uncounted_partitions: int
     warnings: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, records: _Optional[int] = ..., records_max: _Optional[int] = ..., total_records: _Optional[int] = ..., uncounted_partitions: _Optional[int] = ..., warnings: _Optional[_Iterable[str]] = ...) -> None: ...
+    def __init__(self, records: _Optional[int] = ..., records_max: _Optional[int] = ..., total_records: _Optional[int] = ..., uncounted_partitions: _Optional[int] = ..., warnings: _Optional[_Iterable[str]] = ..., may_delete: bool = ...) -> None: ...
 
 class DescribeReplicasRequest(_message.Message):
     __slots__ = ["partitions"]

@@ -6,11 +6,8 @@ import io.weirlog.cli.support.Converters;
 import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.cli.support.Streams;
 import io.weirlog.cli.support.WeirlogCommand;
-import io.weirlog.client.StartAt;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import picocli.CommandLine;
@@ -72,13 +69,9 @@ public final class Main {
         var commandLine = new CommandLine(root);
         subcommands.forEach(entry -> commandLine.addSubcommand(entry.factory().get()));
         Subcommands.groupInHelp(commandLine.getCommandSpec().usageMessage());
-        return commandLine
-                .registerConverter(Duration.class, Converters::duration)
-                .registerConverter(Instant.class, Converters::time)
-                .registerConverter(StartAt.class, Converters::startAt)
+        return Converters.addTo(commandLine)
                 .setOut(new PrintWriter(streams.out(), true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(streams.err(), true, StandardCharsets.UTF_8))
-                .setCaseInsensitiveEnumValuesAllowed(true)
                 .setUsageHelpWidth(Math.clamp(Integer.getInteger(COLUMNS_PROPERTY, 0), COLUMNS_MIN, COLUMNS_MAX))
                 .setParameterExceptionHandler(errors)
                 .setExecutionExceptionHandler(errors);

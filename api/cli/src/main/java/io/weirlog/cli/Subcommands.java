@@ -72,6 +72,7 @@ final class Subcommands {
             new Group(
                     "Managing a cluster",
                     List.of(
+                            new Entry("apply", ApplyCommand::new),
                             new Entry("cluster", ClusterCommand::new),
                             new Entry("broker", BrokerCommand::new),
                             new Entry("controller", ControllerCommand::new),

@@ -125,7 +125,13 @@ public final class Access {
     /// @param lifetime at most 10 years
     /// @param description the token's purpose; may be empty
     public NewToken createToken(String user, Duration lifetime, String description) {
-        var text = TokenTexts.random();
+        return createToken(user, TokenTexts.random(), lifetime, description);
+    }
+
+    /// Registers a token that you have generated.
+    ///
+    /// @param text ASCII that encodes at least 32 random bytes, such as the output of `openssl rand -hex 32`
+    public NewToken createToken(String user, String text, Duration lifetime, String description) {
         var request = CreateTokenRequest.newBuilder()
                 .setUser(user)
                 .setSha256(TokenTexts.sha256(text))

@@ -29,7 +29,8 @@ public final class QueueSettings {
         return proto.equals(proto.getDefaultInstanceForType());
     }
 
-    io.weirlog.v1.QueueSettings proto() {
+    /// Returns the contract's message.
+    public io.weirlog.v1.QueueSettings proto() {
         return proto;
     }
 

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 /// Changes access rules or roles, and asks for confirmation if the caller would lose the right to change them.
 final class AclChange {
     /// The broker's limit for one request.
-    private static final int RULES_PER_REQUEST = 1_000;
+    static final int RULES_PER_REQUEST = 1_000;
 
     @Option(
             names = {"-y", "--yes"},

@@ -157,16 +157,18 @@ public final class AclOptions {
 
     /// Returns the command that adds or removes this rule, if one can name it.
     public static List<String> command(String verb, AccessRule rule) {
+        return AclCommand.of(verb, inMetadata(rule));
+    }
+
+    static io.weirlog.metadata.access.AccessRule inMetadata(AccessRule rule) {
         var type = io.weirlog.metadata.access.ResourceType.valueOf(rule.type().name());
-        return AclCommand.of(
-                verb,
-                new io.weirlog.metadata.access.AccessRule(
-                        new ResourcePattern(type, rule.resource(), rule.prefix()),
-                        rule.role().isEmpty() ? PrincipalType.USER : PrincipalType.ROLE,
-                        rule.role().isEmpty() ? rule.principal() : rule.role(),
-                        HostPattern.parse(rule.host()),
-                        Operation.valueOf(rule.operation().name()),
-                        rule.allow()));
+        return new io.weirlog.metadata.access.AccessRule(
+                new ResourcePattern(type, rule.resource(), rule.prefix()),
+                rule.role().isEmpty() ? PrincipalType.USER : PrincipalType.ROLE,
+                rule.role().isEmpty() ? rule.principal() : rule.role(),
+                HostPattern.parse(rule.host()),
+                Operation.valueOf(rule.operation().name()),
+                rule.allow());
     }
 
     /// Returns the constant's spelling on the command line.

@@ -21,6 +21,8 @@ record QuotaLimits(
         Map<CapacityKey, Long> capacity,
         Map<CapacityKey, Long> used,
         Optional<Double> requestPercentage) {
+    static final QuotaLimits NONE = new QuotaLimits(Map.of(), Map.of(), Map.of());
+
     QuotaLimits(Map<QuotaKey, Double> rates, Map<CapacityKey, Long> capacity, Map<CapacityKey, Long> used) {
         this(rates, capacity, used, Optional.empty());
     }
@@ -48,6 +50,29 @@ record QuotaLimits(
                         }));
         requestPercentage.ifPresent(percent -> texts.add("request_percentage " + plain(percent) + " (no effect)"));
         return String.join(", ", texts);
+    }
+
+    /// Returns the options of `quota set` that give these limits, without their dashes.
+    Map<String, Object> options() {
+        var options = new TreeMap<String, Object>();
+        rates.forEach((key, limit) -> {
+            Object count = limit == Math.rint(limit) ? (Object) limit.longValue() : limit;
+            switch (key) {
+                case BYTES_WRITTEN_PER_SECOND -> options.put("write", Units.showBytes(limit.longValue()));
+                case BYTES_READ_PER_SECOND -> options.put("read", Units.showBytes(limit.longValue()));
+                case REQUESTS_PER_SECOND -> options.put("requests", count);
+                case PARTITIONS_CREATED_PER_MINUTE -> options.put("partitions", count);
+            }
+        });
+        capacity.forEach((key, limit) -> {
+            switch (key) {
+                case CONNECTIONS -> options.put("connections", limit);
+                case PARTITIONS -> options.put("partitions", limit);
+                case STORED_BYTES -> options.put("stored", Units.showBytes(limit));
+                case SCHEMA_BYTES -> options.put("schemas", Units.showBytes(limit));
+            }
+        });
+        return options;
     }
 
     private String share(CapacityKey key, long limit, LongFunction<String> show) {

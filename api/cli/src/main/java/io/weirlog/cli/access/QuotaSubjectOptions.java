@@ -46,12 +46,15 @@ final class QuotaSubjectOptions {
         if (defaultUser || defaultClientId || clientId.isPresent()) {
             throw new CommandFailed("--topics can be combined only with --user");
         }
-        var pattern = topics.get();
+        return Optional.of(topics(topics.get()));
+    }
+
+    static CapacitySubject.Topics topics(String pattern) throws CommandFailed {
         if (!pattern.endsWith("*")) {
             throw new CommandFailed(
                     "--topics takes a prefix that ends with *, such as 'shop-*', not " + SafeText.quoted(pattern));
         }
-        return Optional.of(new CapacitySubject.Topics(pattern.substring(0, pattern.length() - 1)));
+        return new CapacitySubject.Topics(pattern.substring(0, pattern.length() - 1));
     }
 
     /// Converts the subject of a rate quota to the subject of a connection limit. Returns empty if it names a client

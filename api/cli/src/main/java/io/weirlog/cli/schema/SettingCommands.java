@@ -64,6 +64,10 @@ final class SettingCommands {
             NONE,
             INHERIT;
 
+            CompatibilityLevel message() {
+                return CompatibilityLevel.valueOf("COMPATIBILITY_LEVEL_" + (this == INHERIT ? "UNSPECIFIED" : name()));
+            }
+
             @Override
             public String toString() {
                 return name().toLowerCase(Locale.ROOT);
@@ -88,9 +92,7 @@ final class SettingCommands {
 
         @Override
         void change(Schemas schemas, String subject) {
-            level.map(chosen -> chosen == Level.INHERIT ? "UNSPECIFIED" : chosen.name())
-                    .ifPresent(name ->
-                            schemas.setLevel(subject, CompatibilityLevel.valueOf("COMPATIBILITY_LEVEL_" + name)));
+            level.ifPresent(chosen -> schemas.setLevel(subject, chosen.message()));
         }
     }
 

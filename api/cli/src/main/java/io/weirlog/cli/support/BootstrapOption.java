@@ -112,6 +112,11 @@ public final class BootstrapOption {
                 .build();
     }
 
+    /// Returns a client that logs in as another user. Thread-safe.
+    public synchronized WeirlogClient clientAs(String user, char[] password) {
+        return builder(addresses()).login(user, password.clone()).build();
+    }
+
     /// Returns a client for a command that concerns one site of a pair, whatever its role.
     public WeirlogClient siteClient(UnaryOperator<WeirlogClient.Builder> adjusted) {
         var client = client(builder -> adjusted.apply(builder).sameCluster(true).rehearsal(false));

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import picocli.CommandLine;
 import picocli.CommandLine.TypeConversionException;
 
 /// Reads the values of options.
@@ -21,6 +22,14 @@ public final class Converters {
     private static final Pattern AGO = Pattern.compile("-\\d+[a-z]+");
 
     private Converters() {}
+
+    /// Makes a parser read values as all commands do.
+    public static CommandLine addTo(CommandLine parser) {
+        return parser.registerConverter(Duration.class, Converters::duration)
+                .registerConverter(Instant.class, Converters::time)
+                .registerConverter(StartAt.class, Converters::startAt)
+                .setCaseInsensitiveEnumValuesAllowed(true);
+    }
 
     /// @throws IllegalArgumentException if no node can have this id
     public static BrokerId brokerId(int id) {

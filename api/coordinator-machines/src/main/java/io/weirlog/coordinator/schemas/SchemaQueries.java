@@ -91,13 +91,21 @@ public final class SchemaQueries {
 
     /// Returns the versions that a registration must check.
     public Predecessors predecessors(String subject) {
+        return predecessors(subject, level(subject));
+    }
+
+    /// Returns the versions that a registration would check at that level.
+    public Predecessors predecessors(String subject, Policy.Level level) {
         var live = store.versions(false);
-        return switch (level(subject)) {
-            case NONE -> Predecessors.of(Policy.Level.NONE, List.of());
-            case BACKWARD, FORWARD, FULL -> predecessor(subject, OptionalInt.empty());
-            case BACKWARD_TRANSITIVE, FORWARD_TRANSITIVE, FULL_TRANSITIVE ->
-                Predecessors.of(level(subject), live.of(subject).reversed());
-        };
+        return Predecessors.of(
+                level,
+                switch (level) {
+                    case NONE -> List.of();
+                    case BACKWARD, FORWARD, FULL ->
+                        live.latest(subject).stream().toList();
+                    case BACKWARD_TRANSITIVE, FORWARD_TRANSITIVE, FULL_TRANSITIVE ->
+                        live.of(subject).reversed();
+                });
     }
 
     private Policy.Level level(String subject) {

@@ -30,6 +30,7 @@ import io.weirlog.v1.LookUpSchemaRequest;
 import io.weirlog.v1.LookUpSchemaResponse;
 import io.weirlog.v1.SchemaDefinition;
 import io.weirlog.v1.SchemaDependency;
+import io.weirlog.v1.SchemaMode;
 import java.util.List;
 
 /// Translates the coordinator's calls that change nothing.
@@ -134,7 +135,10 @@ final class SchemaReads {
         return message(
                 request.hasLatest() || request.hasVersion()
                         ? queries.predecessor(request.getSubject(), given(request.hasVersion(), request.getVersion()))
-                        : queries.predecessors(request.getSubject()));
+                        : SchemaMessages.policy(request.getLevel(), SchemaMode.SCHEMA_MODE_UNSPECIFIED)
+                                .level()
+                                .map(level -> queries.predecessors(request.getSubject(), level))
+                                .orElseGet(() -> queries.predecessors(request.getSubject())));
     }
 
     GetSchemaSettingsResponse.Builder settings(String subject) {

@@ -98,6 +98,7 @@ record ConfigRisk(
                             .formatted(uncounted, topic.partitions().size(), topic.name(), obstacle));
         }
         return DeletionEstimate.newBuilder()
+                .setMayDelete(mayDelete())
                 .setRecords(expired)
                 .setRecordsMax(compacts || followsQueue ? total : Math.min(total, expired + overdue + archived))
                 .setTotalRecords(total)

@@ -47,6 +47,16 @@ public final class SettingsMessages {
                 });
     }
 
+    /// Returns why no queue can have these settings.
+    public static Optional<String> problem(AlterQueueRequest change) {
+        try {
+            check(change);
+            return apply(change, QueueSettings.DEFAULT).problem();
+        } catch (ProblemException refused) {
+            return Optional.of(refused.problem().getMessage());
+        }
+    }
+
     /// Returns the topics that the change lets the queue read or write.
     public static List<String> namedTopics(AlterQueueRequest change) {
         return Stream.concat(

@@ -1,0 +1,64 @@
+package io.weirlog.cli.declare;
+
+import io.grpc.Status;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.client.WeirlogException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Collects the changes that one declared thing needs.
+public record Comparison(Declaration declaration, Target target, String subject, List<Change> changes) {
+    public WeirlogClient client() {
+        return target.client();
+    }
+
+    /// Returns the names that the files declare in a section.
+    public Set<String> declared(String section) {
+        return declaration.names(section);
+    }
+
+    public void warn(String text) {
+        target.warnings().accept(subject + ": " + text);
+    }
+
+    /// Does nothing if there is no difference.
+    public void add(Change.Step step, List<String> differences, Runnable calls) {
+        if (!differences.isEmpty()) {
+            changes.add(new Change(step, subject, differences, calls));
+        }
+    }
+
+    /// Runs a call that asks whether the cluster would accept a change. Such a call needs the rights of the change.
+    public void validate(Runnable call) {
+        try {
+            call.run();
+        } catch (WeirlogException e) {
+            if (!target.onlyLooks() || e.code() != Status.Code.PERMISSION_DENIED) {
+                throw e;
+            }
+        }
+    }
+
+    /// Returns a line such as "lease 30s -> 1m" for each wanted value that is not the present one.
+    public static List<String> differences(Map<String, ?> present, Map<String, ?> wanted) {
+        return wanted.entrySet().stream()
+                .filter(one -> !one.getValue().equals(present.get(one.getKey())))
+                .map(one -> one.getKey() + " " + shown(Objects.toString(present.get(one.getKey()), "none")) + " -> "
+                        + shown(one.getValue()))
+                .toList();
+    }
+
+    /// Returns the line for a thing that does not exist yet.
+    public static List<String> creation(Map<String, ?> values) {
+        return List.of(values.entrySet().stream()
+                .map(one -> one.getKey() + " " + shown(one.getValue()))
+                .collect(Collectors.joining(", ", values.isEmpty() ? "create" : "create with ", "")));
+    }
+
+    private static Object shown(Object value) {
+        return value.equals("") ? "''" : value;
+    }
+}

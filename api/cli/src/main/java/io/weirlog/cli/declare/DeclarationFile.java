@@ -1,0 +1,82 @@
+package io.weirlog.cli.declare;
+
+import io.weirlog.cli.support.ErrorLines;
+import io.weirlog.server.config.Units;
+import io.weirlog.server.input.MalformedInput;
+import io.weirlog.server.input.TextFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+
+/// A YAML file and its faults. Only the tree of nodes is read, so a file can never instantiate a class.
+record DeclarationFile(Path path, Collection<Map.Entry<Integer, String>> found) {
+    private static final int BYTES_MAX = 16 * 1024 * 1024;
+    private static final int ALIASES_MAX = 10_000;
+
+    DeclarationFile(Path path) {
+        this(path, new ConcurrentLinkedQueue<>());
+    }
+
+    private boolean isStandardInput() {
+        return path.toString().equals("-");
+    }
+
+    String name() {
+        return isStandardInput() ? "the input" : path.toString();
+    }
+
+    List<Entry> documents(InputStream standardInput) {
+        var options = new LoaderOptions();
+        options.setCodePointLimit(BYTES_MAX);
+        options.setMaxAliasesForCollections(ALIASES_MAX);
+        options.setMergeOnCompose(true);
+        var documents = new ArrayList<Entry>();
+        try (var input = isStandardInput() ? standardInput : Files.newInputStream(path)) {
+            var bytes = input.readNBytes(BYTES_MAX + 1);
+            if (bytes.length > BYTES_MAX) {
+                throw new IOException("it is larger than " + Units.showBytes(BYTES_MAX));
+            }
+            new Yaml(options)
+                    .composeAll(new StringReader(TextFiles.text(bytes)))
+                    .forEach(root -> documents.add(new Entry(this, null, "", root, root)));
+        } catch (MalformedInput malformed) {
+            fault(malformed.line(), malformed.problem() + ": save it as UTF-8");
+        } catch (MarkedYAMLException malformed) {
+            var mark = malformed.getProblemMark();
+            var hint = String.valueOf(malformed.getMessage()).contains("alias")
+                    ? "; quote a value that begins with *"
+                    : "";
+            fault(mark == null ? 1 : mark.getLine() + 1, "not YAML: " + malformed.getProblem() + hint);
+        } catch (IOException unreadable) {
+            fault(1, "cannot be read: " + ErrorLines.describe(unreadable));
+        } catch (YAMLException malformed) {
+            fault(1, "not YAML: " + malformed.getMessage());
+        }
+        documents.removeIf(Entry::isNull);
+        return documents;
+    }
+
+    /// Thread-safe.
+    void fault(int line, String text) {
+        found.add(Map.entry(line, text));
+    }
+
+    Stream<String> faults() {
+        return found.stream()
+                .distinct()
+                .sorted(Map.Entry.comparingByKey())
+                .map(fault -> name() + ":" + fault.getKey() + ": " + fault.getValue());
+    }
+}
