@@ -78,6 +78,7 @@ class DocumentedCommandsTest {
             new Elsewhere(" canary --for ", "takes ten seconds: CanaryCommandTest has shorter runs"),
             new Elsewhere(" bench ", "takes a minute: BenchCommandsTest has shorter runs"),
             new Elsewhere(" health --production$", "fails on one node, as FirstPagesTest expects"),
+            new Elsewhere(" -- curl ", "needs a web server, and never ends"),
             new Elsewhere(" --follow$", "never ends"));
 
     /// A task with its command, in the tables of the page of tasks.

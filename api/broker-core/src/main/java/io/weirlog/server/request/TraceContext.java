@@ -3,8 +3,9 @@ package io.weirlog.server.request;
 import io.grpc.Metadata;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/// A request's two W3C Trace Context headers. Brokers create no spans; they forward the context and log it.
+/// The two W3C Trace Context headers of a request or a record. Brokers create no spans; they only forward and log them.
 ///
 /// @param state `tracestate`; empty if there is none
 public record TraceContext(String parent, String state) {
@@ -14,16 +15,19 @@ public record TraceContext(String parent, String state) {
     private static final Pattern PARENT_FORM =
             Pattern.compile("[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}(-[!-~]{1,64})?");
 
-    private static final int STATE_LENGTH_MAX = 512;
+    private static final Pattern STATE_FORM = Pattern.compile("[\\t -~]{0,512}");
 
-    /// Returns empty if the trace header is missing or malformed.
     static Optional<TraceContext> of(Metadata headers) {
-        var parent = headers.get(PARENT);
+        return of(headers.get(PARENT), headers.get(STATE));
+    }
+
+    /// Returns empty if the parent is missing or malformed, and leaves a malformed state out.
+    public static Optional<TraceContext> of(@Nullable String parent, @Nullable String state) {
         if (parent == null || !PARENT_FORM.matcher(parent).matches()) {
             return Optional.empty();
         }
-        var state = headers.get(STATE);
-        return Optional.of(new TraceContext(parent, state == null || state.length() > STATE_LENGTH_MAX ? "" : state));
+        return Optional.of(new TraceContext(
+                parent, state != null && STATE_FORM.matcher(state).matches() ? state : ""));
     }
 
     void writeTo(Metadata headers) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.cli.support.Streams;
 import io.weirlog.client.Job;
+import io.weirlog.server.request.TraceContext;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -75,6 +77,24 @@ final class JobProcess implements AutoCloseable {
                         && key.indexOf('\0') < 0
                         && Arrays.equals(key.getBytes(UTF_8), record.key()))
                 .ifPresent(key -> environment.put("WEIRLOG_JOB_KEY", key));
+        // The worker's own trace would otherwise collect all jobs that have none.
+        environment.keySet().removeAll(List.of("TRACEPARENT", "TRACESTATE"));
+        TraceContext.of(lastHeader(job, "traceparent"), lastHeader(job, "tracestate"))
+                .ifPresent(trace -> {
+                    environment.put("TRACEPARENT", trace.parent());
+                    if (!trace.state().isEmpty()) {
+                        environment.put("TRACESTATE", trace.state());
+                    }
+                });
+    }
+
+    private static @Nullable String lastHeader(Job job, String key) {
+        return job.record().headers().reversed().stream()
+                .filter(header -> header.key().equals(key))
+                .findFirst()
+                .flatMap(header -> Optional.ofNullable(header.value()))
+                .map(value -> new String(value, UTF_8))
+                .orElse(null);
     }
 
     private void feed(byte[] value) {

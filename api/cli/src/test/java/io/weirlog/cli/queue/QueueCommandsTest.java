@@ -186,6 +186,37 @@ class QueueCommandsTest extends QueueNode {
         assertEquals(expected, workFrom(launcher, queue, "-n 1", script));
     }
 
+    @Test
+    void aCommandGetsTheTraceOfItsJobAndNoOther() throws Exception {
+        var parent = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+        create("traced");
+        queues.put(List.of(
+                traced("traceparent", "older", "traceparent", parent, "tracestate", "shop=1"),
+                traced(),
+                traced("traceparent", parent),
+                traced("traceparent", parent, "tracestate", "shop=\0"),
+                traced("traceparent", parent, "tracestate", "shop=\u00ff"),
+                traced("traceparent", parent, "tracestate", "x".repeat(200_000)),
+                traced("traceparent", parent + "\0", "tracestate", "shop=1"),
+                traced("tracestate", "shop=1").withHeader("traceparent", null)));
+        var worker = "export TRACEPARENT=own TRACESTATE=own; exec \"$@\"";
+        var alone = parent + " unset";
+        assertEquals(
+                List.of(parent + " shop=1", "unset unset", alone, alone, alone, alone, "unset unset", "unset unset"),
+                workFrom(worker, "traced", "-n 8", "echo ${TRACEPARENT-unset} ${TRACESTATE-unset}")
+                        .lines()
+                        .toList());
+    }
+
+    /// @param headers keys and values in turn
+    private static ProducerRecord traced(String... headers) {
+        var job = ProducerRecord.of("traced", "job").toPartition(0);
+        for (int i = 0; i < headers.length; i += 2) {
+            job = job.withHeader(headers[i], headers[i + 1].getBytes(StandardCharsets.ISO_8859_1));
+        }
+        return job;
+    }
+
     /// The job leaves an orphan, and waits until that has left the table of processes.
     @Test
     void asTheFirstProcessOfAContainerAWorkerReapsOrphans() throws Exception {
