@@ -67,6 +67,7 @@ class DocumentedCommandsTest {
             new Elsewhere(" archive status$", "needs a store: BackupDrillsTest runs it"),
             new Elsewhere(" cluster init --name ", "needs a cluster's folder: PlanChangesTest has one"),
             new Elsewhere(" archive verify", "needs a store: EachObjectTest runs it"),
+            new Elsewhere(" apply cluster\\.yaml$", "needs the file of its page: ApplyCommandTest applies it"),
             new Elsewhere(" migrate ", "needs a Kafka cluster: MigrateCommandTest has one"),
             new Elsewhere(
                     " dev --(nodes|kafka)|^kcat ", "needs other nodes: DevClusterTest and DevKafkaTest start them"),
