@@ -111,7 +111,7 @@ const editRights = async (page, {act, go, photo, press}) => {
   await act({Name: 'shop'}, /allows nothing/, 'Create it', /was created/, 'create-a-role');
   await press('Add a rule');
   await photo('rule-form');
-  await act({'Applies to': 'role', Name: 'shop', Resource: 'pay*'}, 'role shop may read topic pay*', 'Add it', /is added/, 'add-a-rule');
+  await act({'Applies to': 'role', Name: 'shop', Resource: 'pay*'}, 'role shop may READ topics pay*', 'Add it', /is added/, 'add-a-rule');
   await press('Grant role shop');
   await act({User: 'ann'}, /will apply to/, 'Grant it', /ann has role shop/, 'grant-a-role');
   const question = {principal: 'ann', operation: 'ACL_OPERATION_READ', resource_type: 'ACL_RESOURCE_TYPE_TOPIC', resource: 'payments'};
@@ -121,11 +121,27 @@ const editRights = async (page, {act, go, photo, press}) => {
   await act({}, /no longer apply/, 'Revoke it', /is revoked/, 'revoke-a-role');
   assert.ok(!(await call('AccessService/ExplainAccess', question)).allowed);
   await press('Remove: role shop may read topic pay*');
-  await act({}, /This rule ends/, 'Remove it', /is removed/, 'remove-a-rule');
+  await act({}, /Rules that end/, 'Remove it', /is removed/, 'remove-a-rule');
   await page.getByRole('table', {name: 'Rules'}).waitFor({state: 'detached'});
   await press('Delete role shop');
   await act({}, /The role goes/, 'Delete it', /is deleted/, 'delete-a-role');
   await page.getByRole('table', {name: 'Roles'}).waitFor({state: 'detached'});
+};
+
+/** @type {Scene} */
+const checkAccessByAddress = async (page, {photo, press}) => {
+  const rule = {operation: 'ACL_OPERATION_READ', resource_type: 'ACL_RESOURCE_TYPE_TOPIC', resource: 'payments', host: '10.0.0.0/8'};
+  await call('AccessService/AlterRules',
+    {add: [{...rule, principal: 'inside'}, {...rule, principal: 'outside', deny: true}, {...rule, principal: 'outside', host: ''}]});
+  await page.getByLabel('Name', {exact: true}).fill('payments');
+  for (const [user, host, verdict] of [['inside', '10.1.2.3', 'Allowed'], ['outside', '10.1.2.3', 'Denied'], ['outside', '192.0.2.1', 'Allowed'],
+    ['inside', '', 'It depends on the address'], ['nobody', '', 'Denied'], ['outside', '', 'It depends on the address']]) {
+    await page.getByLabel('User', {exact: true}).fill(user);
+    await page.getByLabel('From address').fill(host);
+    await press('Check');
+    await page.getByRole('status').getByText(verdict, {exact: true}).waitFor();
+  }
+  await photo('check-access');
 };
 
 /** @type {Scene} */
@@ -135,11 +151,11 @@ const findTheLastRule = async (page, {act, go, photo, press}) => {
   await go('topics', 'Topics');
   await go('access', 'Users and rights');
   await press('Next');
-  await page.getByText('21–40 of 521').waitFor();
+  await page.getByText('21–40 of 524').waitFor();
   await photo('many-rules');
   await page.getByLabel('Find in rules').fill('payments USER-1520');
   await press('Remove: user-1520 may read topic payments');
-  await act({}, /This rule ends/, 'Remove it', /is removed/, 'remove-a-rule');
+  await act({}, /Rules that end/, 'Remove it', /is removed/, 'remove-a-rule');
   await page.getByText('Nothing in this list matches').waitFor();
 };
 
@@ -164,7 +180,7 @@ const editSettings = async (page, {act, dialog, fill, go, photo, press}) => {
 };
 
 await browse(address, async (page, complaints) => {
-  for (const scene of [searchBackwards, keepMasks, sendExactBytes, missingThings, editRights, findTheLastRule, editSettings]) {
+  for (const scene of [searchBackwards, keepMasks, sendExactBytes, missingThings, editRights, checkAccessByAddress, findTheLastRule, editSettings]) {
     await scene(page, person(page, address, folder));
   }
   assert.deepEqual(complaints, []);

@@ -63,6 +63,11 @@ const setUpTheTeam = async (page, hands) => {
   await page.getByRole('heading', {level: 1, name: 'Log in'}).waitFor();
   assert.doesNotMatch(await page.locator('main').textContent(), /weirlog|--/);
   await photo('login');
+  await page.getByLabel('Or a token').fill(`“${adminToken}”`);
+  await press('Log in');
+  await page.getByText('This is not a token').waitFor();
+  await photo('bad-token');
+  await page.reload();
   await logIn(page, {'Or a token': adminToken}, 'admin');
 
   await go('settings', 'Settings');
@@ -71,7 +76,15 @@ const setUpTheTeam = async (page, hands) => {
   await page.locator('.app > header').getByText('production').waitFor();
 
   await go('access', 'Users and rights');
+  await press('Create a token');
+  await fill({User: 'ann', 'Valid for': '3 months'});
+  await press('Show the plan', dialog);
+  await dialog.getByRole('alert').getByText(/3 months/).waitFor();
+  await press('Cancel', dialog);
   await press('Create a user');
+  await fill({Name: 'team:eve', Password: PASSWORD, 'Repeat it': PASSWORD});
+  await press('Show the plan', dialog);
+  await dialog.getByText('has no colon').waitFor();
   await fill({Name: 'ann', Password: 'no\u00a0break', 'Repeat it': 'no\u00a0break'});
   await press('Show the plan', dialog);
   await dialog.getByText('some clients change').waitFor();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,10 +31,14 @@ class AdminNameTest {
 
     @Test
     void aConnectionHasTheRightsOfItsLatestLogin(@TempDir Path folder) throws Exception {
+        try (var former = KafkaSetup.enforcing(folder)
+                .with(SecurityKeys.AUTH_SUPER_USERS, ADMIN)
+                .start()) {
+            former.client().admin().access().createUser(ADMIN, "secret".toCharArray());
+        }
         try (var node = KafkaSetup.enforcing(folder).start()) {
             List.of("own", "foreign", "other").forEach(topic -> node.create(topic, 1));
             var access = node.client().admin().access();
-            access.createUser(ADMIN, "secret".toCharArray());
             var stored = access.createToken(ADMIN, Duration.ofHours(1), "").text();
             access.alterRules(
                     List.of(), List.of(AccessRule.allow(ADMIN, AccessOperation.ALL, ResourceType.TOPIC, "own")), false);

@@ -76,8 +76,7 @@ public final class AccessTranslation {
 
     public static Duration lifetime(com.google.protobuf.Duration said, Duration max, String maxInWords) {
         if (said.getSeconds() < 0 || said.getSeconds() > max.toSeconds() || said.getNanos() < 0) {
-            throw new IllegalArgumentException(
-                    "`lifetime` is at most " + maxInWords + ", not " + said.getSeconds() + " s");
+            throw new IllegalArgumentException("a token's `lifetime` is positive, and at most " + maxInWords);
         }
         var lifetime = Duration.ofSeconds(said.getSeconds(), said.getNanos());
         if (lifetime.isZero()) {

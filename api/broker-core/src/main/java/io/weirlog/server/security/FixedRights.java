@@ -6,6 +6,7 @@ import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.wire.MirrorMark;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -38,6 +39,34 @@ public record FixedRights(Set<String> superUsers, boolean hasAdminToken, Supplie
         return isListed(name) || meansAdminToken(name);
     }
 
+    /// Returns why a name cannot get its first password or token. Only brokers ask, so a stored user stays usable, and
+    /// the metadata's log, a restore and a mirror can still bring one.
+    public Optional<String> newLoginProblem(String name, boolean byPassword) {
+        if (byPassword && name.contains(":")) {
+            return Optional.of(
+                    "the name of a user with a password has no colon: HTTP and the console end the name there");
+        }
+        if (hasLogin(name)) {
+            return Optional.empty();
+        }
+        if (!name.equals(name.strip())) {
+            return Optional.of("the name of a user neither begins nor ends with a space");
+        }
+        if (name.equals(ClientIdentity.ANONYMOUS)) {
+            return Optional.of("nobody can be called ANONYMOUS, which stands for the clients without a login");
+        }
+        return meansAdminToken(name) && !isListed(name)
+                ? Optional.of("the name admin belongs to the admin token, and this user would be no super user:"
+                        + " choose another name, or put admin into auth.super.users")
+                : Optional.empty();
+    }
+
+    /// Returns whether the name has a password or a token.
+    public boolean hasLogin(String name) {
+        var access = metadata.get().access();
+        return access.user(name).isPresent() || access.tokens(name).findAny().isPresent();
+    }
+
     private boolean isListed(String name) {
         return isListed(superUsers, name);
     }
@@ -48,11 +77,7 @@ public record FixedRights(Set<String> superUsers, boolean hasAdminToken, Supplie
     }
 
     private boolean meansAdminToken(String name) {
-        var access = metadata.get().access();
-        return hasAdminToken
-                && name.equals(BrokerAuthenticator.ADMIN)
-                && access.user(name).isEmpty()
-                && access.tokens(name).findAny().isEmpty();
+        return hasAdminToken && name.equals(BrokerAuthenticator.ADMIN) && !hasLogin(name);
     }
 
     public Result verdict(boolean isSuper, Operation operation, ResourceType type, String name) {

@@ -54,7 +54,9 @@ final class AclExplainCommand extends ClientCommand {
             lines.add("denied: no rule allows it");
         }
         explained.denials().forEach(rule -> lines.add("denied: " + rule));
-        explained.elsewhere().forEach(rule -> lines.add("allowed from another host: " + rule));
+        explained
+                .elsewhere()
+                .forEach(rule -> lines.add((rule.allow() ? "allowed" : "denied") + " from another host: " + rule));
         if (!explained.denials().isEmpty() || explained.missing().isPresent()) {
             lines.add("to allow it:");
             var commands = new ArrayList<String>();

@@ -112,7 +112,7 @@ class AccessCommandsTest extends CommandsBase {
         assertEquals(
                 List.of(
                         "allowed: eve may write topic orders-*",
-                        "allowed from another host: everybody may not write topic orders-eu from 10.0.0.0/8"),
+                        "denied from another host: everybody may not write topic orders-eu from 10.0.0.0/8"),
                 lines("acl explain eve --write orders-eu"));
         assertEquals(
                 List.of(

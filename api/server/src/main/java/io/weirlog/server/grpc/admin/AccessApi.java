@@ -137,7 +137,14 @@ public final class AccessApi {
                 .build();
     }
 
+    private void checkNewLogin(String name, boolean byPassword) {
+        access.fixed().newLoginProblem(name, byPassword).ifPresent(problem -> {
+            throw new IllegalArgumentException(problem);
+        });
+    }
+
     private CompletableFuture<CreateUserResponse> createUser(CreateUserRequest request) {
+        checkNewLogin(request.getName(), true);
         var credentials = AccessTranslation.credentials(request.getVerifiersList(), access.clock());
         return proposals.propose(
                 request.getRequestId(),
@@ -166,6 +173,7 @@ public final class AccessApi {
     }
 
     private CompletableFuture<CreateTokenResponse> createToken(CreateTokenRequest request) {
+        checkNewLogin(request.getUser(), false);
         var token = new AccessToken(
                 request.getUser(),
                 AccessTranslation.secret(request.getSha256()),

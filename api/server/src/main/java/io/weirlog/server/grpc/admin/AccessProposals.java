@@ -14,9 +14,7 @@ import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.MetadataPropagation;
 import io.weirlog.server.request.ProblemException;
-import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.security.AccessTranslation;
-import io.weirlog.server.security.LockoutCheck;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.TokenSummary;
 import io.weirlog.wire.Problems;
@@ -77,11 +75,7 @@ final class AccessProposals {
 
     /// Returns the change, unless it would lock the caller out and was not confirmed by `force`.
     AccessRequest confirmed(AccessRequest change, boolean force) {
-        var author = RequestOrigin.current().client();
-        if (!force
-                && access.authorizer().isOn()
-                && !access.fixed().isSuper(author)
-                && LockoutCheck.follows(metadata.image(), change, author)) {
+        if (!force && access.locksCallerOut(metadata.image(), change)) {
             throw new ProblemException(Problems.problem(
                     Status.Code.FAILED_PRECONDITION,
                     ErrorReason.ERROR_REASON_WOULD_LOCK_OUT,

@@ -37,7 +37,7 @@ public final class CapacityQuotaCalls {
     }
 
     /// @throws IllegalArgumentException if the request has no subject, or an unknown key
-    static AccessRequest change(AlterCapacityQuotaRequest request) {
+    public static AccessRequest.AlterCapacityQuota change(AlterCapacityQuotaRequest request) {
         var limits = new EnumMap<CapacityKey, Long>(CapacityKey.class);
         new TreeMap<>(request.getSetLimitsMap()).forEach((key, limit) -> limits.put(key(key), limit));
         return new AccessRequest.AlterCapacityQuota(

@@ -6,7 +6,9 @@ import io.grpc.ServerTransportFilter;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.metadata.MetadataFeed;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.server.clock.ClusterClock;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.config.NodeConfig;
@@ -22,6 +24,7 @@ import io.weirlog.server.security.Authorizer;
 import io.weirlog.server.security.BrokerAuthenticator;
 import io.weirlog.server.security.DenialRecorder;
 import io.weirlog.server.security.FixedRights;
+import io.weirlog.server.security.LockoutCheck;
 import io.weirlog.server.security.LoginRefused;
 import io.weirlog.server.security.RequiredPermission;
 import io.weirlog.server.security.TokenFiles;
@@ -133,6 +136,12 @@ public final class AccessControl implements AutoCloseable {
     /// audit those as the client's own.
     public List<ServerInterceptor> nested() {
         return enforced.stream().map(there -> there.interceptor().nested()).toList();
+    }
+
+    /// Returns whether the change takes the right to change rules from the current call's client.
+    public boolean locksCallerOut(MetadataImage image, AccessRequest change) {
+        var author = RequestOrigin.current().client();
+        return authorizer().isOn() && !fixed.isSuper(author) && LockoutCheck.follows(image, change, author);
     }
 
     /// Returns the filter that lets the [#interceptor] remember a connection's identity.

@@ -17,6 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.client.Identity;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.security.CapturedTrail;
@@ -51,7 +52,9 @@ class StoredAdminTest {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        try (var open = Callers.setup(folder, "off").start()) {
+        try (var open = Callers.setup(folder, "off")
+                .with(SecurityKeys.AUTH_SUPER_USERS, ADMIN)
+                .start()) {
             var access = open.client().admin().access();
             access.createUser(ADMIN, PASSWORD.toCharArray());
             storedToken = access.createToken(ADMIN, Duration.ofHours(1), "").text();

@@ -5,7 +5,7 @@ import {plural} from './format.js';
 import {table} from './table.js';
 
 /** @typedef {{text?: string, tone?: string, columns?: string[], rows?: {cells: string[]}[], omitted_rows?: number}} Part */
-/** @typedef {{parts?: Part[], terms?: object}} Plan */
+/** @typedef {{parts?: Part[], terms?: {change: Record<string, object>}}} Plan */
 
 /** @type {Record<string, string>} */
 const CLASSES = {PLAN_TONE_ASIDE: 'faint', PLAN_TONE_WARNING: 'notice warn', PLAN_TONE_LOSS: 'notice bad'};
@@ -34,8 +34,10 @@ export class Stale {
  *   done?: (report: string, response: any, values: Values) => unknown}} action
  */
 export function brokersPlan({call, request, done = report => report}) {
-  /** @type {object | undefined} */
+  /** @type {Plan['terms']} */
   let terms;
+  /** A plan does not return the hashes of a password or a token. */
+  let secrets = {};
   /** @type {(plan: Plan, stale?: string) => unknown} */
   const show = (plan, stale) => {
     const {parts = []} = plan;
@@ -47,10 +49,14 @@ export function brokersPlan({call, request, done = report => report}) {
     /** @param {Values} values */
     async plan(values) {
       const field = (typeof call === 'string' ? call : call(values)).replace(/.*\/(.)/, (_, first) => first.toLowerCase());
-      return show((await rpc('PlanService/PlanChange', {change: {[field]: await request(values)}})).plan);
+      /** @type {{verifiers?: unknown, sha256?: string}} */
+      const asked = await request(values);
+      secrets = {verifiers: asked.verifiers, sha256: asked.sha256};
+      return show((await rpc('PlanService/PlanChange', {change: {[field]: asked}})).plan);
     },
     /** @param {Values} values */
     async apply(values) {
+      Object.values(terms?.change ?? {}).forEach(pinned => Object.assign(pinned, secrets));
       const {new_plan: plan, report, response} = await rpc('PlanService/ConfirmChange', {terms});
       return plan ? new Stale(show(plan, STALE)) : done(report, response, values);
     },

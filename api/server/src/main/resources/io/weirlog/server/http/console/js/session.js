@@ -23,6 +23,11 @@ function own() {
   return login ?? undefined;
 }
 
+// A login that the broker has not accepted may fail in a way that brings no login form, so a reload forgets it.
+if (!own()?.id) {
+  sessionStorage.removeItem(KEY);
+}
+
 /** @param {Login} login */
 const keep = login => sessionStorage.setItem(KEY, JSON.stringify(login));
 

@@ -7,7 +7,7 @@ import {bytes, word} from '../js/format.js';
 import {Live, problem} from '../js/live.js';
 import {TYPES, may} from '../js/rights.js';
 import {canMakeSecrets} from '../js/secrets.js';
-import {table} from '../js/table.js';
+import {AS_TYPED, table} from '../js/table.js';
 import {OPERATIONS, addRule, createRole, deleteRole, grantRole, inWords, operation, removeRule, revokeRole, who}
   from './access-actions.js';
 import {tokenColumns} from './account.js';
@@ -38,15 +38,27 @@ const SIZES = {stored_bytes: 'stored', schema_bytes: 'of schemas'};
 const use = ({limits = {}, used = {}}) => Object.entries(limits).map(([key, limit]) => SIZES[key]
   ? `${bytes(used[key] ?? 0)} of ${bytes(limit)} ${SIZES[key]}` : `${used[key] ?? 0} of ${limit} ${key}`).join(', ');
 
+/** Without an address the broker decides for one that no rule names, and lists the rules of other addresses. */
+function verdict({allowed, decided_by: deciding, missing, denials = [], elsewhere = []}) {
+  const depends = denials.length === 0 && elsewhere.some(rule => Boolean(rule.deny) === Boolean(allowed));
+  return depends ? div({class: 'notice warn', role: 'status'}, strong('It depends on the address'),
+    p(`Enter the client’s address. Access is ${allowed ? 'allowed' : 'denied'} from every address that these rules do not name:`),
+    elsewhere.map(rule => p(inWords(rule))))
+    : div({class: allowed ? 'notice good' : 'notice bad', role: 'status'}, strong(allowed ? 'Allowed' : 'Denied'),
+      p(deciding ? 'Decided by the rule: ' + inWords(deciding)
+        : allowed ? 'A super user may do everything.' : missing ? 'No rule allows it.' : 'Only super users may do that.'),
+      missing && p('This rule would allow it: ' + inWords(missing)));
+}
+
 /** A form that asks the broker whether an operation is allowed. */
 class Question extends Component {
-  state = {principal: '', operation: 'READ', type: 'TOPIC', resource: ''};
+  state = {principal: '', operation: 'READ', type: 'TOPIC', resource: '', host: ''};
 
   ask = async event => {
     event.preventDefault();
-    const {principal, operation: asked, type, resource: name} = this.state;
+    const {principal, operation: asked, type, resource: name, host} = this.state;
     try {
-      const answer = await rpc('AccessService/ExplainAccess', {principal, operation: 'ACL_OPERATION_' + asked,
+      const answer = await rpc('AccessService/ExplainAccess', {principal, host: host.trim(), operation: 'ACL_OPERATION_' + asked,
         resource_type: 'ACL_RESOURCE_TYPE_' + type, resource: type === 'CLUSTER' ? 'cluster' : name});
       this.setState({answer, error: undefined});
     } catch (error) {
@@ -54,7 +66,7 @@ class Question extends Component {
     }
   };
 
-  text = (name, title) => label(span(title), input({value: this.state[name], required: true,
+  text = (name, title, more = {required: true}) => label(span(title), input({value: this.state[name], ...AS_TYPED, ...more,
     onInput: event => this.setState({[name]: event.target.value, answer: undefined})}));
 
   choice = (name, title, values) => label(span(title), select(
@@ -64,14 +76,10 @@ class Question extends Component {
   render(_, {type, answer, error}) {
     return section(h2('Check access'),
       form({class: 'filters', onSubmit: this.ask}, this.text('principal', 'User'), this.choice('operation', 'Operation', OPERATIONS),
-        this.choice('type', 'Resource', TYPES), type !== 'CLUSTER' && this.text('resource', 'Name'), button({class: 'main'}, 'Check')),
+        this.choice('type', 'Resource', TYPES), type !== 'CLUSTER' && this.text('resource', 'Name'),
+        this.text('host', 'From address', {placeholder: 'any'}), button({class: 'main'}, 'Check')),
       error && problem(error),
-      answer && div({class: answer.allowed ? 'notice good' : 'notice bad', role: 'status'},
-        strong(answer.allowed ? 'Allowed' : 'Denied'),
-        p(answer.decided_by ? 'Decided by the rule: ' + inWords(answer.decided_by)
-          : answer.allowed ? 'A super user may do everything.'
-            : answer.missing ? 'No rule allows it.' : 'Only super users may do that.'),
-        answer.missing && p('This rule would allow it: ' + inWords(answer.missing))));
+      answer && verdict(answer));
   }
 }
 
@@ -102,7 +110,7 @@ export const access = () => div(
   list('Rules', 'ListRules', 'rules', rule => JSON.stringify(rule), [
     {title: 'User or role', cell: rule => rule.role ? [span({class: 'tag'}, 'role'), ' ', rule.role] : who(rule)},
     {title: 'Operation', cell: rule => [rule.deny && span({class: 'tag bad'}, 'deny'), ' ', operation(rule)]},
-    {title: 'Resource', cell: resource},
+    {title: 'Resource', cell: resource, class: 'list'},
     {title: 'From', cell: rule => rule.host || 'anywhere', wide: true},
     {title: '', number: true, cell: rule => action('Remove', () => removeRule(rule), 'Remove: ' + inWords(rule))},
   ], action('Add a rule', () => addRule())),

@@ -20,7 +20,7 @@ export const lagClass = age => age >= FAR_BEHIND_SECONDS ? 'tag bad' : age >= BE
 /** @param {number} [age] in seconds */
 export const behindBy = age => age === undefined ? '–' : span({class: lagClass(age)}, duration(age));
 
-/** @type {(request?: {topic?: string}) => Promise<Lags>} */
+/** @type {(request?: {topic?: string, max_groups?: number}) => Promise<Lags>} */
 export const measuredLags = request => rpc('ClusterService/ListGroupLags', {max_groups: GROUPS_MAX, ...request});
 
 /** @type {(label: string, rows: Measured[], withTopic: boolean) => unknown} */

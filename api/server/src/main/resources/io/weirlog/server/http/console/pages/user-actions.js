@@ -1,9 +1,8 @@
 // Creates users and tokens, and changes passwords.
-import {div, p, strong} from '../js/dom.js';
-import {rpc} from '../js/api.js';
+import {p} from '../js/dom.js';
 import {act, durationField, field} from '../js/action.js';
 import {command} from '../js/findings.js';
-import {count, time} from '../js/format.js';
+import {time} from '../js/format.js';
 import {userName} from '../js/rights.js';
 import {newToken, verifiers, worksInAllClients} from '../js/secrets.js';
 import {logIn, shareLogin, usesPassword} from '../js/session.js';
@@ -19,7 +18,7 @@ const passwordFields = (values, set) => [
   field('Repeat it', values.repeated, repeated => set({repeated}), SECRET)];
 
 /** @param {typeof NEW_PASSWORD} entries */
-function checkPassword({password, repeated}) {
+function verifiersOf({password, repeated}) {
   if (password !== repeated) {
     throw new Error('The two passwords differ.');
   }
@@ -27,82 +26,56 @@ function checkPassword({password, repeated}) {
     throw new Error('The password has a character that some clients change before they hash it, such as a no-break space.'
       + ' Choose another password.');
   }
-}
-
-/** @param {string} user Rules and roles may be older than a user of that name. */
-async function grantsOf(user) {
-  /** @type {[{rules?: unknown[]}, {grants?: {role: string}[]}]} */
-  const [{rules = []}, {grants = []}] =
-    await Promise.all([rpc('AccessService/ListRules', {principal: user}), rpc('AccessService/ListRoleGrants', {user})]);
-  return p(`Roles of ${user}: `, strong(grants.map(one => one.role).join(', ') || 'none'), `. Rules that name this user: ${count(rules.length)}.`);
+  return verifiers(password);
 }
 
 export const createUser = () => act({
   title: 'Create a user', verb: 'Create it', initial: {name: '', ...NEW_PASSWORD},
   fields: (values, set) => [field('Name', values.name, name => set({name}), {required: true, autofocus: true}), passwordFields(values, set)],
-  plan: async entries => {
-    checkPassword(entries);
-    return div(p('User ', strong(entries.name.trim()), ' can log in with this password, in every client.'), await grantsOf(entries.name.trim()));
-  },
-  apply: async ({name, password}) => {
-    await rpc('AccessService/CreateUser', {name: name.trim(), verifiers: await verifiers(password)});
-    return `User ${name.trim()} was created.`;
-  },
+  call: 'AccessService/CreateUser', request: async entries => ({name: entries.name.trim(), verifiers: await verifiersOf(entries)}),
 });
 
 /** @param {string} [name] absent: the user's own password */
 export const setPassword = name => act({
   title: name ? `Set the password of ${name}` : 'Change your password', verb: 'Change it', initial: NEW_PASSWORD, fields: passwordFields,
-  plan: async entries => {
-    checkPassword(entries);
-    return p({class: 'notice warn'}, 'The old password ends, and so do the tokens that were created with it.'
-      + ' Programs that use them can no longer write or read.');
-  },
-  apply: async ({password}) => {
-    await rpc(name ? 'AccessService/AlterUser' : 'AccessService/ChangeOwnPassword', {name, verifiers: await verifiers(password)});
+  call: name ? 'AccessService/AlterUser' : 'AccessService/ChangeOwnPassword',
+  request: async entries => ({name, verifiers: await verifiersOf(entries)}),
+  done: (report, _, {password}) => {
     if (!name || (name === userName() && usesPassword())) {
       logIn({user: userName(), password});
       shareLogin();
     }
-    return 'The password is changed.';
+    return report;
   },
 });
 
 /** @type {(name: string) => void} */
 export const deleteUser = name => act({
   title: `Delete user ${name}`, verb: 'Delete it', danger: true,
-  plan: async () => div(
-    p({class: 'notice bad'}, 'The password, tokens and roles of this user end. Its programs can no longer write or read.'),
-    await grantsOf(name), p('Its rules stay, and so do its records.')),
-  apply: async () => {
-    await rpc('AccessService/DeleteUser', {name});
-    return `User ${name} is deleted.`;
-  },
+  call: 'AccessService/DeleteUser', request: () => ({name, force: true}),
 });
 
 /** @param {boolean} [own] whether the token is for the user who is logged in */
-export const createToken = (own = false) => act({
-  title: 'Create a token', verb: 'Create it', initial: {user: own ? userName() : '', lifetime: '90d', description: ''},
-  fields: (values, set) => [
-    !own && field('User', values.user, user => set({user}), {required: true, autofocus: true, hint: 'The user needs no password.'}),
-    durationField('Valid for', values.lifetime, lifetime => set({lifetime}), {required: true, hint: 'Such as 12h or 90d.'}),
-    field('Description', values.description, description => set({description}))],
-  plan: async ({user, lifetime}) => div(p('A program with this token acts as ', strong(user.trim()), ` for ${lifetime}.`),
-    own ? p('The token ends when your password changes.') : await grantsOf(user.trim())),
-  apply: async ({user, lifetime, description}) => {
-    const {text, sha256} = await newToken();
-    const {token} = await rpc(own ? 'AccessService/CreateOwnToken' : 'AccessService/CreateToken',
-      {user: own ? undefined : user.trim(), sha256, lifetime, description});
-    return [p(`Copy the token now: nobody can show it again. It expires at ${time(token.expire_time, 'minutes')}.`), command(text)];
-  },
-});
+export function createToken(own = false) {
+  let secret = {text: '', sha256: ''};
+  act({
+    title: 'Create a token', verb: 'Create it', initial: {user: '', lifetime: '90d', description: ''},
+    fields: (values, set) => [
+      !own && field('User', values.user, user => set({user}), {required: true, autofocus: true, hint: 'The user needs no password.'}),
+      durationField('Valid for', values.lifetime, lifetime => set({lifetime}), {required: true, hint: 'Such as 12h or 90d.'}),
+      field('Description', values.description, description => set({description}))],
+    call: own ? 'AccessService/CreateOwnToken' : 'AccessService/CreateToken',
+    request: async ({user, lifetime, description}) => {
+      secret = await newToken();
+      return {user: own ? undefined : user.trim(), sha256: secret.sha256, lifetime, description};
+    },
+    done: (_, {token}) =>
+      [p(`Copy the token now: nobody can show it again. It expires at ${time(token.expire_time, 'minutes')}.`), command(secret.text)],
+  });
+}
 
 /** @type {(token: Token, own?: boolean) => void} */
-export const revokeToken = ({id, user}, own) => act({
+export const revokeToken = ({id}, own) => act({
   title: `Revoke token ${id}`, verb: 'Revoke it', danger: true,
-  plan: async () => p({class: 'notice bad'}, `Programs that log in as ${user} with this token can no longer write or read.`),
-  apply: async () => {
-    await rpc(own ? 'AccessService/RevokeOwnToken' : 'AccessService/RevokeToken', {id});
-    return 'The token is revoked.';
-  },
+  call: own ? 'AccessService/RevokeOwnToken' : 'AccessService/RevokeToken', request: () => ({id}),
 });
