@@ -281,6 +281,8 @@ await browse(address, async (page, complaints) => {
   await go('clients', 'Clients');
   await page.getByRole('cell', {name: 'gRPC'}).first().waitFor();
   await photo('clients');
+  await page.getByLabel('Find a name').fill('nobody');
+  await page.getByText('No such client is connected.').waitFor();
 
   await call('AccessService/AlterCapacityQuota',
     {subject: {topic_prefix: 'shop-'}, owner: 'shop', set_limits: {partitions: 200, stored_bytes: 1 << 30}});

@@ -493,10 +493,12 @@ class HistoryPoint(_message.Message):
     def __init__(self, time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., values: _Optional[_Iterable[float]] = ...) -> None: ...
 
 class ListClientsRequest(_message.Message):
-    __slots__ = ["broker_id"]
+    __slots__ = ["broker_id", "contains"]
     BROKER_ID_FIELD_NUMBER: _ClassVar[int]
+    CONTAINS_FIELD_NUMBER: _ClassVar[int]
     broker_id: int
-    def __init__(self, broker_id: _Optional[int] = ...) -> None: ...
+    contains: str
+    def __init__(self, broker_id: _Optional[int] = ..., contains: _Optional[str] = ...) -> None: ...
 
 class ListClientsResponse(_message.Message):
     __slots__ = ["clients", "silent_brokers"]

@@ -6,12 +6,14 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Tracks this broker's client connections, for all protocols. Thread-safe.
 public final class ConnectedClients {
@@ -95,10 +97,14 @@ public final class ConnectedClients {
 
     /// Returns the groups of connections, sorted by listener, client id and host.
     ///
+    /// @param part is in the client id, host or principal of each, ignoring case
     /// @param max the maximum number of groups to return
-    public List<Group> groups(int max) {
+    public List<Group> groups(String part, int max) {
+        var wanted = part.toLowerCase(Locale.ROOT);
         return connections.stream()
                 .map(ConnectedClients::single)
+                .filter(one -> Stream.of(one.clientId, one.host, one.principal)
+                        .anyMatch(text -> text.toLowerCase(Locale.ROOT).contains(wanted)))
                 .collect(Collectors.toMap(
                         one -> List.of(one.listener, one.clientId, one.host, one.principal, one.encrypted),
                         one -> one,

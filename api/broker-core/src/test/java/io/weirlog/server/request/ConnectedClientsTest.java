@@ -17,7 +17,7 @@ class ConnectedClientsTest {
     }
 
     private List<String> seen(int max) {
-        return clients.groups(max).stream()
+        return clients.groups("", max).stream()
                 .map(one -> one.listener() + " " + one.clientId() + " " + one.host() + " " + one.connections())
                 .toList();
     }
@@ -30,6 +30,7 @@ class ConnectedClientsTest {
         var other = clients.enter(from("client", 3), false);
         assertEquals(List.of("client  127.0.0.1 1", "kafka shop 127.0.0.1 2"), seen(10));
         assertEquals(List.of("client  127.0.0.1 1"), seen(1));
+        assertEquals("shop", clients.groups("SHO", 1).getFirst().clientId());
         first.leave();
         other.leave();
         other.leave();
@@ -42,7 +43,7 @@ class ConnectedClientsTest {
         clients.enter(from("kafka", 2), false);
         assertEquals(
                 List.of(false, true),
-                clients.groups(10).stream()
+                clients.groups("", 10).stream()
                         .map(ConnectedClients.Group::encrypted)
                         .toList());
     }
@@ -53,9 +54,9 @@ class ConnectedClientsTest {
         var connection = clients.enter(from("client", 1), false);
         connection.known(from("client", 1).provedToBe("ann"));
         connection.known(from("client", 1).named("shop"));
-        var shown = clients.groups(10).getFirst();
+        var shown = clients.groups("", 10).getFirst();
         assertEquals(List.of("ann", "shop"), List.of(shown.principal(), shown.clientId()));
         connection.known(from("client", 1).provedToBe("bob"));
-        assertEquals("bob", clients.groups(10).getFirst().principal());
+        assertEquals("bob", clients.groups("", 10).getFirst().principal());
     }
 }

@@ -122,7 +122,7 @@ public final class BrokerApi {
 
     private ObserveBrokerResponse observeBroker(ObserveBrokerRequest request) {
         identity.require(request.getCaller());
-        return observations.of(request.getObserved());
+        return observations.of(request);
     }
 
     private ReadHistoryResponse readHistory(ReadHistoryRequest request) {

@@ -70,14 +70,18 @@ public final class BrokerObservations {
     /// @param whom selects the brokers to query
     public CompletableFuture<BrokerFanOut.Answers<ObserveBrokerResponse>> ask(
             MetadataImage image, Observed observed, Predicate<BrokerId> whom) {
+        return ask(
+                image, ObserveBrokerRequest.newBuilder().setObserved(observed).build(), whom);
+    }
+
+    public CompletableFuture<BrokerFanOut.Answers<ObserveBrokerResponse>> ask(
+            MetadataImage image, ObserveBrokerRequest request, Predicate<BrokerId> whom) {
         return fanOut.ask(
                 image,
                 whom,
-                () -> own.of(observed),
-                (service, broker) -> service.observeBroker(ObserveBrokerRequest.newBuilder()
-                        .setCaller(identity.callerTo(broker))
-                        .setObserved(observed)
-                        .build()));
+                () -> own.of(request),
+                (service, broker) -> service.observeBroker(
+                        request.toBuilder().setCaller(identity.callerTo(broker)).build()));
     }
 
     /// Collects each selected broker's share of the last hour.

@@ -2,8 +2,8 @@ package io.weirlog.server.status;
 
 import com.google.protobuf.util.Timestamps;
 import io.weirlog.common.TopicId;
+import io.weirlog.internal.v1.ObserveBrokerRequest;
 import io.weirlog.internal.v1.ObserveBrokerResponse;
-import io.weirlog.internal.v1.Observed;
 import io.weirlog.internal.v1.ReadHistoryRequest;
 import io.weirlog.internal.v1.ReadHistoryResponse;
 import io.weirlog.internal.v1.TopicObservation;
@@ -61,12 +61,12 @@ public final class LocalObservations {
         this.archiveRepairs = archiveRepairs;
     }
 
-    ObserveBrokerResponse of(Observed observed) {
+    ObserveBrokerResponse of(ObserveBrokerRequest request) {
         var response = ObserveBrokerResponse.newBuilder();
-        switch (observed) {
+        switch (request.getObserved()) {
             case OBSERVED_DIRECTORIES -> directories(response);
             case OBSERVED_CLIENTS ->
-                clients.groups(CLIENTS_MAX).stream()
+                clients.groups(request.getClientContains(), CLIENTS_MAX).stream()
                         .map(LocalObservations::client)
                         .forEach(response::addClients);
             case OBSERVED_TOPICS -> topics(response);

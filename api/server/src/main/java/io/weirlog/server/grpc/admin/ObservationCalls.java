@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.admin;
 
+import io.weirlog.internal.v1.ObserveBrokerRequest;
 import io.weirlog.internal.v1.Observed;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.status.BrokerObservations;
@@ -31,12 +32,18 @@ final class ObservationCalls {
 
     CompletableFuture<ListClientsResponse> listClients(ListClientsRequest request) {
         var image = topics.image();
+        var search = ObserveBrokerRequest.newBuilder()
+                .setObserved(Observed.OBSERVED_CLIENTS)
+                .setClientContains(request.getContains())
+                .build();
         var asked = request.hasBrokerId()
                 ? brokers.ask(
                         image,
-                        Observed.OBSERVED_CLIENTS,
+                        search,
                         Brokers.require(image, request.getBrokerId()).id()::equals)
-                : brokers.askAll(image, Observed.OBSERVED_CLIENTS);
+                : request.getContains().isEmpty()
+                        ? brokers.askAll(image, Observed.OBSERVED_CLIENTS)
+                        : brokers.ask(image, search, _ -> true);
         return asked.thenApply(answers -> {
             var answer = ListClientsResponse.newBuilder().addAllSilentBrokers(Brokers.numbers(answers.silent()));
             answers.given()

@@ -12,12 +12,13 @@ const kind = column => [column.number && 'number', column.wide && 'wide', column
  *
  * columns: {title, cell(row), number, wide, order, ascending}; `order` is what to sort by when the title is clicked.
  * key(row) tells rows apart; `order` and `onOrder` are for lists that can be sorted.
- * size: the rows of a page. find: the title of a search field that even a short list has.
+ * size: the rows of a page. find: the title of a search field that even a short list has; false if
+ * the page has its own.
  *
  * @template Row
  * @param {{rows: Row[], label: string, key: (row: Row) => unknown, mark?: (row: Row) => string, order?: string,
  *   columns: (false | {title: string, cell: (row: Row) => unknown, [more: string]: unknown})[],
- *   onOrder?: (order: string) => void, size?: number, find?: string}} parts
+ *   onOrder?: (order: string) => void, size?: number, find?: string | false}} parts
  */
 export const table = parts => h(Table, {key: parts.label, parts});
 
@@ -43,7 +44,7 @@ class Table extends Component {
     // A reload can take away the rows of the last page.
     const skip = this.state.skip < found.length ? this.state.skip : Math.max(0, Math.ceil(found.length / size) - 1) * size;
     return div(
-      Boolean(find || typed || rows.length > size)
+      Boolean(find ?? (typed || rows.length > size))
         && finder(typed, next => this.setState({typed: next, skip: 0}), find ?? `Find in ${label.toLowerCase()}`),
       typed && found.length === 0 ? p({class: 'faint'}, `Nothing in this list matches “${typed}”.`)
         : grid({...parts, rows: page(found, skip, size)}),

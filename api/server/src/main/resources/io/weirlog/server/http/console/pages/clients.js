@@ -1,10 +1,10 @@
 // Lists the connected gRPC and Kafka clients.
 // @ts-nocheck
-import {div, h, h1, header, p, span} from '../js/dom.js';
+import {Component, div, h, h1, header, p, span} from '../js/dom.js';
 import {rpc} from '../js/api.js';
 import {ago, count, plural} from '../js/format.js';
 import {Live, contacts, nothing} from '../js/live.js';
-import {table} from '../js/table.js';
+import {finder, table} from '../js/table.js';
 
 /** The most that one broker reports. */
 const CLIENTS_MAX = 1000;
@@ -26,11 +26,21 @@ function show({clients: rows = [], silent_brokers: silent = []}) {
   const crowded = [...Map.groupBy(rows, one => one.broker_id ?? 0)].filter(([, some]) => some.length >= CLIENTS_MAX).map(([id]) => id);
   return div(
     silent.length > 0 && div({class: 'notice warn'}, `No answer from broker ${silent.join(', ')}.`, contacts(silent)),
-    crowded.length > 0 && div({class: 'notice warn'}, `Broker ${crowded.join(', ')} reports only its first ${count(CLIENTS_MAX)} clients.`),
-    rows.length === 0 ? nothing('No client is connected.') : [
-      table({label: 'Clients', rows, key, columns, find: 'Find a name, host or user'}),
+    crowded.length > 0 && div({class: 'notice warn'},
+      `Broker ${crowded.join(', ')} reports only its first ${count(CLIENTS_MAX)} clients. Search to find the others.`),
+    rows.length === 0 ? nothing('No such client is connected.') : [
+      table({label: 'Clients', rows, key, columns, find: false}),
       p({class: 'faint'}, `${plural(rows.reduce((sum, one) => sum + one.connections, 0), 'connection')} of ${plural(rows.length, 'client')}.`)]);
 }
 
-export const clients = () => div(header({class: 'title'}, h1('Clients')),
-  h(Live, {load: () => rpc('ClusterService/ListClients'), every: 10, show}));
+class Clients extends Component {
+  state = {name: ''};
+
+  render(_, {name}) {
+    return div(
+      header({class: 'title'}, h1('Clients'), finder(name, typed => this.setState({name: typed}), 'Find a name, host or user')),
+      h(Live, {about: name, load: () => rpc('ClusterService/ListClients', {contains: name.trim()}), every: 10, show}));
+  }
+}
+
+export const clients = () => h(Clients);
