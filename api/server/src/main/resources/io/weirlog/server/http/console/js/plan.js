@@ -15,7 +15,8 @@ const FIGURE = /^[-+]?[\d,.]*$/;
 /** @param {Part} part */
 const shown = ({text = '', tone = '', columns, rows = [], omitted_rows: omitted}) => !columns ? p({class: CLASSES[tone]}, text) : [
   table({label: text, rows, key: row => rows.indexOf(row), columns: columns.map((title, at) =>
-    ({title, cell: row => row.cells[at], number: at > 0 && rows.every(row => FIGURE.test(row.cells[at]))}))}),
+    ({title, cell: (/** @type {{cells: string[]}} */ row) => row.cells[at],
+      number: at > 0 && rows.every(row => FIGURE.test(row.cells[at]))}))}),
   omitted && p({class: 'faint'}, `The plan covers ${plural(omitted, 'more row')}.`)];
 
 /** The result of a confirmation that has changed nothing. */
